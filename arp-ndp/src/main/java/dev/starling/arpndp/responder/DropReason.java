@@ -29,8 +29,6 @@ public enum DropReason {
   OTHER_HOST,
   /** An IPv6 destination that is neither the target nor its solicited-node group. */
   WRONG_DESTINATION,
-  /** The ARP sender is not who sent the frame: a proxy, or an impostor. */
-  SENDER_MISMATCH,
   /** The sender's MAC address is zero or a group: the answer would go to many. */
   BAD_SENDER_MAC,
   /** The sender's IP is a group, broadcast, loopback, or in 0.0.0.0/8 without being a probe. */

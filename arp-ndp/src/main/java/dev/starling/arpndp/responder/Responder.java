@@ -159,11 +159,10 @@ public final class Responder {
     if (isForAnother(table, frame)) {
       return DropReason.OTHER_HOST;
     }
-    if (!MacAddress.isUnicast(senderMac)) {
+    // The two may differ: who shares a virtual MAC address may ask for it from its card's own.
+    long sourceMac = Octets.u48(frame, Ethernet.SOURCE);
+    if (!MacAddress.isUnicast(senderMac) || !MacAddress.isUnicast(sourceMac)) {
       return DropReason.BAD_SENDER_MAC;
-    }
-    if (senderMac != Octets.u48(frame, Ethernet.SOURCE)) {
-      return DropReason.SENDER_MISMATCH;
     }
     return senderIp == 0 || isHost(senderIp) ? null : DropReason.BAD_SENDER_IP;
   }

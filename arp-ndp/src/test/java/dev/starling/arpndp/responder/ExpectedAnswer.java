@@ -82,8 +82,7 @@ final class ExpectedAnswer {
     add(sender.equals(OWN), DropReason.OWN_FRAME);
     add(!asks, DropReason.NOT_A_QUESTION);
     add(isForAnother(), DropReason.OTHER_HOST);
-    add(!isUnicast(sender), DropReason.BAD_SENDER_MAC);
-    add(!sender.equals(frame.source()), DropReason.SENDER_MISMATCH);
+    add(!isUnicast(sender) || !isUnicast(frame.source()), DropReason.BAD_SENDER_MAC);
     add(!senderIp.equals("00000000") && !isHost(senderIp), DropReason.BAD_SENDER_IP);
     add(!isHost(targetIp), DropReason.BAD_TARGET_IP);
     boolean announces = senderIp.equals(targetIp) || !asks;

@@ -87,6 +87,7 @@ public final class ReferenceTable {
             "multicast request",
             request(to(new MacAddress(0x0100_5e00_0001L))),
             AnswerKind.ARP_REQUEST));
+    rows.add(answered("sha not source", request(f -> sha(f, STRANGER)), AnswerKind.ARP_REQUEST));
     rows.add(answered("probe", request(f -> Octets.put32(f, ARP + 14, 0)), AnswerKind.ARP_PROBE));
     rows.add(answered("unpadded", Arrays.copyOf(request(f -> {}), 42), AnswerKind.ARP_REQUEST));
     rows.add(answered("priority tag", tagged(request(f -> {}), 0xe000), AnswerKind.ARP_REQUEST));
@@ -100,7 +101,7 @@ public final class ReferenceTable {
   private static void arpSilence(List<Row> rows) {
     rows.add(silent("to another host", request(to(STRANGER)), DropReason.OTHER_HOST));
     rows.add(silent("VLAN 5", tagged(request(f -> {}), 5), DropReason.VLAN_TAGGED));
-    rows.add(silent("sha not source", request(f -> sha(f, STRANGER)), DropReason.SENDER_MISMATCH));
+    rows.add(silent("from a group", request(f -> f[6] |= 1), DropReason.BAD_SENDER_MAC));
     rows.add(
         silent(
             "sha broadcast",

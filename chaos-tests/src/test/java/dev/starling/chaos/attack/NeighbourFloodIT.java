@@ -53,7 +53,7 @@ class NeighbourFloodIT extends AttackCase {
 
     assertThat(unanswered).isLessThan(UNANSWERED_MAX);
     assertThat(Ledger.of(lab, owner).framesSince(before).toString())
-        .contains("bad_checksum", "hop_limit_not_255", "sender_mismatch");
+        .contains("bad_checksum", "hop_limit_not_255", "bad_sender_mac");
   }
 
   @Test
@@ -136,11 +136,11 @@ class NeighbourFloodIT extends AttackCase {
     noise[54] = (byte) 135;
     byte[] hop = solicitation.clone();
     hop[21] = 64;
-    byte[] mismatch = arp.clone();
-    mismatch[27] ^= 1;
+    byte[] group = arp.clone();
+    group[22] |= 1;
     byte[] cut = Arrays.copyOf(arp, 41);
     byte[] option = solicitation.clone();
     option[79] = 0;
-    return List.of(noise, hop, mismatch, cut, option);
+    return List.of(noise, hop, group, cut, option);
   }
 }
