@@ -93,6 +93,21 @@ class NetworkChaosIT extends ChaosCase {
   }
 
   @Test
+  void aDrainReachesTheHeirAroundABrokenPath() {
+    Watch watch = Watch.since(lab, lab.network().rule(Network.part(owner, heir)));
+    try {
+      drain(owner, true);
+      Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
+      watch.overlapAtMost(Bounds.HANDOVER_MILLIS).clientEndsAt(heir);
+    } finally {
+      drain(owner, false);
+    }
+    Steadiness.await(lab);
+
+    watch.noViewChange().nothingLost().overlapAtMost(Bounds.HANDOVER_MILLIS).clientEndsAt(owner);
+  }
+
+  @Test
   void duplicatedDatagramsChangeNothing() {
     Watch watch = Watch.start(lab);
     lab.network().duplicate();

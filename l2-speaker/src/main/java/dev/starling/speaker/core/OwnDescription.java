@@ -65,6 +65,11 @@ final class OwnDescription {
     return unconfirmed.size();
   }
 
+  /** Whether {@code member} is one of them. */
+  boolean isUnconfirmedBy(MemberId member) {
+    return unconfirmed.contains(member);
+  }
+
   /** How many of those who were awaited had not confirmed when it took effect. */
   int missing() {
     return missing;

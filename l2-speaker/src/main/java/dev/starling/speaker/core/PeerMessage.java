@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * incarnation, count: 8 bytes each), flags (1 byte: 1 settled, 2 draining, 4 established), the
  * number of links (1 byte), and for each link the length of its name (1 byte) and the name, in the
  * names' order; then the number of hardware addresses (1 byte) and these (6 bytes each), in order.
+ * A relayed message has, after version and kind, its origin and its destination (node and
+ * incarnation: 8 bytes each), and then a whole message of one of the other kinds.
  */
 public sealed interface PeerMessage {
   /** Links in a description, and hardware addresses beside it, at most. */
@@ -47,6 +49,16 @@ public sealed interface PeerMessage {
   /** I act by your description {@code sequence} from now on. */
   record Applied(long sequence) implements PeerMessage {}
 
+  /**
+   * What {@code origin} says to {@code destination} by way of a third member.
+   *
+   * @param message never a relayed one: nothing takes more than two hops
+   */
+  record Relayed(MemberId origin, MemberId destination, PeerMessage message)
+      implements PeerMessage {
+    private static final int HEADER_BYTES = 34;
+  }
+
   /** The message as bytes. */
   static byte[] encode(PeerMessage message) {
     return switch (message) {
@@ -56,6 +68,14 @@ public sealed interface PeerMessage {
         yield bytes;
       }
       case Described described -> encode(described);
+      case Relayed(MemberId origin, MemberId destination, PeerMessage inner) -> {
+        byte[] bytes = encode(inner);
+        ByteBuffer out = ByteBuffer.allocate(Relayed.HEADER_BYTES + bytes.length);
+        out.put((byte) 1).put((byte) 3);
+        out.putLong(origin.node()).putLong(origin.incarnation());
+        out.putLong(destination.node()).putLong(destination.incarnation());
+        yield out.put(bytes).array();
+      }
     };
   }
 
@@ -98,7 +118,8 @@ public sealed interface PeerMessage {
    * #encode} would not have written are none, so that a name cannot come twice or be no UTF-8.
    */
   static @Nullable PeerMessage parse(byte[] bytes) {
-    PeerMessage message = read(bytes);
+    boolean relayed = bytes.length > Relayed.HEADER_BYTES && bytes[1] == 3;
+    PeerMessage message = relayed ? relayed(bytes) : read(bytes);
     return message != null && Arrays.equals(encode(message), bytes) ? message : null;
   }
 
@@ -108,6 +129,14 @@ public sealed interface PeerMessage {
     return length > 0
         && length <= LINK_NAME_MAX
         && name.codePoints().noneMatch(Character::isISOControl);
+  }
+
+  private static @Nullable Relayed relayed(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes).position(2);
+    var origin = new MemberId(in.getLong(), in.getLong());
+    var destination = new MemberId(in.getLong(), in.getLong());
+    PeerMessage inner = read(Arrays.copyOfRange(bytes, in.position(), bytes.length));
+    return inner == null ? null : new Relayed(origin, destination, inner);
   }
 
   private static @Nullable PeerMessage read(byte[] bytes) {

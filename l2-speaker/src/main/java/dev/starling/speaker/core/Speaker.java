@@ -49,6 +49,7 @@ public final class Speaker {
   private final Roster roster;
   private final long keepNanos;
   private final OwnDescription own = new OwnDescription();
+  private final Exchange exchange;
   private final Settling settling;
   private final Yielding yielding = new Yielding();
   private final Assurance assurance = new Assurance();
@@ -75,6 +76,7 @@ public final class Speaker {
   public Speaker(MemberId self, String node, Patience patience, long seed, long nowNanos) {
     this.node = node;
     roster = new Roster(self, node);
+    exchange = new Exchange(self, roster, own);
     settling = new Settling(patience.settleNanos());
     holdings = new Holdings(node, seed, patience.leaseNanos(), roster::ownerOf);
     // Half of a lease: whoever else comes to a majority waits for a whole one.
@@ -136,7 +138,7 @@ public final class Speaker {
       case Event.Unsuspected(MemberId member) ->
           holdings.succession().unsuspected(roster.nameOf(member));
       case Event.MessageReceived(MemberId from, PeerMessage message) ->
-          received(from, message, out);
+          exchange.received(from, message, out);
       case Event.OutsiderHeard heard -> outsiderHeard(heard, nowNanos);
       case Event.PermitChanged(boolean held) -> permitChanged(held, nowNanos);
       case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos, out);
@@ -198,10 +200,6 @@ public final class Speaker {
     assurance.permitChanged(held);
   }
 
-  private static void confirm(MemberId member, long sequence, StepEffects out) {
-    out.send(new Effect.Send(member, new PeerMessage.Applied(sequence)));
-  }
-
   private void suspected(Event.Suspected suspected, long nowNanos, StepEffects out) {
     String name = roster.nameOf(suspected.member());
     long lastHeardNanos = suspected.lastHeardNanos();
@@ -210,19 +208,6 @@ public final class Speaker {
     holdings.succession().suspected(name, suspected);
     long silent = lastHeardNanos == 0 ? -1 : Instants.millisBetween(lastHeardNanos, nowNanos);
     out.tell(new Note.Suspected(name, silent));
-  }
-
-  private void received(MemberId from, @Nullable PeerMessage message, StepEffects out) {
-    switch (message) {
-      case PeerMessage.Described said -> {
-        roster.describe(from, said);
-        if (roster.hasApplied(from, said.sequence())) {
-          confirm(from, said.sequence(), out);
-        }
-      }
-      case PeerMessage.Applied(long sequence) -> own.confirmed(from, sequence);
-      case null -> out.tell(new Note.BadMessage(roster.nameOf(from), "unreadable"));
-    }
   }
 
   private void outsiderHeard(Event.OutsiderHeard heard, long nowNanos) {
@@ -324,16 +309,20 @@ public final class Speaker {
     if (viewIsNew && !changed) {
       own.tell(roster.others(), nowNanos);
     }
-    if (viewIsNew || changed || own.takeRepetition(nowNanos)) {
+    if (viewIsNew || changed) {
       sendDescription(view.id(), out);
+    } else if (own.takeRepetition(nowNanos)) {
+      exchange.sendAround(sendDescription(view.id(), out), out);
     }
     viewIsNew = false;
     own.takeEffect(holdings.awaited(roster, own), nowNanos);
   }
 
-  private void sendDescription(ViewId view, StepEffects out) {
+  private PeerMessage.Described sendDescription(ViewId view, StepEffects out) {
+    PeerMessage.Described said = own.message(view, holdings.isEstablished(), links.macs());
     // Before any confirmation of ours in this step, so that a newcomer knows us when it counts.
-    out.sendFirst(new Effect.Broadcast(own.message(view, holdings.isEstablished(), links.macs())));
+    out.sendFirst(new Effect.Broadcast(said));
+    return said;
   }
 
   private boolean knowsAll(long nowNanos) {

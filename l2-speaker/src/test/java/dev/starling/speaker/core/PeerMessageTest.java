@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerMessageTest {
   private static final String APPLIED = "01 02 0102030405060708";
+  private static final String RELAYED =
+      "01 03 0000000000000001 0000000000000002 0000000000000003 0000000000000004";
   private static final String HEAD =
       "01 01 0102030405060708 1112131415161718 2122232425262728 3132333435363738";
 
@@ -89,7 +91,7 @@ class PeerMessageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {APPLIED, DESCRIBED})
+  @ValueSource(strings = {APPLIED, DESCRIBED, RELAYED + APPLIED, RELAYED + DESCRIBED})
   void prefixIsNoMessage(String text) {
     byte[] whole = bytes(text);
     for (int length = 0; length < whole.length; length++) {
@@ -98,13 +100,13 @@ class PeerMessageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {APPLIED, DESCRIBED})
+  @ValueSource(strings = {APPLIED, DESCRIBED, RELAYED + APPLIED, RELAYED + DESCRIBED})
   void trailingByteIsNoMessage(String text) {
     assertThat(PeerMessage.parse(bytes(text + "00"))).isNull();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {APPLIED, DESCRIBED})
+  @ValueSource(strings = {APPLIED, DESCRIBED, RELAYED + APPLIED, RELAYED + DESCRIBED})
   void flippedBitGivesAnotherMessageOrNone(String text) {
     PeerMessage unchanged = PeerMessage.parse(bytes(text));
     for (int bit = 0; bit < bytes(text).length * 8; bit++) {
@@ -122,6 +124,7 @@ class PeerMessageTest {
         "01 00 0102030405060708",
         "01 03 0102030405060708",
         "01 ff 0102030405060708",
+        RELAYED + RELAYED + APPLIED,
         HEAD + "08 00 00",
         HEAD + "80 00 00",
         HEAD + "01 ff",
@@ -182,6 +185,13 @@ class PeerMessageTest {
     assertThatThrownBy(() -> PeerMessage.encode(message))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("65 hardware addresses");
+  }
+
+  @Test
+  void relayedMessageHasTheseBytes() {
+    var message = new PeerMessage.Relayed(new MemberId(1, 2), new MemberId(3, 4), MESSAGE);
+    assertThat(PeerMessage.encode(message)).isEqualTo(bytes(RELAYED + DESCRIBED));
+    assertThat(PeerMessage.parse(bytes(RELAYED + DESCRIBED))).isEqualTo(message);
   }
 
   private static PeerMessage.Described described(Description description) {

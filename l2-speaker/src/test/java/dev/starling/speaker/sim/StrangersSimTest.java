@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,6 +16,39 @@ class StrangersSimTest {
   @Test
   void anIpHasOneOwnerThoughOneOfThemComesBackUnheardByTheOther() {
     assertThat(Histories.firstFailure(Histories.COUNT / 20, StrangersSimTest::comeBack)).isEmpty();
+  }
+
+  @Test
+  void whatOneOfThemGivesUpTheOtherTakesAndGivesBack() {
+    assertThat(Histories.firstFailure(Histories.COUNT / 20, StrangersSimTest::giveUp)).isEmpty();
+  }
+
+  private static void giveUp(long seed) {
+    var random = new SplittableRandom(seed);
+    int size = random.nextInt(3, 7);
+    var cluster = new Cluster(size, random.nextLong(), () -> {});
+    for (int i = 0; i < size; i++) {
+      cluster.start(i);
+    }
+    cluster.runMillis(4500);
+    int giver = random.nextInt(size);
+    cluster.faults.estrange(giver, (giver + 1) % size);
+    boolean drains = random.nextBoolean();
+    for (boolean away : new boolean[] {true, false}) {
+      if (drains) {
+        cluster.drain(giver, away);
+      } else {
+        cluster.link(cluster.nodes.get(giver), !away);
+      }
+      cluster.runMillis(300);
+      List<String> candidates =
+          cluster.nodes.stream().filter(n -> !away || n.index != giver).map(n -> n.name).toList();
+      for (ServiceIp ip : cluster.ips) {
+        assertThat(answering(cluster, ip))
+            .as("%s%n%s", ip, cluster.story())
+            .containsExactly(Rendezvous.order(ip, candidates).getFirst());
+      }
+    }
   }
 
   private static void comeBack(long seed) {
