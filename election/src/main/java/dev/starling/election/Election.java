@@ -42,6 +42,12 @@ public final class Election {
     if (known != facts.size()) {
       throw new IllegalStateException("the order lacks a node of " + facts.keySet());
     }
+    if (candidates.isEmpty()) {
+      order.stream()
+          .filter(node -> excluded.get(node) == Exclusion.SUBNET_LOST)
+          .forEach(candidates::add);
+      excluded.keySet().removeAll(candidates);
+    }
     return new Ranking(demand.ip(), candidates, excluded);
   }
 
@@ -51,12 +57,17 @@ public final class Election {
    */
   public static @Nullable String owner(
       Demand demand, List<String> order, SortedMap<String, NodeFacts> facts) {
+    String lastResort = null;
     for (String node : order) {
-      if (exclusionOf(demand, node, facts.get(node)) == null) {
+      Exclusion exclusion = exclusionOf(demand, node, facts.get(node));
+      if (exclusion == null) {
         return node;
       }
+      if (exclusion == Exclusion.SUBNET_LOST && lastResort == null) {
+        lastResort = node;
+      }
     }
-    return null;
+    return lastResort;
   }
 
   /**
@@ -67,7 +78,9 @@ public final class Election {
     boolean lacks = false;
     for (NodeFacts of : facts.values()) {
       Exclusion exclusion = exclusionOf(demand, of.node(), of);
-      if (exclusion == null || exclusion == Exclusion.SETTLING) {
+      if (exclusion == null
+          || exclusion == Exclusion.SUBNET_LOST
+          || exclusion == Exclusion.SETTLING) {
         return false;
       }
       lacks |= exclusion == Exclusion.NO_USABLE_LINK;
@@ -92,7 +105,7 @@ public final class Election {
     }
     for (String link : terms.links()) {
       if (facts.usableLinks().contains(link)) {
-        return null;
+        return demand.touches(facts.lostSubnets()) ? Exclusion.SUBNET_LOST : null;
       }
     }
     return Exclusion.NO_USABLE_LINK;

@@ -11,5 +11,10 @@ public enum Exclusion {
   /** Its speaker hands its IPs over, in order to leave. */
   DRAINING,
   /** None of the links that the service wants is usable there. */
-  NO_USABLE_LINK
+  NO_USABLE_LINK,
+  /**
+   * It has a usable link, but is cut off from the subnet that the IP is in. Only while another node
+   * passes every filter: clients may be elsewhere than a subnet suggests.
+   */
+  SUBNET_LOST
 }

@@ -13,11 +13,28 @@ import java.util.TreeSet;
  * @param settled whether its speaker has settled
  * @param draining whether its speaker hands over, in order to leave
  * @param usableLinks the names of its links on which it could answer
+ * @param lostSubnets the subnets that it is cut off from, whatever other links it has
  */
 public record NodeFacts(
-    String node, boolean member, boolean settled, boolean draining, SortedSet<String> usableLinks) {
-  /** Copies the set. */
+    String node,
+    boolean member,
+    boolean settled,
+    boolean draining,
+    SortedSet<String> usableLinks,
+    SortedSet<Subnet> lostSubnets) {
+  /** Copies the sets. */
   public NodeFacts {
     usableLinks = Collections.unmodifiableSortedSet(new TreeSet<>(usableLinks));
+    lostSubnets = Collections.unmodifiableSortedSet(new TreeSet<>(lostSubnets));
+  }
+
+  /** Of a node that has lost no subnet. */
+  public NodeFacts(
+      String node,
+      boolean member,
+      boolean settled,
+      boolean draining,
+      SortedSet<String> usableLinks) {
+    this(node, member, settled, draining, usableLinks, Collections.emptySortedSet());
   }
 }

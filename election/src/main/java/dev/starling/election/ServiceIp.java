@@ -98,6 +98,14 @@ public final class ServiceIp implements Comparable<ServiceIp> {
     return isIpv6() ? ipv6Text(address.getAddress()) : address.getHostAddress();
   }
 
+  /** How many leading bits it shares with another address of its family. */
+  int commonPrefixLength(ServiceIp other) {
+    if (high != other.high) {
+      return Long.numberOfLeadingZeros(high ^ other.high);
+    }
+    return Long.numberOfLeadingZeros(low ^ other.low) + (isIpv6() ? Long.SIZE : -Integer.SIZE);
+  }
+
   @Override
   public int compareTo(ServiceIp other) {
     if (isIpv6() != other.isIpv6()) {

@@ -86,6 +86,37 @@ class ElectionTest {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
+  @Test
+  void whoHasLostTheSubnetOfTheIpOwnsItOnlyIfNobodyElseCan() {
+    SortedMap<String, NodeFacts> facts = good("node-c");
+    put(facts, cutOff("node-a", new Subnet(IP, 24)));
+    put(facts, cutOff("node-b", new Subnet(IP, 24)));
+    assertThat(Election.owner(ANYWHERE, ORDER, facts)).isEqualTo("node-c");
+    assertThat(Election.rank(ANYWHERE, ORDER, facts).excluded())
+        .isEqualTo(Map.of("node-a", Exclusion.SUBNET_LOST, "node-b", Exclusion.SUBNET_LOST));
+
+    put(facts, new NodeFacts("node-c", true, true, false, set()));
+    assertThat(Election.owner(ANYWHERE, ORDER, facts)).isEqualTo("node-b");
+    assertThat(Election.rank(ANYWHERE, ORDER, facts).candidates())
+        .containsExactly("node-b", "node-a");
+    assertThat(Election.rank(ANYWHERE, ORDER, facts).excluded()).containsOnlyKeys("node-c");
+    assertThat(Election.lacksLink(ANYWHERE, facts)).isFalse();
+  }
+
+  @Test
+  void anotherSubnetMovesAnIpOnlyWithItsCompanion() {
+    SortedMap<String, NodeFacts> facts = good("node-a");
+    put(facts, cutOff("node-b", Subnet.ALL_IPV6));
+    var both = new TreeSet<>(List.of(IP, ServiceIp.of("fd00::1")));
+    assertThat(Election.owner(ANYWHERE, ORDER, facts)).isEqualTo("node-b");
+    assertThat(Election.owner(new Demand(IP, ANYWHERE.eligibility(), both), ORDER, facts))
+        .isEqualTo("node-a");
+  }
+
+  private static NodeFacts cutOff(String node, Subnet lost) {
+    return new NodeFacts(node, true, true, false, set("eth0"), new TreeSet<>(List.of(lost)));
+  }
+
   @RepeatedTest(200)
   void eachNodeIsACandidateOrHasAReason(RepetitionInfo repetition) {
     long seed = Seeds.of(repetition);

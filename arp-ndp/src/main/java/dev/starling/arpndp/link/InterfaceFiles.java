@@ -2,7 +2,6 @@ package dev.starling.arpndp.link;
 
 import dev.starling.arpndp.wire.MacAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Files;
@@ -62,7 +61,7 @@ final class InterfaceFiles {
   }
 
   /** The interface now, with the addresses that the caller knows. */
-  LinkInfo read(String name, List<InetAddress> addresses) {
+  LinkInfo read(String name, List<LinkInfo.Assigned> addresses) {
     Path files = root.resolve(name);
     int index = number(files, "ifindex", 10);
     if (index == 0) {
@@ -121,14 +120,14 @@ final class InterfaceFiles {
   }
 
   /** The interface's own IP addresses, in the order of their text; empty if it has none. */
-  static List<InetAddress> addresses(String name) {
+  static List<LinkInfo.Assigned> addresses(String name) {
     try {
       NetworkInterface networkInterface = NetworkInterface.getByName(name);
       return networkInterface == null
           ? List.of()
-          : networkInterface
-              .inetAddresses()
-              .sorted(Comparator.comparing(InetAddress::getHostAddress))
+          : networkInterface.getInterfaceAddresses().stream()
+              .map(own -> new LinkInfo.Assigned(own.getAddress(), own.getNetworkPrefixLength()))
+              .sorted(Comparator.comparing(own -> own.address().getHostAddress()))
               .toList();
     } catch (SocketException e) {
       // The interface went away between two system calls; the next poll says so.

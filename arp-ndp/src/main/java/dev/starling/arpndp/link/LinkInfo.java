@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param noArp whether ARP is off (IFF_NOARP), as on tunnels
  * @param portOf the bond or bridge that it is a port of, and that speaks for it; or empty
  * @param mtu the longest packet, in bytes without the Ethernet header
- * @param addresses its own IP addresses, the source of witness probes
+ * @param assigned its own IP addresses
  */
 public record LinkInfo(
     String name,
@@ -31,13 +31,21 @@ public record LinkInfo(
     boolean noArp,
     String portOf,
     int mtu,
-    List<InetAddress> addresses) {
+    List<Assigned> assigned) {
   /** What the kernel calls the master of each port of Open vSwitch; always down, and no bridge. */
   private static final String OPEN_VSWITCH = "ovs-system";
 
   /** Copies the list. */
   public LinkInfo {
-    addresses = List.copyOf(addresses);
+    assigned = List.copyOf(assigned);
+  }
+
+  /** An address of an interface, and the length in bits of its subnet's prefix. */
+  public record Assigned(InetAddress address, int prefixLength) {}
+
+  /** Its own IP addresses without their subnets, the source of witness probes. */
+  public List<InetAddress> addresses() {
+    return assigned.stream().map(Assigned::address).toList();
   }
 
   /** There is no interface of this name. */

@@ -146,9 +146,9 @@ class LinkWatcherIT {
   void readsTheAddressesOfAnInterface() {
     near.ip("address", "add", "10.7.0.1/24", "dev", WATCHED);
 
-    List<InetAddress> addresses = near.call(() -> InterfaceFiles.addresses(WATCHED));
+    List<LinkInfo.Assigned> addresses = near.call(() -> InterfaceFiles.addresses(WATCHED));
 
-    assertThat(addresses).contains(InetAddress.ofLiteral("10.7.0.1"));
+    assertThat(addresses).contains(new LinkInfo.Assigned(InetAddress.ofLiteral("10.7.0.1"), 24));
     assertThat(near.call(() -> InterfaceFiles.addresses("missing"))).isEmpty();
   }
 

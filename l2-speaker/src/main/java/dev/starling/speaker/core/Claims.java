@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What changes for this speaker when the owners change: claims, releases, and why. */
@@ -64,7 +65,8 @@ final class Claims {
           owned.put(ip, service.linksOf(self));
           if (!self.equals(before.get(ip))) {
             String previous = before.getOrDefault(ip, ownership.lastOwnerBefore(ip));
-            FlightRecord.Cause cause = causeOf(previous, facts, gone, trigger);
+            FlightRecord.Cause cause =
+                causeOf(previous, facts, gone, trigger, of -> ownership.isCutOff(of, ip));
             String from = previous == null || previous.equals(self) ? "" : previous;
             claims
                 .computeIfAbsent(cause, _ -> new TreeMap<>(Comparator.naturalOrder()))
@@ -87,7 +89,8 @@ final class Claims {
       @Nullable String previous,
       SortedMap<String, NodeFacts> facts,
       SortedMap<String, Description> gone,
-      Trigger trigger) {
+      Trigger trigger,
+      Predicate<NodeFacts> cutOff) {
     if (trigger == Trigger.MERGE) {
       return FlightRecord.Cause.MERGE;
     }
@@ -104,7 +107,7 @@ final class Claims {
     if (of.draining()) {
       return FlightRecord.Cause.DRAIN;
     }
-    return of.settled() && of.usableLinks().isEmpty()
+    return of.settled() && (of.usableLinks().isEmpty() || cutOff.test(of))
         ? FlightRecord.Cause.LINK_LOST
         : FlightRecord.Cause.RETURN;
   }

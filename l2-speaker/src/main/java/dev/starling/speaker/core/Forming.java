@@ -74,7 +74,8 @@ final class Forming {
     facts.forEach(
         (name, of) -> {
           SortedSet<String> links = of.usableLinks().isEmpty() ? named : of.usableLinks();
-          hoped.put(name, new NodeFacts(name, of.member(), true, of.draining(), links));
+          hoped.put(
+              name, new NodeFacts(name, of.member(), true, of.draining(), links, of.lostSubnets()));
         });
     return hoped;
   }

@@ -1,5 +1,7 @@
 package dev.starling.speaker.core;
 
+import dev.starling.election.Subnet;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param witness whether there is somebody on it to ask whether it works
  * @param flaps how often its carrier came or went: tells a change shorter than a look
  * @param general whether it is meant where a service names no link: {@link ServicePlan#ANY_LINK}
- * @param addressed whether the node has an address on it, apart from link-local ones
+ * @param subnets those in which the node has an address on it
  */
 public record LinkState(
     String name,
@@ -26,7 +28,21 @@ public record LinkState(
     boolean witness,
     int flaps,
     boolean general,
-    boolean addressed) {
+    List<Subnet> subnets) {
+  /** Copies the list. */
+  public LinkState {
+    subnets = List.copyOf(subnets);
+  }
+
+  /** Whether the node has an address on it, apart from link-local ones. */
+  public boolean addressed() {
+    for (Subnet subnet : subnets) {
+      if (!subnet.first().address().isLinkLocalAddress()) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   /** Whether it may lead elsewhere than {@code before} did: the segment has to be told again. */
   boolean isOtherWireThan(LinkState before) {

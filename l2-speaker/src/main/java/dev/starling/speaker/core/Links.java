@@ -1,8 +1,10 @@
 package dev.starling.speaker.core;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.Subnet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -12,11 +14,15 @@ import org.jspecify.annotations.Nullable;
 /** The links of this node as they were last seen. */
 final class Links {
   private final SortedMap<String, LinkState> states = new TreeMap<>();
+  private final LostSubnets lost = new LostSubnets();
+  private List<ServicePlan> services = List.of();
   private SortedSet<String> named = new TreeSet<>();
 
   /** The services are those of {@code plan}. */
   void plan(Plan plan) {
     named = plan.links();
+    services = plan.services();
+    lost.update(all(), services);
   }
 
   /** The links that any service names, on any node. */
@@ -31,7 +37,19 @@ final class Links {
 
   /** Takes over what was seen of a link; what was known of it before, or null. */
   @Nullable LinkState put(LinkState link) {
-    return states.put(link.name(), link);
+    LinkState before = states.put(link.name(), link);
+    // One that no service is for was let go, and has not failed.
+    boolean meant = areNamed(link.name()) || (link.general() && areNamed(ServicePlan.ANY_LINK));
+    if (before != null && !link.usable() && meant) {
+      lost.failed(before);
+    }
+    lost.update(all(), services);
+    return before;
+  }
+
+  /** The subnets with service IPs that this node is cut off from. */
+  SortedSet<Subnet> lostSubnets() {
+    return lost.told();
   }
 
   void remove(String name) {

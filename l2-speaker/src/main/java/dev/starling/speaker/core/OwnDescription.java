@@ -3,6 +3,7 @@ package dev.starling.speaker.core;
 import static dev.starling.speaker.core.Instants.NEVER;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
 import java.util.Collection;
@@ -115,16 +116,20 @@ final class OwnDescription {
     wanted = now;
     SortedSet<String> kept = new TreeSet<>(effective.usableLinks());
     kept.retainAll(now.usableLinks());
+    SortedSet<Subnet> lost = new TreeSet<>(effective.lostSubnets());
+    lost.addAll(now.lostSubnets());
     effective =
         new Description(
-            effective.settled() && now.settled(), effective.draining() || calledOff, kept);
+            effective.settled() && now.settled(), effective.draining() || calledOff, kept, lost);
     tell(others, nowNanos);
     return true;
   }
 
   /** Nothing of what this speaker was is in effect until the others have confirmed it anew. */
   void startOver() {
-    effective = new Description(false, effective.draining(), effective.usableLinks());
+    effective =
+        new Description(
+            false, effective.draining(), effective.usableLinks(), effective.lostSubnets());
   }
 
   /** A new view: all of {@code others} are told again, and waited for if there is a reason. */

@@ -77,11 +77,13 @@ final class Ownership {
     SortedMap<ServiceIp, Wanted> before = wanted;
     SortedMap<ServiceIp, Wanted> next = new TreeMap<>();
     nodes = List.copyOf(new TreeSet<>(known));
+    SortedMap<ServiceIp, SortedSet<ServiceIp>> companions = plan.ipsByKey();
     for (ServicePlan service : plan.services()) {
       for (ServiceIp ip : service.ips()) {
-        Demand demand = new Demand(ip, service.eligibility());
         Wanted old = sameNodes ? before.get(ip) : null;
         ServiceIp key = service.keyOf(ip);
+        SortedSet<ServiceIp> with = companions.getOrDefault(key, Collections.emptySortedSet());
+        Demand demand = new Demand(ip, service.eligibility(), with);
         List<String> hashed =
             old != null && old.service().keyOf(ip).equals(key)
                 ? old.hashed()
@@ -178,6 +180,12 @@ final class Ownership {
           });
     }
     return linkless;
+  }
+
+  /** Whether {@code node} has lost the subnet of {@code ip}, or of an IP that goes with it. */
+  boolean isCutOff(NodeFacts node, ServiceIp ip) {
+    Wanted want = wanted.get(ip);
+    return want != null && want.demand().touches(node.lostSubnets());
   }
 
   /** How many IPs have no owner. */

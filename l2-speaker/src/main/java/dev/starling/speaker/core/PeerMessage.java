@@ -1,8 +1,12 @@
 package dev.starling.speaker.core;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -14,15 +18,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * What speakers tell one another above the membership. On the wire: version (1 byte, 1), kind (1
  * byte), sequence (8 bytes); a description goes on with the view it was sent in (creator's node and
- * incarnation, count: 8 bytes each), flags (1 byte: 1 settled, 2 draining, 4 established), the
- * number of links (1 byte), and for each link the length of its name (1 byte) and the name, in the
- * names' order; then the number of hardware addresses (1 byte) and these (6 bytes each), in order.
- * A relayed message has, after version and kind, its origin and its destination (node and
+ * incarnation, count: 8 bytes each), flags (1 byte: 1 settled, 2 draining, 4 established, 8 subnets
+ * follow), the number of links (1 byte), and for each link the length of its name (1 byte) and the
+ * name, in the names' order; then the number of hardware addresses (1 byte) and these (6 bytes
+ * each), in order; then, if it has lost any, the subnets in order up to the end, each as the number
+ * of its address's bytes (1 byte), the address, and the length of the prefix (1 byte).
+ *
+ * <p>A relayed message has, after version and kind, its origin and its destination (node and
  * incarnation: 8 bytes each), and then a whole message of one of the other kinds.
  */
 public sealed interface PeerMessage {
   /** Links in a description, and hardware addresses beside it, at most. */
   int LINKS_MAX = 64;
+
+  /** Lost subnets in a description, at most. */
+  int SUBNETS_MAX = 64;
 
   /** Bytes in the name of a link, at most: IFNAMSIZ less the final zero. */
   int LINK_NAME_MAX = 15;
@@ -92,6 +102,9 @@ public sealed interface PeerMessage {
     for (String link : links) {
       length += 1 + link.getBytes(StandardCharsets.UTF_8).length;
     }
+    for (Subnet subnet : description.lostSubnets()) {
+      length += 2 + subnet.first().address().getAddress().length;
+    }
     byte[] bytes = new byte[length];
     ByteBuffer out = header(bytes, 1, message.sequence());
     ViewId view = message.view();
@@ -100,7 +113,8 @@ public sealed interface PeerMessage {
     int flags =
         (description.settled() ? 1 : 0)
             | (description.draining() ? 2 : 0)
-            | (message.established() ? 4 : 0);
+            | (message.established() ? 4 : 0)
+            | (description.lostSubnets().isEmpty() ? 0 : 8);
     out.put((byte) flags).put((byte) links.size());
     for (String link : links) {
       byte[] name = link.getBytes(StandardCharsets.UTF_8);
@@ -109,6 +123,10 @@ public sealed interface PeerMessage {
     out.put((byte) message.macs().size());
     for (MacAddress mac : message.macs()) {
       out.putShort((short) (mac.value() >>> 32)).putInt((int) mac.value());
+    }
+    for (Subnet subnet : description.lostSubnets()) {
+      byte[] address = subnet.first().address().getAddress();
+      out.put((byte) address.length).put(address).put((byte) subnet.length());
     }
     return bytes;
   }
@@ -163,7 +181,7 @@ public sealed interface PeerMessage {
     var view = new ViewId(new MemberId(in.getLong(), in.getLong()), in.getLong());
     int flags = in.get();
     int count = in.get();
-    if ((flags & ~7) != 0 || count < 0 || count > LINKS_MAX) {
+    if ((flags & ~15) != 0 || count < 0 || count > LINKS_MAX) {
       return null;
     }
     SortedSet<String> links = new TreeSet<>();
@@ -181,17 +199,35 @@ public sealed interface PeerMessage {
       links.add(link);
     }
     SortedSet<MacAddress> macs = macs(in);
-    if (macs == null) {
+    SortedSet<Subnet> lost = subnets(in);
+    if (macs == null || lost == null) {
       return null;
     }
-    Description description = new Description((flags & 1) != 0, (flags & 2) != 0, links);
+    Description description = new Description((flags & 1) != 0, (flags & 2) != 0, links, lost);
     return new Described(sequence, view, description, (flags & 4) != 0, macs);
   }
 
   /* All that is left, or null if it is anything else. */
+  private static @Nullable SortedSet<Subnet> subnets(ByteBuffer in) {
+    SortedSet<Subnet> subnets = new TreeSet<>();
+    for (int i = 0; in.hasRemaining(); i++) {
+      byte[] address = new byte[Byte.toUnsignedInt(in.get())];
+      if (i == SUBNETS_MAX || in.remaining() <= address.length) {
+        return null;
+      }
+      int length = Byte.toUnsignedInt(in.get(address).get());
+      try {
+        subnets.add(new Subnet(new ServiceIp(InetAddress.getByAddress(address)), length));
+      } catch (UnknownHostException | IllegalArgumentException e) {
+        return null;
+      }
+    }
+    return subnets;
+  }
+
   private static @Nullable SortedSet<MacAddress> macs(ByteBuffer in) {
     int count = in.hasRemaining() ? in.get() : -1;
-    if (count < 0 || count > LINKS_MAX || in.remaining() != count * MacAddress.LENGTH) {
+    if (count < 0 || count > LINKS_MAX || in.remaining() < count * MacAddress.LENGTH) {
       return null;
     }
     SortedSet<MacAddress> macs = new TreeSet<>();

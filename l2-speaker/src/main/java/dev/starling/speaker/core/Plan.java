@@ -1,6 +1,7 @@
 package dev.starling.speaker.core;
 
 import dev.starling.election.Eligibility;
+import dev.starling.election.ServiceIp;
 import dev.starling.election.Terms;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -36,6 +38,23 @@ public record Plan(SortedSet<String> expected, List<ServicePlan> services, Strin
   /** One without a drain. */
   public Plan(SortedSet<String> expected, List<ServicePlan> services) {
     this(expected, services, "");
+  }
+
+  /** The IPs that are elected by each key. Services that share an IP have one key. */
+  SortedMap<ServiceIp, SortedSet<ServiceIp>> ipsByKey() {
+    SortedMap<ServiceIp, SortedSet<ServiceIp>> ips = new TreeMap<>();
+    for (ServicePlan service : services) {
+      if (service.key() != null) {
+        ips.merge(service.key(), service.ips(), Plan::union);
+      }
+    }
+    return ips;
+  }
+
+  private static SortedSet<ServiceIp> union(SortedSet<ServiceIp> one, SortedSet<ServiceIp> other) {
+    SortedSet<ServiceIp> both = new TreeSet<>(one);
+    both.addAll(other);
+    return both;
   }
 
   /** The names of all links that any service names, on any node. */

@@ -275,7 +275,10 @@ final class Roster {
       String node = nodeOf(member);
       if (node != null) {
         Description of = member.equals(self) ? own : descriptionOf(member);
-        facts.put(node, new NodeFacts(node, true, of.settled(), of.draining(), of.usableLinks()));
+        facts.put(
+            node,
+            new NodeFacts(
+                node, true, of.settled(), of.draining(), of.usableLinks(), of.lostSubnets()));
       }
     }
     return facts;

@@ -304,7 +304,8 @@ public final class Speaker {
     settling.update(complete, assured, nowNanos);
     departure.update(current.drain(), nowNanos);
     Description wanted =
-        new Description(settling.isSettled(), departure.isDraining(), links.told());
+        new Description(
+            settling.isSettled(), departure.isDraining(), links.told(), links.lostSubnets());
     boolean changed = own.describe(wanted, roster.others(), nowNanos);
     if (viewIsNew && !changed) {
       own.tell(roster.others(), nowNanos);

@@ -11,6 +11,7 @@ import dev.starling.arpndp.responder.WitnessProbe;
 import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.speaker.core.LinkState;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -213,7 +214,13 @@ final class Port {
         !questions(now, witnesses, now.addresses()).isEmpty(),
         now.carrierChanges(),
         wish.general(),
-        now.addresses().stream().anyMatch(address -> !address.isLinkLocalAddress()));
+        now.assigned().stream().map(Port::subnetOf).distinct().toList());
+  }
+
+  /* An IPv4-mapped address counts as IPv4, and may come with the length of an IPv6 prefix. */
+  private static Subnet subnetOf(LinkInfo.Assigned own) {
+    ServiceIp ip = new ServiceIp(own.address());
+    return new Subnet(ip, Math.clamp(own.prefixLength(), 0, ip.isIpv6() ? 128 : 32));
   }
 
   /** Answers for these from now on. */

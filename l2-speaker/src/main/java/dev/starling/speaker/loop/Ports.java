@@ -1,12 +1,12 @@
 package dev.starling.speaker.loop;
 
+import static java.util.Comparator.comparing;
+
 import dev.starling.arpndp.link.Link;
 import dev.starling.arpndp.link.LinkEnd;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.LinkWatcher;
-import dev.starling.arpndp.responder.Radar;
 import dev.starling.arpndp.responder.Responder;
-import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkState;
@@ -244,7 +244,7 @@ final class Ports {
   private Port create(String name) {
     Responder responder =
         new Responder(
-            outside.clock, permitUntilNanos, new LinkRadar(name), Responder.answerLimit());
+            outside.clock, permitUntilNanos, new LinkRadar(name, queue), Responder.answerLimit());
     return new Port(name, outside.opener, responder, this::linkEnded);
   }
 
@@ -271,7 +271,7 @@ final class Ports {
                   false,
                   0,
                   port.wish().general(),
-                  false)));
+                  List.of())));
     }
   }
 
@@ -292,7 +292,13 @@ final class Ports {
     lookForBarred();
     configure(port);
     outside.groups.keep(info, solicited.of(port), back);
-    tell(port);
+    if (told.isEmpty()) {
+      // Failures first, and nothing before all were seen: a start must not take an IP for one card
+      // that works, while the one with its subnet is down.
+      table.all().stream().sorted(comparing(each -> each.state().usable())).forEach(this::tell);
+    } else {
+      tell(port);
+    }
   }
 
   private void linkEnded(Link link, LinkEnd end, String detail) {
@@ -333,7 +339,8 @@ final class Ports {
     LinkState state = port.state();
     // Nothing is known of it until the watcher has looked.
     boolean unseen = !told.containsKey(port.name()) && !state.present() && !port.isSeen();
-    if (!unseen && !state.equals(told.put(port.name(), state))) {
+    boolean early = told.isEmpty() && !table.all().stream().allMatch(Port::isSeen);
+    if (!unseen && !early && !state.equals(told.put(port.name(), state))) {
       queue.post(new Event.LinkSeen(state));
     }
   }
@@ -371,23 +378,5 @@ final class Ports {
       lastGateways.put(link, now);
     }
     return lastGateways.getOrDefault(link, List.of());
-  }
-
-  private final class LinkRadar implements Radar {
-    private final String link;
-
-    private LinkRadar(String link) {
-      this.link = link;
-    }
-
-    @Override
-    public void foreignClaim(InetAddress ip, MacAddress claimant, boolean states) {
-      queue.offer(new Event.ForeignClaim(new ServiceIp(ip), link, claimant.toString(), states));
-    }
-
-    @Override
-    public void witnessHeard(InetAddress witness) {
-      queue.offer(new Event.WitnessHeard());
-    }
   }
 }

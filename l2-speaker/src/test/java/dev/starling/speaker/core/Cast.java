@@ -6,6 +6,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
@@ -23,6 +24,7 @@ final class Cast {
   static final long MILLI_NANOS = 1_000_000;
 
   static final String ETH0 = "eth0";
+  static final Subnet LAN = new Subnet(ServiceIp.of("10.0.0.0"), 16);
   static final Description GOOD = new Description(true, false, setOf(ETH0));
 
   /** What frames of the other members come from. */
@@ -71,7 +73,7 @@ final class Cast {
 
   static LinkState link(String name, boolean usable, boolean witness) {
     return new LinkState(
-        name, true, usable, usable, usable, "02:00:00:00:00:01", 2, witness, 0, false, false);
+        name, true, usable, usable, usable, "02:00:00:00:00:01", 2, witness, 0, false, List.of());
   }
 
   /** An IPv4 address for which the election prefers {@code order}, in this order. */

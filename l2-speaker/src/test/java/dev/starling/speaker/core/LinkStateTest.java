@@ -2,6 +2,7 @@ package dev.starling.speaker.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +41,7 @@ class LinkStateTest {
   void changeTooShortToBeSeenIsAFlap() {
     LinkState before = state("pucf a 1");
     var after =
-        new LinkState("eth0", true, true, true, true, before.mac(), 1, true, 2, false, false);
+        new LinkState("eth0", true, true, true, true, before.mac(), 1, true, 2, false, List.of());
     assertThat(after.changeFrom(before)).isEqualTo("flapped");
     assertThat(after.isOtherWireThan(before)).isTrue();
     assertThat(state("pucf a 1").isOtherWireThan(before)).isFalse();
@@ -53,7 +54,18 @@ class LinkStateTest {
     assertThat(state("puc- a 1").isNoNewsAfter(before)).isFalse();
     assertThat(state("pucf b 1").isNoNewsAfter(before)).isFalse();
     assertThat(
-            new LinkState("eth0", true, true, true, true, before.mac(), 1, false, 0, true, true)
+            new LinkState(
+                    "eth0",
+                    true,
+                    true,
+                    true,
+                    true,
+                    before.mac(),
+                    1,
+                    false,
+                    0,
+                    true,
+                    List.of(Cast.LAN))
                 .isNoNewsAfter(before))
         .isTrue();
   }
@@ -71,6 +83,6 @@ class LinkStateTest {
         true,
         0,
         false,
-        false);
+        List.of());
   }
 }

@@ -98,7 +98,17 @@ class LinksTest {
   private void see(String name, boolean usable, boolean general, boolean addressed) {
     links.put(
         new LinkState(
-            name, true, true, true, usable, null, name.hashCode(), true, 0, general, addressed));
+            name,
+            true,
+            true,
+            true,
+            usable,
+            null,
+            name.hashCode(),
+            true,
+            0,
+            general,
+            addressed ? List.of(Cast.LAN) : List.of()));
   }
 
   /** A service that node a is to have on some links, and node b on others. */

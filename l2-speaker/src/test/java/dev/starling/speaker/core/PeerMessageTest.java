@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,9 @@ class PeerMessageTest {
   /** Settled and draining, in an established group, on {@code eth0} and {@code lo}. */
   private static final String DESCRIBED =
       HEAD + "07 02 04 65746830 02 6c6f 02 020000000001 feffffffffff";
+
+  /** Settled, and cut off from 10.0.0.0/16. */
+  private static final String CUT_OFF = HEAD + "09 00 00 04 0a000000 10";
 
   private static final PeerMessage.Described MESSAGE =
       described(new Description(true, true, new TreeSet<>(List.of("lo", "eth0"))));
@@ -91,7 +95,7 @@ class PeerMessageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {APPLIED, DESCRIBED, RELAYED + APPLIED, RELAYED + DESCRIBED})
+  @ValueSource(strings = {APPLIED, DESCRIBED, CUT_OFF, RELAYED + APPLIED, RELAYED + DESCRIBED})
   void prefixIsNoMessage(String text) {
     byte[] whole = bytes(text);
     for (int length = 0; length < whole.length; length++) {
@@ -100,13 +104,13 @@ class PeerMessageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {APPLIED, DESCRIBED, RELAYED + APPLIED, RELAYED + DESCRIBED})
+  @ValueSource(strings = {APPLIED, DESCRIBED, CUT_OFF, RELAYED + APPLIED, RELAYED + DESCRIBED})
   void trailingByteIsNoMessage(String text) {
     assertThat(PeerMessage.parse(bytes(text + "00"))).isNull();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {APPLIED, DESCRIBED, RELAYED + APPLIED, RELAYED + DESCRIBED})
+  @ValueSource(strings = {APPLIED, DESCRIBED, CUT_OFF, RELAYED + APPLIED, RELAYED + DESCRIBED})
   void flippedBitGivesAnotherMessageOrNone(String text) {
     PeerMessage unchanged = PeerMessage.parse(bytes(text));
     for (int bit = 0; bit < bytes(text).length * 8; bit++) {
@@ -126,6 +130,12 @@ class PeerMessageTest {
         "01 ff 0102030405060708",
         RELAYED + RELAYED + APPLIED,
         HEAD + "08 00 00",
+        HEAD + "01 00 00 04 0a000000 10",
+        HEAD + "09 00 00 04 0a000001 10",
+        HEAD + "09 00 00 04 0a000000 21",
+        HEAD + "09 00 00 03 0a0000 10",
+        HEAD + "09 00 00 10 00000000000000000000ffff0a000000 10",
+        CUT_OFF + "04 0a000000 10",
         HEAD + "80 00 00",
         HEAD + "01 ff",
         HEAD + "01 80",
@@ -192,6 +202,17 @@ class PeerMessageTest {
     var message = new PeerMessage.Relayed(new MemberId(1, 2), new MemberId(3, 4), MESSAGE);
     assertThat(PeerMessage.encode(message)).isEqualTo(bytes(RELAYED + DESCRIBED));
     assertThat(PeerMessage.parse(bytes(RELAYED + DESCRIBED))).isEqualTo(message);
+  }
+
+  @Test
+  void lostSubnetsHaveTheseBytes() {
+    var lost = new TreeSet<>(List.of(Cast.LAN, Subnet.ALL_IPV6));
+    var of = new Description(true, false, new TreeSet<>(), lost);
+    var message =
+        new PeerMessage.Described(MESSAGE.sequence(), MESSAGE.view(), of, false, new TreeSet<>());
+    byte[] bytes = bytes(CUT_OFF + "10" + "00".repeat(16) + "00");
+    assertThat(PeerMessage.encode(message)).isEqualTo(bytes);
+    assertThat(PeerMessage.parse(bytes)).isEqualTo(message);
   }
 
   private static PeerMessage.Described described(Description description) {

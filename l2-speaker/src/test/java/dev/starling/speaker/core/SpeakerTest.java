@@ -34,7 +34,7 @@ class SpeakerTest {
   private static final Plan ON_ETH1 =
       plan(PLAN.expected(), Cast.serviceOn(setOf("eth1"), false, OURS, THEIRS));
   private static final LinkState GONE =
-      new LinkState(ETH0, false, false, false, false, null, 0, false, 0, false, false);
+      new LinkState(ETH0, false, false, false, false, null, 0, false, 0, false, List.of());
   private static final String MAC = "02:00:00:00:00:99";
 
   @Test
@@ -114,7 +114,17 @@ class SpeakerTest {
     hand.step(
         new Event.LinkSeen(
             new LinkState(
-                ETH0, true, true, true, true, "02:00:00:00:00:01", 2, true, 0, true, true)));
+                ETH0,
+                true,
+                true,
+                true,
+                true,
+                "02:00:00:00:00:01",
+                2,
+                true,
+                0,
+                true,
+                List.of(Cast.LAN))));
     assertThat(hand.notes(Note.LinkChanged.class)).isEmpty();
     assertThat(hand.last)
         .as("but to the others")
@@ -139,7 +149,7 @@ class SpeakerTest {
     Hand hand = Hand.settled(PLAN, "a", "b", "c");
     hand.step(
         new Event.LinkSeen(
-            new LinkState(ETH0, true, true, true, true, MAC, 2, true, 0, false, false)));
+            new LinkState(ETH0, true, true, true, true, MAC, 2, true, 0, false, List.of())));
     assertThat(hand.last.getFirst()).isEqualTo(announce(ETH0, OURS));
   }
 

@@ -33,7 +33,7 @@ final class FakeOpener implements LinkOpener {
         false,
         "",
         1500,
-        List.of(InetAddress.ofLiteral("192.0.2.1")));
+        List.of(new LinkInfo.Assigned(InetAddress.ofLiteral("192.0.2.1"), 24)));
   }
 
   @Override

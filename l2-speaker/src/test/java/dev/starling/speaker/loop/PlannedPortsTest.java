@@ -36,7 +36,8 @@ class PlannedPortsTest extends PortsCase {
     configure(service, "^veth");
     assertThat(ports.names()).containsExactly("eth0", "eth1");
     ports.seen(UP);
-    assertThat(links()).singleElement().satisfies(link -> assertThat(link.general()).isTrue());
+    ports.seen(FakeOpener.up("eth1"));
+    assertThat(links()).hasSize(2).allMatch(link -> link.general());
 
     interfaces.remove("eth1");
     interfaces.add("eth2");
@@ -140,7 +141,7 @@ class PlannedPortsTest extends PortsCase {
     answers.put("eth0", ips);
     table.publish(answers);
     ports.seen(UP);
-    List<InetAddress> kept = List.of(InetAddress.ofLiteral("192.0.2.80"));
+    var kept = List.of(new LinkInfo.Assigned(InetAddress.ofLiteral("192.0.2.80"), 32));
     ports.seen(
         new LinkInfo(
             "kube-dummy-if", true, 8, true, true, 1, FakeOpener.MAC, true, "", 1500, kept));

@@ -241,6 +241,6 @@ class PortTest {
   private static LinkInfo change(
       LinkInfo info, boolean up, boolean carrier, int index, MacAddress mac) {
     return new LinkInfo(
-        info.name(), true, index, up, carrier, 2, mac, false, "", 1500, info.addresses());
+        info.name(), true, index, up, carrier, 2, mac, false, "", 1500, info.assigned());
   }
 }

@@ -218,4 +218,14 @@ class PortsTest extends PortsCase {
     ports.tick();
     assertThat(links()).allMatch(LinkState::witness);
   }
+
+  @Test
+  void atTheStartTheCoreHearsOfNoLinkThatWorksBeforeThoseThatDoNot() throws InterruptedException {
+    ports.configure(Intent.of(Configs.of(Configs.THREE.replace("[eth0]", "[eth0, eth1]"))));
+    ports.seen(UP);
+    ports.tick();
+    ports.seen(LinkInfo.absent("eth1"));
+
+    assertThat(links()).extracting(LinkState::name).containsExactly("eth1", "eth0");
+  }
 }

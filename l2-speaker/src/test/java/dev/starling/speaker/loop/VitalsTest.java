@@ -116,7 +116,7 @@ class VitalsTest {
     ports.configure(Intent.of(Configs.of(Configs.THREE)));
     LinkInfo up = FakeOpener.up("eth0");
     ports.seen(
-        new LinkInfo("eth0", true, 7, true, true, 1, up.mac(), false, "br0", 1500, up.addresses()));
+        new LinkInfo("eth0", true, 7, true, true, 1, up.mac(), false, "br0", 1500, up.assigned()));
     loop.turn();
 
     assertThat(vitals.health().ok()).isTrue();

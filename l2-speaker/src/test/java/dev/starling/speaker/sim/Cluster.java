@@ -179,7 +179,8 @@ final class Cluster {
     node.linkUp = usable;
     String mac = segment.macOf(node.index);
     var state =
-        new LinkState(SimNode.LINK, true, usable, usable, usable, mac, 2, true, 0, false, false);
+        new LinkState(
+            SimNode.LINK, true, usable, usable, usable, mac, 2, true, 0, false, List.of());
     whenAwake(node, () -> step(node, new Event.LinkSeen(state)));
   }
 

@@ -1,0 +1,58 @@
+package dev.starling.election;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.SortedSet;
+
+/**
+ * The addresses that share a prefix (RFC 4632, RFC 4291 section 2.3).
+ *
+ * @param first the lowest of them
+ * @param length of the prefix, in bits
+ */
+public record Subnet(ServiceIp first, int length) implements Comparable<Subnet> {
+  /** Every IPv6 address. */
+  public static final Subnet ALL_IPV6 = new Subnet(ServiceIp.of("::"), 0);
+
+  /**
+   * Takes any address of the subnet for {@code first}.
+   *
+   * @throws IllegalArgumentException if the address has no prefix of that length
+   */
+  public Subnet {
+    byte[] bytes = first.address().getAddress();
+    if (length < 0 || length > bytes.length * Byte.SIZE) {
+      throw new IllegalArgumentException("no subnet: " + first + "/" + length);
+    }
+    for (int bit = length; bit < bytes.length * Byte.SIZE; bit++) {
+      bytes[bit / Byte.SIZE] &= (byte) ~(0x80 >> bit % Byte.SIZE);
+    }
+    try {
+      first = new ServiceIp(InetAddress.getByAddress(bytes));
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("an InetAddress is 4 or 16 bytes long", e);
+    }
+  }
+
+  /** Whether {@code ip} is one of them. Allocates nothing. */
+  public boolean contains(ServiceIp ip) {
+    return first.isIpv6() == ip.isIpv6() && first.commonPrefixLength(ip) >= length;
+  }
+
+  /** Whether one of {@code ips}, which are in their natural order, is one of them. */
+  boolean containsAny(SortedSet<ServiceIp> ips) {
+    SortedSet<ServiceIp> from = ips.tailSet(first);
+    return !from.isEmpty() && contains(from.first());
+  }
+
+  @Override
+  public int compareTo(Subnet other) {
+    int byAddress = first.compareTo(other.first);
+    return byAddress != 0 ? byAddress : Integer.compare(length, other.length);
+  }
+
+  @Override
+  public String toString() {
+    return first + "/" + length;
+  }
+}
