@@ -26,6 +26,7 @@ final class Assurance {
   private long lastCallNanos = NEVER;
   private boolean called;
   private boolean farewell;
+  private boolean doubts;
 
   /** What the group looks like to one who may be alone. */
   record Company(boolean alone, boolean pair, boolean someoneDraining) {}
@@ -57,6 +58,11 @@ final class Assurance {
     return witness.answers();
   }
 
+  /** Whether it is alone, and may claim on links without a witness only. */
+  boolean doubtsWitnessedLinks() {
+    return doubts;
+  }
+
   /** Whether one who is alone may claim. */
   boolean isAssured() {
     return witness.answers() && called;
@@ -80,6 +86,7 @@ final class Assurance {
     for (String link : witness.update(needed, links, nowNanos)) {
       effects.add(new Effect.AskWitness(link));
     }
+    doubts = company.alone() && witness.verdict() == Witness.Verdict.UNWITNESSED;
     if (!company.alone() || !witness.answers()) {
       lastCallNanos = NEVER;
     } else if (lastCallNanos == NEVER) {

@@ -2,6 +2,7 @@ package dev.starling.speaker.core;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.Subnet;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -17,6 +18,7 @@ final class Links {
   private final LostSubnets lost = new LostSubnets();
   private List<ServicePlan> services = List.of();
   private SortedSet<String> named = new TreeSet<>();
+  private boolean doubtsWitnessed;
 
   /** The services are those of {@code plan}. */
   void plan(Plan plan) {
@@ -50,6 +52,26 @@ final class Links {
   /** The subnets with service IPs that this node is cut off from. */
   SortedSet<Subnet> lostSubnets() {
     return lost.told();
+  }
+
+  /**
+   * Whether those with a witness are not to be answered on, though they are usable.
+   *
+   * @return the names that stand for a link which is no longer doubted
+   */
+  List<String> doubtWitnessed(boolean doubts) {
+    boolean ends = doubtsWitnessed && !doubts;
+    doubtsWitnessed = doubts;
+    List<String> back = new ArrayList<>();
+    for (LinkState link : states.values()) {
+      if (ends && link.usable() && link.witness()) {
+        back.add(link.name());
+        if (link.general()) {
+          back.add(ServicePlan.ANY_LINK);
+        }
+      }
+    }
+    return back;
   }
 
   void remove(String name) {
@@ -101,10 +123,10 @@ final class Links {
     SortedSet<String> told = new TreeSet<>();
     for (LinkState link : states.values()) {
       boolean meant = !link.general() || areNamed(link.name()) || (unnamed && link.addressed());
-      if (link.usable() && meant && PeerMessage.isLinkName(link.name())) {
+      if (serves(link) && meant && PeerMessage.isLinkName(link.name())) {
         told.add(link.name());
       }
-      if (link.usable() && link.general()) {
+      if (serves(link) && link.general()) {
         told.add(ServicePlan.ANY_LINK);
       }
     }
@@ -118,13 +140,17 @@ final class Links {
       SortedSet<String> links = new TreeSet<>();
       for (LinkState link : states.values()) {
         boolean meant = name.equals(ServicePlan.ANY_LINK) ? link.general() : isIt(link, name);
-        if (meant && link.usable()) {
+        if (meant && serves(link)) {
           links.add(link.name());
         }
       }
       behind.put(name, links);
     }
     return behind;
+  }
+
+  private boolean serves(LinkState link) {
+    return link.usable() && !(doubtsWitnessed && link.witness());
   }
 
   private static boolean isIt(LinkState link, String name) {

@@ -198,6 +198,14 @@ final class Ownership {
     return lastBefore.get(ip);
   }
 
+  /** The IPs that {@code node} would answer for on a link of this name. */
+  List<ServiceIp> wantedOn(String node, String link) {
+    return wanted.values().stream()
+        .filter(want -> want.service().linksOf(node).contains(link))
+        .map(Wanted::ip)
+        .toList();
+  }
+
   @Nullable ServicePlan serviceOf(ServiceIp ip) {
     Wanted known = wanted.get(ip);
     return known == null ? null : known.service();

@@ -9,6 +9,7 @@ package dev.starling.speaker.core;
  * @param replaced whether a younger speaker runs under the same node name
  * @param elsewhere how many IPs are not claimed because somebody outside of the group answers
  * @param hailing whether it is alone and gives whoever is missing the time to answer
+ * @param doubts whether it is alone, and silent on the links that have a witness
  */
 record Situation(
     Standing standing,
@@ -18,6 +19,7 @@ record Situation(
     int unconfirmed,
     boolean permitHeld,
     boolean hailing,
+    boolean doubts,
     boolean replaced,
     int elsewhere) {
   SpeakerState state() {
@@ -48,16 +50,17 @@ record Situation(
                   : confirming
                       ? "waiting for " + unconfirmed + " members to confirm"
                       : "waiting for the other expected speakers";
-      case ACTIVE ->
-          standing.majority()
-              ? "majority"
-              : elsewhere == 0
-                  ? "no majority"
-                  : "no majority; others on this segment answer for " + elsewhere + " IPs";
+      case ACTIVE -> standing.majority() ? "majority" : whyWithoutMajority();
       case YIELDING -> "a larger group was heard and is being joined";
       case ISOLATED -> "alone, and the witness does not answer";
       case LOCAL_STALL -> "not confirmed by enough observers lately";
       case DRAINING -> departure.words();
     };
+  }
+
+  private String whyWithoutMajority() {
+    return "no majority"
+        + (doubts ? "; the witness does not answer: silent on its link" : "")
+        + (elsewhere == 0 ? "" : "; others on this segment answer for " + elsewhere + " IPs");
   }
 }

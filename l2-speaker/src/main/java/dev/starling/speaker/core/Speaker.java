@@ -295,6 +295,10 @@ public final class Speaker {
             roster.expectedMembers() == 2,
             roster.isSomeoneDraining());
     assurance.update(company, links.all(), nowNanos).forEach(out::send);
+    // What was claimed on other links meanwhile may be somebody else's on this one.
+    for (String link : links.doubtWitnessed(assurance.doubtsWitnessedLinks())) {
+      holdings.wire().askAnew(holdings.ownership().wantedOn(node, link));
+    }
   }
 
   private void describe(Plan current, View view, long nowNanos, StepEffects out) {
@@ -383,6 +387,7 @@ public final class Speaker {
         own.unconfirmed(),
         assurance.permitHeld(),
         assurance.isHailing(),
+        assurance.doubtsWitnessedLinks(),
         roster.isReplaced(),
         holdings.wire().held());
   }

@@ -176,6 +176,12 @@ final class WireCheck {
     }
   }
 
+  /** What was found out of {@code ips} counts no longer. */
+  void askAnew(List<ServiceIp> ips) {
+    ips.stream().map(ip -> checks.get(ip)).filter(Objects::nonNull).forEach(this::restart);
+    changes++;
+  }
+
   /** Begins an election: whatever is not named to {@link #admits} until the end is forgotten. */
   void begin() {
     round++;

@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * Whether somebody outside of the group says that this node's link works: asked only while this
- * speaker is alone, or about to be. A link that has no witness speaks for itself with its carrier.
+ * speaker is alone, or about to be. A link that has no witness speaks for itself with its carrier,
+ * and for no other.
  */
 final class Witness {
   /** Between two questions. */
@@ -14,24 +15,26 @@ final class Witness {
   /** How long an answer counts. */
   static final long FRESH_NANOS = 350_000_000L;
 
-  /** How long the first answer may take: one question may get lost on the way. */
-  static final long PATIENCE_NANOS = 150_000_000L;
-
-  private enum State {
-    IDLE,
-    ASKING,
-    ANSWERING,
-    SILENT
+  /** Which links are known to work. */
+  enum Verdict {
+    NONE,
+    /** Those without a witness; there are others, whose witness does not answer. */
+    UNWITNESSED,
+    ALL
   }
 
-  private State state = State.IDLE;
-  private long askedSinceNanos;
+  private Verdict verdict = Verdict.NONE;
+  private boolean asking;
   private long nextAskNanos;
   private long heardNanos;
   private boolean heard;
 
   boolean answers() {
-    return state == State.ANSWERING;
+    return verdict != Verdict.NONE;
+  }
+
+  Verdict verdict() {
+    return verdict;
   }
 
   void heard(long nowNanos) {
@@ -47,16 +50,16 @@ final class Witness {
    */
   List<String> update(boolean needed, Collection<LinkState> links, long nowNanos) {
     if (!needed) {
-      state = State.IDLE;
+      verdict = Verdict.NONE;
+      asking = false;
       heard = false;
       return List.of();
     }
-    if (state == State.IDLE) {
-      state = State.ASKING;
-      askedSinceNanos = nowNanos;
+    if (!asking) {
+      asking = true;
       nextAskNanos = nowNanos;
     }
-    judge(links, nowNanos);
+    verdict = judge(links, nowNanos);
     if (!Instants.hasCome(nextAskNanos, nowNanos)) {
       return List.of();
     }
@@ -65,19 +68,17 @@ final class Witness {
   }
 
   long deadlineNanos() {
-    return state == State.IDLE ? Instants.NEVER : nextAskNanos;
+    return asking ? nextAskNanos : Instants.NEVER;
   }
 
-  private void judge(Collection<LinkState> links, long nowNanos) {
-    boolean speaksForItself = links.stream().anyMatch(l -> l.usable() && !l.witness());
+  /* One answer counts for all links: witnesses that the settings name are asked on each. */
+  private Verdict judge(Collection<LinkState> links, long nowNanos) {
+    boolean unwitnessed = links.stream().anyMatch(l -> l.usable() && !l.witness());
+    boolean witnessed = links.stream().anyMatch(l -> l.usable() && l.witness());
     boolean fresh = heard && nowNanos - heardNanos <= FRESH_NANOS;
-    boolean usable = links.stream().anyMatch(LinkState::usable);
-    if (usable && (speaksForItself || fresh)) {
-      state = State.ANSWERING;
-    } else if (!usable || nowNanos - askedSinceNanos > PATIENCE_NANOS) {
-      state = State.SILENT;
-    } else {
-      state = State.ASKING;
+    if (witnessed ? fresh : unwitnessed) {
+      return Verdict.ALL;
     }
+    return unwitnessed ? Verdict.UNWITNESSED : Verdict.NONE;
   }
 }

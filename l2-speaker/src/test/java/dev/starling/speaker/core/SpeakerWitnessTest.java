@@ -1,0 +1,47 @@
+package dev.starling.speaker.core;
+
+import static dev.starling.speaker.core.Cast.ETH0;
+import static dev.starling.speaker.core.Cast.setOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The last of two, whose first link has a witness that is silent, and whose second has none. */
+class SpeakerWitnessTest {
+  private static final ServiceIp IP = Cast.ipOf("b", "a");
+  private static final ServicePlan ON_BOTH = Cast.serviceOn(setOf(ETH0, "eth1"), false, IP);
+
+  private final Hand hand = Hand.settled(Cast.plan(setOf("a", "b"), ON_BOTH), "a", "b");
+
+  @BeforeEach
+  void isLeftAlone() {
+    hand.step(new Event.LinkSeen(Cast.link("eth1", true, false)));
+    hand.confirmAll();
+    hand.step(new Event.ViewInstalled(Cast.view(2, "a")));
+    hand.runMillis(2000);
+  }
+
+  @Test
+  void itAnswersOnTheSecondOnlyAndSaysWhy() {
+    assertThat(hand.answers).containsOnlyKeys("eth1");
+    assertThat(hand.status().why()).contains("the witness does not answer");
+  }
+
+  @Test
+  void whenTheWitnessAnswersItAsksOnTheFirstBeforeItClaimsThere() {
+    hand.step(new Event.WitnessHeard());
+    assertThat(hand.answered()).isEmpty();
+    assertThat(hand.last).contains(new Effect.Ask(ETH0, List.of(IP)));
+    hand.runMillis(30);
+    assertThat(hand.answers).containsOnlyKeys(ETH0, "eth1");
+  }
+
+  @Test
+  void theLossOfTheFirstTakesNothingFromTheSecond() {
+    hand.step(new Event.LinkSeen(Cast.link(ETH0, false, true)));
+    assertThat(hand.answers).containsOnlyKeys("eth1");
+  }
+}
