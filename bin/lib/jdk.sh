@@ -2,6 +2,8 @@
 find_jdk() {
   local jdk
   for jdk in "${JAVA_HOME:-}" /usr/lib/jvm/*25*; do
+    # Without JAVA_HOME this would try /bin/javac, which may well be of 25.
+    [[ -n $jdk ]] || continue
     if [[ -x "$jdk/bin/javac" && "$("$jdk/bin/javac" -version 2>&1)" == "javac 25"* ]]; then
       export JAVA_HOME="$jdk"
       return 0
