@@ -73,6 +73,13 @@ class KubeScaleIT extends SpeakersCase {
     return usual.withLauncher(ImageLauncher.in(folder));
   }
 
+  /** As in a Pod: to read a kubeconfig takes classes that the image's AOT cache does not have. */
+  @Override
+  String grantAccess() throws IOException {
+    ImageLauncher.admit(folder, plane, plane.token(Installation.NAMESPACE, ACCOUNT));
+    return "";
+  }
+
   @BeforeAll
   final void fill() throws IOException {
     cluster.pool("[%s, 10.78.0.0/16]".formatted(Workload.POOL.replaceAll("[\\[\\]]", "")));

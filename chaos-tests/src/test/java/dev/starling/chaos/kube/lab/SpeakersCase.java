@@ -46,6 +46,9 @@ abstract class SpeakersCase {
   /** The name of the API server's machine. */
   static final String CONTROL = "control";
 
+  /** The speakers' ServiceAccount. */
+  static final String ACCOUNT = "starling-speaker";
+
   /** For a speaker that was told to end. */
   static final Duration END_LIMIT = Duration.ofSeconds(8);
 
@@ -89,15 +92,15 @@ abstract class SpeakersCase {
     cluster = new Cluster(plane, lab.plan());
     MetalLbObjects.define(plane.kubectl());
     cluster.create(home, lab.files().firstKey());
-    Path kubeconfig = plane.kubeconfig(Installation.NAMESPACE, "starling-speaker");
+    String access = grantAccess();
     for (String node : lab.plan().nodes()) {
       SpeakerSettings settings = lab.files().settings(node);
       lab.files()
           .configure(
               node,
               settings.inKubernetes(
-                  "{kubeconfig: %s, namespace: %s, drainAnnotation: %s%s}"
-                      .formatted(kubeconfig, Installation.NAMESPACE, DRAIN, moreOf(node))));
+                  "{%snamespace: %s, drainAnnotation: %s%s}"
+                      .formatted(access, Installation.NAMESPACE, DRAIN, moreOf(node))));
     }
     lab.startSpeakers();
     lab.awaitJoined();
@@ -107,6 +110,11 @@ abstract class SpeakersCase {
   /** The lab of this class, from that of most. */
   LabSetup setup(LabSetup usual) throws IOException, InterruptedException {
     return usual;
+  }
+
+  /** Lets the speakers reach the API server; returns the settings for it, each before a comma. */
+  String grantAccess() throws IOException {
+    return "kubeconfig: %s, ".formatted(plane.kubeconfig(Installation.NAMESPACE, ACCOUNT));
   }
 
   /** More settings of the section {@code kubernetes} for a node's speaker, after a comma. */
