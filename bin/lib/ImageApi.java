@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.concurrent.Executors;
+import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
@@ -60,6 +61,13 @@ private void answer(HttpExchange exchange) throws IOException {
       Thread.sleep(WATCH);
     } else if (!Files.exists(file)) {
       finish(exchange, 404, "{\"kind\":\"Status\",\"code\":404}".getBytes());
+    } else if (name.endsWith("services") || name.endsWith("endpointslices")) {
+      // As a real one sends its long lists.
+      exchange.getResponseHeaders().set("Content-Encoding", "gzip");
+      exchange.sendResponseHeaders(200, 0);
+      try (OutputStream out = new GZIPOutputStream(exchange.getResponseBody())) {
+        Files.copy(file, out);
+      }
     } else {
       finish(exchange, 200, Files.readAllBytes(file));
     }

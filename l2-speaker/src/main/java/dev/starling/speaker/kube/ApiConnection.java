@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.zip.GZIPInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ApiConnection implements AutoCloseable {
   private static final int REFUSAL_BYTES = 8 << 10;
+  private static final int PACKED_BYTES = 8 << 10;
+  private static final String GZIP = "gzip";
   private static final int CAUSES_MAX = 10;
   private static final String CERTIFICATE = "-----BEGIN CERTIFICATE-----";
   static final String RETRY_AFTER = "Retry-After";
@@ -168,7 +171,8 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * The body of the answer to a GET. To be closed.
+   * The body of the answer to a GET. To be closed. One that has an end may come packed: the JVM
+   * unpacks much faster than it decrypts (decision 9).
    *
    * @param silenceMillis how long it may fall silent
    * @param wholeMillis how long it may take until its end; 0 for ever
@@ -183,14 +187,24 @@ public final class ApiConnection implements AutoCloseable {
             .newHttpRequestBuilder()
             .uri(uri(path))
             .header("Accept", "application/json")
+            .header("Accept-Encoding", wholeMillis == 0 ? "identity" : GZIP)
             .timeout(times.answer(), TimeUnit.MILLISECONDS)
             .build();
     HttpResponse<AsyncBody> response = send(request, stream);
     if (response.isSuccessful()) {
-      return stream;
+      return GZIP.equals(response.header("Content-Encoding")) ? unpacked(stream) : stream;
     }
     try (stream) {
       throw new RefusedException(refusal(response, stream));
+    }
+  }
+
+  private static InputStream unpacked(ChunkStream stream) throws IOException {
+    try {
+      return new GZIPInputStream(stream, PACKED_BYTES);
+    } catch (IOException e) {
+      stream.close();
+      throw e;
     }
   }
 

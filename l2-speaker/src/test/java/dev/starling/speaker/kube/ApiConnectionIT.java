@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,22 @@ class ApiConnectionIT {
 
     Files.writeString(token, "good");
     assertThat(read(PATH)).isEqualTo("nodes");
+  }
+
+  @Test
+  void aListIsAskedForPackedAndIsReadUnpacked() throws IOException {
+    server.answer(
+        PATH,
+        exchange -> {
+          String asked = "asked for " + exchange.getRequestHeaders().getFirst("Accept-Encoding");
+          exchange.getResponseHeaders().set("Content-Encoding", "gzip");
+          exchange.sendResponseHeaders(200, 0);
+          try (var out = new GZIPOutputStream(exchange.getResponseBody())) {
+            out.write(asked.getBytes(StandardCharsets.UTF_8));
+          }
+          return true;
+        });
+    assertThat(read(PATH)).isEqualTo("asked for gzip");
   }
 
   @Test
