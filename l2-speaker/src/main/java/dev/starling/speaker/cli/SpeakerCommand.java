@@ -4,6 +4,7 @@ import dev.starling.speaker.log.LogFormat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -17,6 +18,24 @@ final class SpeakerCommand implements Command {
 
   SpeakerCommand(SpeakerProcess process) {
     this.process = process;
+  }
+
+  /**
+   * The options of {@code speaker --config /FILE [--log-format json]}, as supervisors start it;
+   * null for any other line. This spares a start picocli, whose classes are too old for the AOT
+   * cache.
+   */
+  static @Nullable SpeakerOptions usual(List<String> line) {
+    if (line.size() < 3
+        || !line.subList(0, 2).equals(List.of("speaker", "--config"))
+        || !line.get(2).startsWith("/")) {
+      return null;
+    }
+    List<String> rest = line.subList(3, line.size());
+    boolean json = rest.equals(List.of("--log-format", "json"));
+    return json || rest.isEmpty()
+        ? new SpeakerOptions(Path.of(line.get(2)), json ? LogFormat.JSON : LogFormat.TEXT, "info")
+        : null;
   }
 
   @Override

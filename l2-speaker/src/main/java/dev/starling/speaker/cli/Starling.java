@@ -10,6 +10,7 @@ import picocli.CommandLine.ParseResult;
 /** The command {@code starling}. */
 public final class Starling {
   private final List<Command> commands;
+  private final SpeakerProcess process;
   private final String version;
 
   /**
@@ -20,6 +21,7 @@ public final class Starling {
    * @param version what {@code --version} prints
    */
   public Starling(SpeakerProcess process, KeyCheck keyCheck, String version) {
+    this.process = process;
     this.version = version;
     this.commands =
         List.of(
@@ -32,6 +34,11 @@ public final class Starling {
 
   /** Runs the command line and returns the exit code. */
   public int run(Console console, String... arguments) {
+    SpeakerOptions usual = SpeakerCommand.usual(List.of(arguments));
+    return usual == null ? parseAndRun(console, arguments) : process.run(usual);
+  }
+
+  private int parseAndRun(Console console, String... arguments) {
     CommandSpec root = spec("starling");
     root.usageMessage().header("Layer-2 failover for service IPs.");
     for (Command command : commands) {

@@ -120,6 +120,14 @@ class StarlingTest {
             new SpeakerOptions(Path.of("b.yaml"), LogFormat.JSON, "debug"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", " --log-format json", " --log-format json --log-level warn"})
+  void theUsualLineMeansWhatItsOtherSpellingDoes(String rest) {
+    assertThat(run(("speaker --config /a.yaml" + rest).split(" "))).isEqualTo(7);
+    assertThat(run(("speaker -c /a.yaml" + rest).split(" "))).isEqualTo(7);
+    assertThat(started).hasSize(2).containsOnly(started.getLast());
+  }
+
   @Test
   void aGoodFileIsSummedUp() throws IOException {
     Path file = file("good-key");
