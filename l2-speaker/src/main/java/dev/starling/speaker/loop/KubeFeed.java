@@ -76,6 +76,7 @@ final class KubeFeed {
    * @param expect takes the other speakers
    * @param configure takes the rest
    * @param begin is called once, after the first of both, when this speaker is one of the cluster's
+   * @param located takes where all speakers are said to be, this one too
    * @param records takes who announces what, for the API server
    * @param broken hears of mistakes of ours
    */
@@ -83,6 +84,7 @@ final class KubeFeed {
       Consumer<List<Peer>> expect,
       Consumer<Intent> configure,
       Runnable begin,
+      Consumer<List<dev.starling.speaker.kube.model.Peer>> located,
       Records records,
       Consumer<Throwable> broken) {}
 
@@ -218,6 +220,7 @@ final class KubeFeed {
       return;
     }
     Resolution resolved = Resolver.resolve(known, rules(kubernetes), config.node());
+    targets.located.accept(resolved.peers());
     Planned next =
         Planner.plan(
             resolved,

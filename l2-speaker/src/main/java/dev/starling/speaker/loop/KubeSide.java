@@ -57,13 +57,19 @@ final class KubeSide implements AutoCloseable {
    *
    * @param broken hears of mistakes of ours
    */
-  KubeSide(SpeakerConfig config, Targets targets, Consumer<Throwable> broken) {
+  KubeSide(
+      SpeakerConfig config, Targets targets, Renumbering renumbering, Consumer<Throwable> broken) {
     this.broken = broken;
     feed =
         new KubeFeed(
             config,
             new KubeFeed.Targets(
-                targets.expect, targets.configure, targets.begin, new Recorder(), broken),
+                targets.expect,
+                targets.configure,
+                targets.begin,
+                renumbering::look,
+                new Recorder(),
+                broken),
             planning,
             System::nanoTime);
   }

@@ -62,7 +62,11 @@ final class RunningSpeaker {
 
   /** Joins the group and opens the links, in the background. */
   private RunningSpeaker(
-      SpeakerConfig config, Keyring keys, Identity identity, LastResort lastResort) {
+      SpeakerConfig config,
+      Keyring keys,
+      Identity identity,
+      LastResort lastResort,
+      Runnable restart) {
     this.lastResort = lastResort;
     queue = new EventQueue(System::nanoTime, lastResort);
     membership = membership(config, keys, new MembershipEvents(queue));
@@ -98,7 +102,10 @@ final class RunningSpeaker {
     } else {
       kube =
           new KubeSide(
-              config, new KubeSide.Targets(membership::expect, links::configure, join), lastResort);
+              config,
+              new KubeSide.Targets(membership::expect, links::configure, join),
+              new Renumbering(config.node(), config.bind(), ip -> bindLink(ip) != null, restart),
+              lastResort);
     }
   }
 
@@ -106,16 +113,18 @@ final class RunningSpeaker {
    * Starts a speaker.
    *
    * @param first what {@code source} has given
+   * @param restart asks for the end of the process, where only a new one can go on
    */
   static RunningSpeaker start(
       FileSource source,
       FileSource.Outcome.Applied first,
       Identity identity,
-      LastResort lastResort) {
+      LastResort lastResort,
+      Runnable restart) {
     SpeakerConfig config = first.config();
     KeyStretching stretching = new KeyStretching(config.cluster());
     RunningSpeaker speaker =
-        new RunningSpeaker(config, stretching.ring(first.keys()), identity, lastResort);
+        new RunningSpeaker(config, stretching.ring(first.keys()), identity, lastResort, restart);
     if (config.realtime()) {
       speaker.realTime = RealTime.begin();
     }

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * {@code starling speaker}: one run of one speaker. Exit codes: 0 ended as told, 1 a file could not
- * be read, the links cannot be seen, or the end took too long, 2 a bad file, 3 an invariant is
- * broken.
+ * be read, the links cannot be seen, the node has another address, or the end took too long, 2 a
+ * bad file, 3 an invariant is broken.
  */
 public final class SpeakerRun implements SpeakerProcess {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerRun.class);
@@ -42,6 +42,7 @@ public final class SpeakerRun implements SpeakerProcess {
   private final CountDownLatch toEnd = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable RunningSpeaker speaker;
+  private volatile int exitCode;
 
   /**
    * A speaker that has not begun.
@@ -112,13 +113,23 @@ public final class SpeakerRun implements SpeakerProcess {
     Thread.setDefaultUncaughtExceptionHandler((_, cause) -> lastResort.accept(cause));
     RunningSpeaker running =
         RunningSpeaker.start(
-            source, first, new RunningSpeaker.Identity(version, executed), lastResort);
+            source,
+            first,
+            new RunningSpeaker.Identity(version, executed),
+            lastResort,
+            this::endForRestart);
     speaker = running;
     toEnd.await();
     Thread.ofPlatform().daemon().name("end-limit").start(SpeakerRun::haltLater);
     running.end();
     Logging.flush();
-    return 0;
+    return exitCode;
+  }
+
+  /** As a failure, after which every kind of supervisor starts it again. */
+  private void endForRestart() {
+    exitCode = EXIT_FAILED;
+    toEnd.countDown();
   }
 
   private void handleSignals() {

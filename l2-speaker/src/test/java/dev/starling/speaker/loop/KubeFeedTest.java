@@ -26,8 +26,10 @@ import dev.starling.speaker.kube.writes.Owner;
 import dev.starling.speaker.kube.writes.Ownership;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,6 +64,13 @@ class KubeFeedTest {
         }
       };
   private final List<Throwable> broken = new ArrayList<>();
+  private final Set<String> here = new HashSet<>(Set.of("192.0.2.1"));
+  private final Renumbering renumbering =
+      new Renumbering(
+          "n1",
+          InetAddress.ofLiteral("192.0.2.1"),
+          address -> here.contains(address.getHostAddress()),
+          () -> calls.add("end"));
   private final KubeFeed feed =
       new KubeFeed(
           config(POOLS),
@@ -75,6 +84,7 @@ class KubeFeedTest {
                 intents.add(intent);
               },
               () -> calls.add("begin"),
+              renumbering::look,
               records,
               broken::add),
           Runnable::run,
@@ -219,6 +229,54 @@ class KubeFeedTest {
     feed.conflict("192.0.2.130", new Conflict("192.0.2.130", "eth0", "02:00:00:00:00:09"));
     feed.conflict("192.0.2.99", new Conflict("192.0.2.99", "eth0", "02:00:00:00:00:09"));
     assertThat(conflicts).containsExactly("default/web 02:00:00:00:00:09");
+  }
+
+  @Test
+  void aSpeakerEndsOnceWhenTheClusterTellsOfItsNodesNewAddress() {
+    feed.take(ownPodAt("192.0.2.1"));
+    here.add("192.0.2.9");
+    try (LogLines lines = new LogLines(Renumbering.class)) {
+      feed.take(ownPodAt("192.0.2.9"));
+      feed.take(ownPodAt("192.0.2.9"));
+      assertThat(lines.all())
+          .singleElement()
+          .asString()
+          .contains("n1", "192.0.2.9 in place of 192.0.2.1");
+    }
+    assertThat(calls).containsOnlyOnce("end");
+  }
+
+  @Test
+  void aSpeakerThatWasStartedWithTheAddressOfAMomentAgoEnds() {
+    here.clear();
+    here.add("192.0.2.9");
+    feed.take(ownPodAt("192.0.2.9"));
+    assertThat(calls).contains("end");
+  }
+
+  @Test
+  void anAddressThatIsMerelyAwayEndsNothing() {
+    feed.take(ownPodAt("192.0.2.1"));
+    here.clear();
+    feed.take(ownPodAt("192.0.2.1"));
+    feed.take(snapshot("192.0.2.130", "n2"));
+    feed.take(ownPodAt("192.0.2.9"));
+    assertThat(calls).as("nor one that this node does not have").doesNotContain("end");
+  }
+
+  @Test
+  void whatWasKnownBeforeTheNewAddressDoesNotEndTheNextLife() {
+    here.add("192.0.2.9");
+    feed.take(ownPodAt("192.0.2.9"));
+    feed.take(ownPodAt("192.0.2.1"));
+    assertThat(calls).doesNotContain("end");
+  }
+
+  private static Snapshot ownPodAt(String address) {
+    Snapshot rest = snapshot("192.0.2.130", "n2");
+    SortedMap<String, SpeakerPod> pods = new TreeMap<>(rest.speakers());
+    pods.put("pod-n1", new SpeakerPod("pod-n1", "n1", address, "Running"));
+    return new Snapshot(rest.services(), rest.endpoints(), rest.nodes(), pods, null);
   }
 
   private static SpeakerConfig config(String yaml) {

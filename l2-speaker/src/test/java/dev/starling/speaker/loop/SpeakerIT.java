@@ -113,7 +113,8 @@ class SpeakerIT {
         source,
         first,
         new RunningSpeaker.Identity("test", Instant.now()),
-        new LastResort(code -> broken.add(new IllegalStateException("exit code " + code))));
+        new LastResort(code -> broken.add(new IllegalStateException("exit code " + code))),
+        () -> {});
   }
 
   private void write(int node, String more) throws IOException {

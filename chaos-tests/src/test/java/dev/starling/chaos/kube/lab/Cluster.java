@@ -67,14 +67,18 @@ final class Cluster {
   void addPods(String name, String labels) {
     for (String node : plan.nodes()) {
       kubectl.apply(pod(name, node, labels));
-      String address = Plan.ipv4Of(node);
-      podStatus(
-          name + "-" + node,
-          """
-          {"phase":"Running","hostIP":"%1$s","hostIPs":[{"ip":"%1$s"}],
-           "podIP":"%1$s","podIPs":[{"ip":"%1$s"}]}"""
-              .formatted(address));
+      podAt(name + "-" + node, Plan.ipv4Of(node));
     }
+  }
+
+  /** Says that a Pod runs, on the network of a node with this address. */
+  void podAt(String name, String address) {
+    podStatus(
+        name,
+        """
+        {"phase":"Running","hostIP":"%1$s","hostIPs":[{"ip":"%1$s"}],
+         "podIP":"%1$s","podIPs":[{"ip":"%1$s"}]}"""
+            .formatted(address));
   }
 
   /** Adds a second Service with an IP and an endpoint. */
