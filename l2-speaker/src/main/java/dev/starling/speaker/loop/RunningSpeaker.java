@@ -122,6 +122,9 @@ final class RunningSpeaker {
       LastResort lastResort,
       Runnable restart) {
     SpeakerConfig config = first.config();
+    if (config.kubernetes() != null) {
+      WarmUps.handshake();
+    }
     KeyStretching stretching = new KeyStretching(config.cluster());
     RunningSpeaker speaker =
         new RunningSpeaker(config, stretching.ring(first.keys()), identity, lastResort, restart);

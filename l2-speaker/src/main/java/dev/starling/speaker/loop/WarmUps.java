@@ -1,6 +1,9 @@
 package dev.starling.speaker.loop;
 
 import dev.starling.arpndp.pcap.PcapLink;
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +19,24 @@ final class WarmUps {
   /** Begins at once, on one thread: a second core is all that a start can count on. */
   static void begin() {
     start(WarmUps::load);
+  }
+
+  /**
+   * Begins to make the keys of a TLS handshake, for nobody: the first ones cost the JDK its tables
+   * of the curves, which every request to the API server would wait for.
+   */
+  static void handshake() {
+    start(
+        () -> {
+          try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            var _ = generator.generateKeyPair();
+            var _ = KeyPairGenerator.getInstance("X25519").generateKeyPair();
+          } catch (GeneralSecurityException e) {
+            LOG.debug("not made ahead of time", e);
+          }
+        });
   }
 
   /** Begins to rehearse, on one thread. */
