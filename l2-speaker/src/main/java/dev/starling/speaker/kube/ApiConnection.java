@@ -18,6 +18,7 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -79,13 +80,10 @@ public final class ApiConnection implements AutoCloseable {
     String trusted = trusted(access);
     try {
       Config config = config(access, times);
-      HttpClient http =
-          new JdkHttpClientFactory()
-              .newBuilder(config)
-              .addOrReplaceInterceptor("COUNT", requests)
-              .build();
-      return new Way(trusted, config, http);
-    } catch (RuntimeException e) {
+      HttpClient.Builder http = new JdkHttpClientFactory().newBuilder(config);
+      ClusterTrust.restrict(http, config);
+      return new Way(trusted, config, http.addOrReplaceInterceptor("COUNT", requests).build());
+    } catch (GeneralSecurityException | RuntimeException e) {
       throw new IOException("cannot use " + access + ": " + reason(e), e);
     }
   }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** By which certificates a speaker trusts the API server. */
 class ApiTrustTest {
-  private static final String ONE =
+  static final String ONE =
       """
       -----BEGIN CERTIFICATE-----
       MIIBhDCCASqgAwIBAgIUQUzG9Ax2yVAJBQBu740J1c5dA+UwCgYIKoZIzj0EAwIw

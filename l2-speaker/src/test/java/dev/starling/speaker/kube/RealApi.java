@@ -183,7 +183,8 @@ final class RealApi {
     return new KubeAccess.Server("https://127.0.0.1:" + port, certificate(), folder.resolve(user));
   }
 
-  private Path certificate() {
+  /** The file with the server's certificate and that of its authority. */
+  Path certificate() {
     return folder.resolve("certificates/apiserver.crt");
   }
 

@@ -1,12 +1,16 @@
 package dev.starling.speaker.kube;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.model.Snapshot;
+import io.fabric8.kubernetes.client.internal.CertUtils;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -173,6 +177,24 @@ class RealApiIT {
       await().until(() -> watch.status().objects() == 0);
       assertThat(keys).hasSize(2);
       assertThat(speaker.requests()).doesNotContainKey("list");
+    }
+  }
+
+  @Test
+  void anAuthorityThatOnlyTheJdkTrustsVouchesForNoApiServer() throws Exception {
+    Path store = folder.resolve("cacerts");
+    try (OutputStream out = Files.newOutputStream(store)) {
+      CertUtils.createTrustStore(null, server.certificate().toString(), null, null)
+          .store(out, "changeit".toCharArray());
+    }
+    Path other = Files.writeString(folder.resolve("other.crt"), ApiTrustTest.ONE);
+    var access = new KubeAccess.Server(api.uri(""), other, folder.resolve("admin"));
+    System.setProperty("javax.net.ssl.trustStore", store.toString());
+    try (ApiConnection misled = new ApiConnection(access, TIMES)) {
+      assertThatThrownBy(() -> misled.get(SERVICES, 5_000, 5_000).close())
+          .hasMessageContaining("certification path");
+    } finally {
+      System.clearProperty("javax.net.ssl.trustStore");
     }
   }
 

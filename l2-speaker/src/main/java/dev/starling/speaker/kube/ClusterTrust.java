@@ -1,0 +1,45 @@
+package dev.starling.speaker.kube;
+
+import static io.fabric8.kubernetes.client.utils.Utils.isNullOrEmpty;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.internal.CertUtils;
+import io.fabric8.kubernetes.client.internal.SSLUtils;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * Trusts the cluster's certificate authority alone, as kubectl does. fabric8 adds it to the public
+ * ones of the JDK, any of which could then vouch for an API server, and that tells the key.
+ */
+final class ClusterTrust {
+  private ClusterTrust() {}
+
+  /**
+   * Lets {@code client} trust the certificates that {@code config} names, if any, and no others.
+   */
+  static void restrict(HttpClient.Builder client, Config config)
+      throws IOException, GeneralSecurityException {
+    if (config.isTrustCerts()
+        || (isNullOrEmpty(config.getCaCertData()) && isNullOrEmpty(config.getCaCertFile()))) {
+      return;
+    }
+    try (InputStream named =
+        CertUtils.getInputStreamFromDataOrFile(config.getCaCertData(), config.getCaCertFile())) {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(named)) {
+        store.setCertificateEntry("authority-" + store.size(), each);
+      }
+      var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      client.sslContext(SSLUtils.keyManagers(config), trust.getTrustManagers());
+    }
+  }
+}
