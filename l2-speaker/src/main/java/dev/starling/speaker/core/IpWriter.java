@@ -4,7 +4,6 @@ import dev.starling.election.Exclusion;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Ranking;
 import dev.starling.election.ServiceIp;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -22,34 +21,33 @@ record IpWriter(
     SortedMap<ServiceIp, Silence> others,
     Standing standing) {
 
-  /** Each IP with its candidates and the reason of each exclusion. */
+  /**
+   * Each IP with its candidates and the reason of each exclusion, made when it is read: all at once
+   * they take more memory than the speaker does.
+   */
   List<SpeakerStatus.IpStatus> write(boolean permitHeld, long nowNanos) {
-    List<SpeakerStatus.IpStatus> ips = new ArrayList<>(outcome.wanted().size());
-    outcome
-        .wanted()
-        .forEach(
-            (ip, wanted) -> {
-              Ranking ranking = wanted.ranking(facts);
-              SortedMap<String, String> excluded = new TreeMap<>();
-              ranking
-                  .excluded()
-                  .forEach((name, reason) -> excluded.put(name, word(reason, name, wanted)));
-              String owner = outcome.owners().get(ip);
-              ips.add(
-                  new SpeakerStatus.IpStatus(
-                      ip.text(),
-                      wanted.service().name(),
-                      wanted.service().policy(),
-                      owner,
-                      node.equals(owner),
-                      permitHeld && answersFor(ip),
-                      owner == null ? silence(ip, wanted, ranking, permitHeld) : null,
-                      ranking.candidates(),
-                      excluded,
-                      wanted.service().linksOf(node),
-                      outcome.sinceMillis(ip, nowNanos)));
-            });
-    return ips;
+    return new MappedList<>(
+        List.copyOf(outcome.wanted().values()), wanted -> write(wanted, permitHeld, nowNanos));
+  }
+
+  private SpeakerStatus.IpStatus write(Ownership.Wanted wanted, boolean permitHeld, long nowNanos) {
+    ServiceIp ip = wanted.ip();
+    Ranking ranking = wanted.ranking(facts);
+    SortedMap<String, String> excluded = new TreeMap<>();
+    ranking.excluded().forEach((name, reason) -> excluded.put(name, word(reason, name, wanted)));
+    String owner = outcome.owners().get(ip);
+    return new SpeakerStatus.IpStatus(
+        ip.text(),
+        wanted.service().name(),
+        wanted.service().policy(),
+        owner,
+        node.equals(owner),
+        permitHeld && answersFor(ip),
+        owner == null ? silence(ip, wanted, ranking, permitHeld) : null,
+        ranking.candidates(),
+        excluded,
+        wanted.service().linksOf(node),
+        outcome.sinceMillis(ip, nowNanos));
   }
 
   private static String word(Exclusion reason, String name, Ownership.Wanted wanted) {

@@ -69,7 +69,7 @@ final class Ownership {
   private SortedMap<ServiceIp, Long> sinceNanos = new TreeMap<>();
   private boolean sinceIsShared;
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
-  private SortedMap<ServiceIp, String> lastBefore = new TreeMap<>();
+  private final SortedMap<ServiceIp, String> lastBefore = new TreeMap<>();
 
   /** Takes over the services, to be owned by nodes of {@code known}. */
   void plan(Plan plan, Collection<String> known) {
@@ -138,7 +138,6 @@ final class Ownership {
       }
       same &= keeps;
     }
-    lastBefore = new TreeMap<>(lastBefore);
     lastBefore.putAll(owners);
     lastBefore.keySet().retainAll(wanted.keySet());
     owners = same ? owners : next;

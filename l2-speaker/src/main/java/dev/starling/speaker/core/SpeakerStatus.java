@@ -52,7 +52,7 @@ public record SpeakerStatus(
    * @param taken by the IP as text
    */
   public SpeakerStatus without(SortedMap<String, Silence> taken) {
-    return taken.isEmpty() ? this : with(ips.stream().map(ip -> ip.without(taken)).toList());
+    return taken.isEmpty() ? this : with(new MappedList<>(ips, ip -> ip.without(taken)));
   }
 
   /**

@@ -2,8 +2,8 @@ package dev.starling.speaker.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -28,6 +28,7 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final int RETRY_SECONDS = 2;
   private static final int THREADS = 4;
   private static final int WAITING = 32;
+  private static final int CHUNKED = 0;
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String INDEX =
@@ -169,16 +170,16 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
-  private static Answer answerTo(String path, HttpSources sources) throws IOException {
+  private static Answer answerTo(String path, HttpSources sources) {
     return switch (path) {
       case "/" -> Answer.text(200, INDEX);
       case "/healthz" -> health(sources.health().get());
       case "/readyz" -> health(sources.readiness().get());
-      case "/metrics" -> new Answer(200, METRICS, utf8(sources.metrics().get()));
+      case "/metrics" -> Answer.of(200, METRICS, sources.metrics().get());
       case "/status" -> {
-        ByteArrayOutputStream json = new ByteArrayOutputStream(4_096);
-        StatusJson.write(sources.status().get(), json);
-        yield new Answer(200, "application/json", json.toByteArray());
+        // Sent as it is made: a few readers of 20,000 IPs would fill the heap otherwise.
+        StatusReport report = sources.status().get();
+        yield new Answer(200, "application/json", CHUNKED, out -> StatusJson.write(report, out));
       }
       default -> Answer.text(404, "no such page; / lists them\n");
     };
@@ -197,27 +198,22 @@ public final class HttpEndpoint implements AutoCloseable {
       exchange.sendResponseHeaders(answer.code, -1);
       return;
     }
-    exchange.sendResponseHeaders(answer.code, answer.body.length);
-    exchange.getResponseBody().write(answer.body);
+    exchange.sendResponseHeaders(answer.code, answer.length);
+    answer.body.writeTo(exchange.getResponseBody());
   }
 
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
+  private interface Body {
+    void writeTo(OutputStream out) throws IOException;
   }
 
-  private static final class Answer {
-    private final int code;
-    private final String type;
-    private final byte[] body;
-
-    private Answer(int code, String type, byte[] body) {
-      this.code = code;
-      this.type = type;
-      this.body = body;
+  private record Answer(int code, String type, int length, Body body) {
+    static Answer of(int code, String type, String text) {
+      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+      return new Answer(code, type, bytes.length, out -> out.write(bytes));
     }
 
-    private static Answer text(int code, String body) {
-      return new Answer(code, TEXT, utf8(body));
+    static Answer text(int code, String text) {
+      return of(code, TEXT, text);
     }
   }
 }

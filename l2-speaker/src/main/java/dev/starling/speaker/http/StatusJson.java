@@ -22,6 +22,8 @@ public final class StatusJson {
   public static void write(StatusReport report, OutputStream out) throws IOException {
     try (JsonGenerator json = JSON.createGenerator(out)) {
       json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+      // A page that breaks off must not look whole.
+      json.disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
       SpeakerStatus speaker = report.speaker();
       json.writeStartObject();
       json.writeStringField("version", report.version());

@@ -5,7 +5,9 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import java.util.EnumMap;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,14 +140,20 @@ public final class SpeakerMetrics {
   }
 
   private void ips(SpeakerStatus status) {
-    long owned = status.ips().stream().filter(SpeakerStatus.IpStatus::owned).count();
+    long owned = 0;
+    Map<Silence, Long> unowned = new EnumMap<>(Silence.class);
+    // Once only: each IP is ranked when it is read.
+    for (SpeakerStatus.IpStatus ip : status.ips()) {
+      owned += ip.owned() ? 1 : 0;
+      // An owner may be silent, too: somebody else on its link answers for the IP.
+      if (ip.owner() == null && ip.silence() != null) {
+        unowned.merge(ip.silence(), 1L, Long::sum);
+      }
+    }
     series.set(Metrics.OWNED_IPS, owned);
     series.set(Metrics.SERVICE_IPS, status.ips().size());
     for (Silence silence : Silence.values()) {
-      // An owner may be silent, too: somebody else on its link answers for the IP.
-      long count =
-          status.ips().stream().filter(ip -> ip.owner() == null && ip.silence() == silence).count();
-      series.set(Metrics.UNOWNED_IPS, count, word(silence));
+      series.set(Metrics.UNOWNED_IPS, unowned.getOrDefault(silence, 0L), word(silence));
     }
   }
 
