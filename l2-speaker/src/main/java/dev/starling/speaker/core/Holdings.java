@@ -54,6 +54,7 @@ final class Holdings {
   private final UnaryOperator<String> members;
   private final Ownership ownership = new Ownership();
   private final WireCheck wire;
+  private final ListeningClock listening;
   private final Succession succession;
   private final Forming forming;
   private final Heirs heirs;
@@ -77,12 +78,18 @@ final class Holdings {
    *
    * @param members the node of the member that a hardware address belongs to, or an empty text
    */
-  Holdings(String node, long seed, long leaseNanos, UnaryOperator<String> members) {
+  Holdings(
+      String node,
+      long seed,
+      long leaseNanos,
+      UnaryOperator<String> members,
+      ListeningClock listening) {
+    this.listening = listening;
     this.node = node;
     this.members = members;
     claims = new Claims(node);
     announcer = new Announcer(seed);
-    wire = new WireCheck(seed);
+    wire = new WireCheck(seed, listening);
     succession = new Succession(leaseNanos);
     forming = new Forming(node);
     heirs = new Heirs(node);
@@ -155,7 +162,7 @@ final class Holdings {
       announcer.announceAgain(nowNanos);
     }
     flights.viewInstalled(nodes);
-    wire.viewInstalled(nowNanos);
+    wire.viewInstalled(listening.at(nowNanos));
   }
 
   /**
@@ -187,7 +194,7 @@ final class Holdings {
   boolean heard(Event.ForeignClaim claim, LinkState on, long nowNanos) {
     boolean lower = on.mac() != null && claim.mac().compareTo(on.mac()) < 0;
     lastClaim = claim;
-    return wire.heard(claim.ip(), lower, nowNanos);
+    return wire.heard(claim.ip(), lower, listening.at(nowNanos));
   }
 
   PlannedMoves moves() {
@@ -212,7 +219,7 @@ final class Holdings {
     if (!now.standing().mustAsk()) {
       wire.forget();
     }
-    wire.judge(now.standing().isAlone(), nowNanos);
+    wire.judge(now.standing().isAlone(), listening.at(nowNanos));
     succession.update(now.standing().majority(), nowNanos);
     forming.update(now.facts(), now.established(), nowNanos);
     elect(now, nowNanos, out);
@@ -261,7 +268,9 @@ final class Holdings {
           return !isAwaited(want, previous, input)
               && !(gains && forming.isAnothers(want, input.hoped()))
               && (!asks
-                  || (mayAsk && wire.admits(want.ip(), past(previous, now), claimable, nowNanos)));
+                  || (mayAsk
+                      && wire.admits(
+                          want.ip(), past(previous, now), claimable, listening.at(nowNanos))));
         };
     wire.begin();
     // Whoever has not spoken in this view may not have let go yet: it does so before it speaks.
@@ -313,7 +322,7 @@ final class Holdings {
 
   private void ask(
       SortedMap<String, SortedSet<String>> usableLinks, long nowNanos, StepEffects out) {
-    List<ServiceIp> questions = wire.questions(nowNanos);
+    List<ServiceIp> questions = wire.questions(listening.at(nowNanos));
     if (questions.isEmpty()) {
       return;
     }
@@ -344,31 +353,25 @@ final class Holdings {
     SortedMap<ServiceIp, Silence> silences = wire.silences();
     Input last = lastInput;
     if (last != null && !last.hoped().isEmpty()) {
-      ownership
-          .wanted()
-          .forEach(
-              (ip, want) -> {
-                if (forming.isAnothers(want, last.hoped())) {
-                  silences.put(ip, Silence.SETTLING);
-                }
-              });
+      for (Ownership.Wanted want : ownership.wanted().values()) {
+        if (forming.isAnothers(want, last.hoped())) {
+          silences.put(want.ip(), Silence.SETTLING);
+        }
+      }
     }
     if (last != null && (last.succession() || !last.leftOut().isEmpty())) {
-      ownership
-          .wanted()
-          .forEach(
-              (ip, want) -> {
-                if (isAwaited(want, ownership.owners().get(ip), last)) {
-                  silences.put(ip, Silence.SUCCESSION);
-                }
-              });
+      for (Ownership.Wanted want : ownership.wanted().values()) {
+        if (isAwaited(want, ownership.owners().get(want.ip()), last)) {
+          silences.put(want.ip(), Silence.SUCCESSION);
+        }
+      }
     }
     return silences;
   }
 
   /** When there is something to do, without any event. */
   long deadlineNanos(boolean permitHeld) {
-    long next = Instants.earlier(wire.deadlineNanos(), succession.deadlineNanos());
+    long next = Instants.earlier(listening.when(wire.deadlineNanos()), succession.deadlineNanos());
     next = Instants.earlier(next, forming.deadlineNanos());
     next = Instants.earlier(next, moves.deadlineNanos());
     return permitHeld ? Instants.earlier(next, announcer.deadlineNanos()) : next;

@@ -56,6 +56,7 @@ public final class Speaker {
   private final Departure departure = new Departure();
   private final Holdings holdings;
   private final StateClock clock;
+  private final ListeningClock listening = new ListeningClock();
   private final Links links = new Links();
 
   private @Nullable Plan plan;
@@ -78,7 +79,7 @@ public final class Speaker {
     roster = new Roster(self, node);
     exchange = new Exchange(self, roster, own);
     settling = new Settling(patience.settleNanos());
-    holdings = new Holdings(node, seed, patience.leaseNanos(), roster::ownerOf);
+    holdings = new Holdings(node, seed, patience.leaseNanos(), roster::ownerOf, listening);
     // Half of a lease: whoever else comes to a majority waits for a whole one.
     keepNanos = Math.min(SPEAK_NANOS, patience.leaseNanos() / 2);
     clock = new StateClock(nowNanos);
@@ -92,6 +93,11 @@ public final class Speaker {
     return out.all();
   }
 
+  /** The last steps and their effects took so long, in which no answer could be taken in. */
+  public void worked(long nanos) {
+    listening.worked(nanos);
+  }
+
   /** When to step with {@link Event.TimePassed} at the latest; {@link Long#MAX_VALUE} for never. */
   public long nextDeadlineNanos() {
     if (plan == null || roster.view() == null || departure.hasLeft()) {
@@ -100,7 +106,7 @@ public final class Speaker {
     long next = settling.deadlineNanos();
     next = Instants.earlier(next, own.deadlineNanos());
     next = Instants.earlier(next, yielding.deadlineNanos());
-    next = Instants.earlier(next, assurance.deadlineNanos());
+    next = Instants.earlier(next, listening.when(assurance.deadlineNanos()));
     next = Instants.earlier(next, departure.deadlineNanos());
     if (holdings.waitsForDescriptions()) {
       next = Instants.earlier(next, viewNanos + DESCRIBE_NANOS);
@@ -142,7 +148,7 @@ public final class Speaker {
       case Event.OutsiderHeard heard -> outsiderHeard(heard, nowNanos);
       case Event.PermitChanged(boolean held) -> permitChanged(held, nowNanos);
       case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos, out);
-      case Event.WitnessHeard _ -> assurance.witnessHeard(nowNanos);
+      case Event.WitnessHeard _ -> assurance.witnessHeard(listening.at(nowNanos));
       case Event.ForeignClaim claim -> foreignClaim(claim, nowNanos, out);
       case Event.Announced _ -> holdings.announced(nowNanos, out);
       case Event.DrainRequested _ -> departure.leave();
@@ -203,7 +209,7 @@ public final class Speaker {
   private void suspected(Event.Suspected suspected, long nowNanos, StepEffects out) {
     String name = roster.nameOf(suspected.member());
     long lastHeardNanos = suspected.lastHeardNanos();
-    assurance.suspected(nowNanos);
+    assurance.suspected(listening.at(nowNanos));
     holdings.flights().suspected(name, lastHeardNanos, nowNanos);
     holdings.succession().suspected(name, suspected);
     long silent = lastHeardNanos == 0 ? -1 : Instants.millisBetween(lastHeardNanos, nowNanos);
@@ -294,7 +300,7 @@ public final class Speaker {
             standing(nowNanos).isAlone(),
             roster.expectedMembers() == 2,
             roster.isSomeoneDraining());
-    assurance.update(company, links.all(), nowNanos).forEach(out::send);
+    assurance.update(company, links.all(), listening.at(nowNanos)).forEach(out::send);
     // What was claimed on other links meanwhile may be somebody else's on this one.
     for (String link : links.doubtWitnessed(assurance.doubtsWitnessedLinks())) {
       holdings.wire().askAnew(holdings.ownership().wantedOn(node, link));

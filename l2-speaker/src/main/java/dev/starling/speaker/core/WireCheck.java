@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the segment who answers for an IP before this speaker claims it, and tells what may be
  * claimed. The state is bounded by the number of IPs; the questions by a rate, the oldest first.
+ * Times are those of the {@link ListeningClock}; only the age of a claim is told by the real one.
  */
 final class WireCheck {
   /** How long nobody may answer, from the first question on. */
@@ -52,9 +53,6 @@ final class WireCheck {
 
   /** What clears within this time is claimed together: each election goes through all IPs. */
   static final long TOGETHER_NANOS = 50_000_000L;
-
-  /** A gap between two looks of one who is alone, and looks ten times a second, is a pause. */
-  static final long PAUSE_NANOS = 300_000_000L;
 
   /** Who looks this late may not have been able to hear the answer; asked anew, so often. */
   private static final long LATE_NANOS = 20_000_000L;
@@ -112,7 +110,8 @@ final class WireCheck {
   private final QuestionQueue waiting = new QuestionQueue();
   private List<ServiceIp> repeated = new ArrayList<>();
   private final SplittableRandom jitter;
-  private long lookedNanos = NEVER;
+  private final ListeningClock clock;
+  private final PauseWatch pauses = new PauseWatch();
   private long clearedNanos = NEVER;
   private boolean cleared;
   private long round;
@@ -120,7 +119,8 @@ final class WireCheck {
   private int held;
 
   /** Has not asked for anything yet; {@code seed} differs from speaker to speaker. */
-  WireCheck(long seed) {
+  WireCheck(long seed, ListeningClock clock) {
+    this.clock = clock;
     jitter = new SplittableRandom(seed);
   }
 
@@ -162,7 +162,6 @@ final class WireCheck {
     waiting.clear();
     repeated.clear();
     held = 0;
-    lookedNanos = NEVER;
     cleared = false;
   }
 
@@ -212,7 +211,7 @@ final class WireCheck {
       if (goesOn) {
         check.phase = Phase.CLEAR;
         check.claimed = true;
-        check.claimedNanos = nowNanos - SAME_MOMENT_NANOS;
+        check.claimedNanos = clock.when(nowNanos) - SAME_MOMENT_NANOS;
         at(check, nowNanos + WAIT_MIN_NANOS);
       } else {
         ask(check);
@@ -223,11 +222,11 @@ final class WireCheck {
     check.round = round;
     boolean claims = claimable && check.isClear();
     if (claims && !check.claimed) {
-      check.claimedNanos = nowNanos;
+      check.claimedNanos = clock.when(nowNanos);
     }
     if (claims && past == Past.HANDED_OVER) {
-      check.deafUntilNanos = nowNanos + OwnDescription.DRAIN_NANOS;
-      at(check, check.deafUntilNanos);
+      check.deafUntilNanos = clock.when(nowNanos) + OwnDescription.DRAIN_NANOS;
+      at(check, nowNanos + OwnDescription.DRAIN_NANOS);
     }
     check.claimed = claims;
     return check.isClear();
@@ -251,19 +250,19 @@ final class WireCheck {
       }
       return true;
     }
-    if (check.deafUntilNanos != NEVER && check.deafUntilNanos - nowNanos > 0) {
+    if (check.deafUntilNanos != NEVER && check.deafUntilNanos - clock.when(nowNanos) > 0) {
       // Whoever hands over answers until it has heard that it need not.
       return true;
     }
-    long momentEndsNanos = check.claimedNanos + SAME_MOMENT_NANOS;
-    if (lower || nowNanos - momentEndsNanos >= 0) {
+    long momentLeftNanos = check.claimedNanos + SAME_MOMENT_NANOS - clock.when(nowNanos);
+    if (lower || momentLeftNanos <= 0) {
       hold(check, nowNanos);
       return false;
     }
     check.questions = 0;
     // More often than otherwise: both answer meanwhile, and questions may be lost.
     check.waitNanos = WAIT_MIN_NANOS / 2;
-    at(check, momentEndsNanos);
+    at(check, nowNanos + momentLeftNanos);
     return true;
   }
 
@@ -273,11 +272,10 @@ final class WireCheck {
    * @param alone whether no permit ends while this speaker is paused
    */
   void judge(boolean alone, long nowNanos) {
-    if (alone && lookedNanos != NEVER && nowNanos - lookedNanos > PAUSE_NANOS) {
+    if (pauses.hasPaused(alone, nowNanos, clock.when(nowNanos))) {
       checks.values().stream().filter(each -> each.claimed).forEach(this::restart);
       changes++;
     }
-    lookedNanos = alone ? nowNanos : NEVER;
     while (!timed.isEmpty() && Instants.hasCome(timed.first().dueNanos, nowNanos)) {
       Check check = timed.removeFirst();
       if (check.questions == 0) {

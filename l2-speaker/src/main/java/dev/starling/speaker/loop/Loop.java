@@ -146,7 +146,9 @@ final class Loop {
   /** Waits for one item, or for the next deadline, and deals with it. */
   void turn() throws InterruptedException {
     if (performer.hasAnnounced()) {
+      long began = clock.getAsLong();
       step(new Event.Announced(), performer.takeAnnouncedNanos());
+      core.worked(clock.getAsLong() - began);
     }
     EventQueue.Waiting item = queue.poll(restNanos(clock.getAsLong()));
     long now = clock.getAsLong();
@@ -156,7 +158,9 @@ final class Loop {
     }
     lookAtPermit(now);
     act(item, now);
-    permit.turned(clock.getAsLong());
+    long done = clock.getAsLong();
+    core.worked(done - now);
+    permit.turned(done);
   }
 
   private void act(EventQueue.@Nullable Waiting item, long now) {

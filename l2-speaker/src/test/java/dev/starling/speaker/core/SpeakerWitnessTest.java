@@ -44,4 +44,41 @@ class SpeakerWitnessTest {
     hand.step(new Event.LinkSeen(Cast.link(ETH0, false, true)));
     assertThat(hand.answers).containsOnlyKeys("eth1");
   }
+
+  @Test
+  void theTimeOfItsOwnWorkIsNeitherASilenceNorAPause() {
+    hand.step(new Event.WitnessHeard());
+    work(40);
+    assertThat(hand.answered()).as("an answer may lie in the queue").isEmpty();
+    hand.runMillis(30);
+    assertThat(hand.answered()).containsExactly(IP);
+    work(400);
+    assertThat(hand.answered()).containsExactly(IP);
+    work(500);
+    assertThat(hand.answers).as("its captures fell silent meanwhile").isEmpty();
+  }
+
+  @Test
+  void workWithoutEndPutsAClaimOffByASecond() {
+    hand.step(new Event.WitnessHeard());
+    for (int i = 0; i < 100; i++) {
+      work(10);
+    }
+    assertThat(hand.answered()).containsExactly(IP);
+  }
+
+  @Test
+  void aClaimGrowsOldAlsoWhileItWorks() {
+    hand.step(new Event.WitnessHeard());
+    hand.runMillis(30);
+    work(150);
+    assertThat(hand.answered()).containsExactly(IP);
+    hand.step(new Event.ForeignClaim(IP, ETH0, "02:ff:00:00:00:00", true));
+    assertThat(hand.answers).isEmpty();
+  }
+
+  private void work(long millis) {
+    hand.speaker.worked(millis * Cast.MILLI_NANOS);
+    hand.after(millis);
+  }
 }

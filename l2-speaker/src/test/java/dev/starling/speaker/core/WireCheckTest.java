@@ -15,7 +15,7 @@ class WireCheckTest {
   private static final ServiceIp OTHER = ServiceIp.of("192.0.2.81");
   private static final boolean LOWER = true;
 
-  private final WireCheck wire = new WireCheck(1);
+  private final WireCheck wire = new WireCheck(1, new ListeningClock());
   private final List<ServiceIp> asked = new ArrayList<>();
   private long nowNanos = -20 * MILLI_NANOS;
 
@@ -135,7 +135,7 @@ class WireCheckTest {
   void twoThatHaveHeardEachOtherDoNotAskInStepForEver() {
     long[] waited = new long[2];
     for (int seed = 0; seed < 2; seed++) {
-      WireCheck one = new WireCheck(seed);
+      WireCheck one = new WireCheck(seed, new ListeningClock());
       one.begin();
       one.admits(IP, WireCheck.Past.OWN, true, 0);
       one.end();
@@ -219,10 +219,10 @@ class WireCheckTest {
   @Test
   void pauseOfOneWhoIsAloneIsFollowedByTheQuestion() {
     claim();
-    nowNanos += WireCheck.PAUSE_NANOS;
+    nowNanos += PauseWatch.IDLE_NANOS;
     look();
     assertThat(keep(IP)).isTrue();
-    nowNanos += WireCheck.PAUSE_NANOS + 1;
+    nowNanos += PauseWatch.IDLE_NANOS + 1;
     look();
     assertThat(keep(IP)).isFalse();
     runMillis(30);
