@@ -56,6 +56,10 @@ final class Flights {
   List<FlightRecord> announced(long nowNanos) {
     List<FlightRecord> closed = new ArrayList<>();
     for (FlightRecord flight : open) {
+      // The core hears of frames a step late, and may have claimed more in between.
+      if (flight.claimedNanos() - nowNanos > 0) {
+        break;
+      }
       closed.add(
           new FlightRecord(
               flight.cause(),
@@ -70,7 +74,7 @@ final class Flights {
               flight.claimedNanos(),
               nowNanos));
     }
-    open.clear();
+    open.subList(0, closed.size()).clear();
     closed.forEach(last::addFirst);
     while (last.size() > KEPT) {
       last.removeLast();

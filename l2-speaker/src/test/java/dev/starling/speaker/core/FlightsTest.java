@@ -99,6 +99,13 @@ class FlightsTest {
         .endsWith("n30");
   }
 
+  @Test
+  void aFrameFromBeforeAClaimIsNotItsFirst() {
+    flights.claimed(claims(Cause.DEATH, "b", List.of(IP)), "a", "7", 60, 70);
+    assertThat(flights.announced(69)).isEmpty();
+    assertThat(flights.announced(80)).hasSize(1);
+  }
+
   private static Map<Cause, SortedMap<String, List<ServiceIp>>> claims(
       Cause cause, String from, List<ServiceIp> ips) {
     Map<Cause, SortedMap<String, List<ServiceIp>>> claims = new EnumMap<>(Cause.class);
