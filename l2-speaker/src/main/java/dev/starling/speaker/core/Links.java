@@ -18,6 +18,7 @@ final class Links {
   private final LostSubnets lost = new LostSubnets();
   private List<ServicePlan> services = List.of();
   private SortedSet<String> named = new TreeSet<>();
+  private final SortedSet<String> back = new TreeSet<>();
   private boolean doubtsWitnessed;
 
   /** The services are those of {@code plan}. */
@@ -54,28 +55,30 @@ final class Links {
     return lost.told();
   }
 
-  /**
-   * Whether those with a witness are not to be answered on, though they are usable.
-   *
-   * @return the names that stand for a link which is no longer doubted
-   */
-  List<String> doubtWitnessed(boolean doubts) {
-    boolean ends = doubtsWitnessed && !doubts;
-    doubtsWitnessed = doubts;
-    List<String> back = new ArrayList<>();
+  /** Whether those with a witness are not to be answered on, though they are usable. */
+  void doubtWitnessed(boolean doubts) {
     for (LinkState link : states.values()) {
-      if (ends && link.usable() && link.witness()) {
+      if (!doubts && link.usable() && !serves(link)) {
         back.add(link.name());
         if (link.general()) {
           back.add(ServicePlan.ANY_LINK);
         }
       }
     }
-    return back;
+    doubtsWitnessed = doubts;
+  }
+
+  /** Those of the names {@code inEffect} that stand for a link no longer doubted; each once. */
+  List<String> takeBack(SortedSet<String> inEffect) {
+    List<String> taken = new ArrayList<>(back);
+    taken.retainAll(inEffect);
+    back.removeAll(taken);
+    return taken;
   }
 
   void remove(String name) {
     states.remove(name);
+    back.remove(name);
   }
 
   @Nullable LinkState get(String name) {

@@ -301,10 +301,7 @@ public final class Speaker {
             roster.expectedMembers() == 2,
             roster.isSomeoneDraining());
     assurance.update(company, links.all(), listening.at(nowNanos)).forEach(out::send);
-    // What was claimed on other links meanwhile may be somebody else's on this one.
-    for (String link : links.doubtWitnessed(assurance.doubtsWitnessedLinks())) {
-      holdings.wire().askAnew(holdings.ownership().wantedOn(node, link));
-    }
+    links.doubtWitnessed(assurance.doubtsWitnessedLinks());
   }
 
   private void describe(Plan current, View view, long nowNanos, StepEffects out) {
@@ -356,6 +353,9 @@ public final class Speaker {
             assurance.permitHeld(),
             own.wanted().draining(),
             assurance.isHailing());
+    // What was claimed on other links meanwhile may be somebody else's on these.
+    List<String> back = links.takeBack(own.effective().usableLinks());
+    back.forEach(link -> holdings.wire().askAnew(holdings.ownership().wantedOn(node, link)));
     holdings.update(moment, nowNanos, out);
     owners = holdings.owners(owners, current, roster, own.effective().settled());
   }
