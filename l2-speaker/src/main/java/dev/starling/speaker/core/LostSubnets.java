@@ -36,10 +36,9 @@ final class LostSubnets {
       }
     }
     for (LinkState link : links) {
-      // It is back, maybe with other addresses.
-      if (link.usable() && link.addressed()) {
-        failed.values().removeIf(link.name()::equals);
-      }
+      failed
+          .entrySet()
+          .removeIf(lost -> lost.getValue().equals(link.name()) && isBack(link, lost.getKey()));
     }
     failed.keySet().removeIf(lost -> !isMissed(lost, reached, services));
     SortedSet<Subnet> next = new TreeSet<>(failed.keySet());
@@ -55,6 +54,16 @@ final class LostSubnets {
   /** What the others are told: the lowest {@link PeerMessage#SUBNETS_MAX} of them. */
   SortedSet<Subnet> told() {
     return told;
+  }
+
+  /* Maybe with another address; but each family has its own way to one, and its own time. */
+  private static boolean isBack(LinkState link, Subnet lost) {
+    return link.usable()
+        && link.subnets().stream()
+            .map(Subnet::first)
+            .anyMatch(
+                own ->
+                    own.isIpv6() == lost.first().isIpv6() && !own.address().isLinkLocalAddress());
   }
 
   /* A card with IPv6 has a link-local address at least. */

@@ -73,9 +73,9 @@ class LostSubnetsTest {
   }
 
   @Test
-  void aCardThatIsBackHasLostNothingOnceItHasAnyAddress() {
+  void aCardThatIsBackHasLostNothingOnceItHasAnAddressOfThatFamily() {
     links.put(card("eth0", false));
-    links.put(card("eth0", true));
+    links.put(card("eth0", true, new Subnet(ServiceIp.of("fd00::"), 64)));
     assertThat(links.lostSubnets()).containsExactly(LAN);
     links.put(card("eth0", true, STORAGE));
     assertThat(links.lostSubnets()).isEmpty();
