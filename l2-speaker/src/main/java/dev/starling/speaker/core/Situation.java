@@ -60,7 +60,7 @@ record Situation(
 
   private String whyWithoutMajority() {
     return "no majority"
-        + (doubts ? "; the witness does not answer: silent on its link" : "")
+        + (doubts ? "; the witness does not answer: silent on each link that has a witness" : "")
         + (elsewhere == 0 ? "" : "; others on this segment answer for " + elsewhere + " IPs");
   }
 }

@@ -25,12 +25,8 @@ class StrangersSimTest {
 
   private static void giveUp(long seed) {
     var random = new SplittableRandom(seed);
-    int size = random.nextInt(3, 7);
-    var cluster = new Cluster(size, random.nextLong(), () -> {});
-    for (int i = 0; i < size; i++) {
-      cluster.start(i);
-    }
-    cluster.runMillis(4500);
+    Cluster cluster = settled(random);
+    int size = cluster.nodes.size();
     int giver = random.nextInt(size);
     cluster.faults.estrange(giver, (giver + 1) % size);
     boolean drains = random.nextBoolean();
@@ -53,12 +49,8 @@ class StrangersSimTest {
 
   private static void comeBack(long seed) {
     var random = new SplittableRandom(seed);
-    int size = random.nextInt(3, 7);
-    var cluster = new Cluster(size, random.nextLong(), () -> {});
-    for (int i = 0; i < size; i++) {
-      cluster.start(i);
-    }
-    cluster.runMillis(4500);
+    Cluster cluster = settled(random);
+    int size = cluster.nodes.size();
     int restarted = random.nextInt(size);
     cluster.kill(restarted);
     cluster.runMillis(random.nextLong(500, 3000));
@@ -74,6 +66,16 @@ class StrangersSimTest {
             .hasSizeBetween(fewest, 1);
       }
     }
+  }
+
+  private static Cluster settled(SplittableRandom random) {
+    int size = random.nextInt(3, 7);
+    var cluster = new Cluster(size, random.nextLong(), () -> {});
+    for (int i = 0; i < size; i++) {
+      cluster.start(i);
+    }
+    cluster.runMillis(4500);
+    return cluster;
   }
 
   private static List<String> answering(Cluster cluster, ServiceIp ip) {
