@@ -37,7 +37,7 @@ final class Loop {
   private final Consumer<Throwable> broken;
   private final Thread thread;
 
-  private boolean permitHeld = true;
+  private volatile boolean permitHeld = true;
   private volatile boolean stopped;
   private volatile boolean settled;
   private volatile long lagNanos;
@@ -80,6 +80,11 @@ final class Loop {
   /** Whether the speaker had settled at the last step. */
   boolean isSettled() {
     return settled;
+  }
+
+  /** Whether the speaker has settled, is confirmed by the others, and nothing waits for it. */
+  boolean isCalm() {
+    return settled && permitHeld && queue.depth() == 0;
   }
 
   /** How long the last item had waited. */

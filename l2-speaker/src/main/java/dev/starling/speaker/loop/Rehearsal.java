@@ -102,11 +102,12 @@ final class Rehearsal {
     return ips;
   }
 
-  /** Plays, in some hundred milliseconds. */
-  static SpeakerStatus play() throws InterruptedException {
+  /** Plays, in some hundred milliseconds; {@code giveWay} runs before each round. */
+  static SpeakerStatus play(Runnable giveWay) throws InterruptedException {
     try (Teller teller = new Teller(new Deaf())) {
       Rehearsal rehearsal = new Rehearsal(teller);
       for (int round = 0; round < ROUNDS; round++) {
+        giveWay.run();
         rehearsal.playRound();
       }
       if (rehearsal.broken != null) {

@@ -79,7 +79,7 @@ final class RunningSpeaker {
       // of Kubernetes joins when it has heard of the others.
       join.run();
     }
-    narrator = new Narrator(identity.executed(), WarmUps::rehearse);
+    narrator = new Narrator(identity.executed(), this::rehearse);
     teller = new Teller(narrator);
     loop = loop(config);
     loop.start();
@@ -171,6 +171,10 @@ final class RunningSpeaker {
     narrator.count(metrics);
     refusals.count(metrics);
     http = HttpEndpoint.start(first.config().http(), vitals.http(metrics));
+  }
+
+  private void rehearse() {
+    WarmUps.rehearse(loop::isCalm);
   }
 
   private @Nullable KubeReport kubeReport() {

@@ -4,6 +4,8 @@ import dev.starling.arpndp.pcap.PcapLink;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,6 +15,8 @@ import org.slf4j.LoggerFactory;
  */
 final class WarmUps {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUps.class);
+  private static final long GIVE_WAY_NANOS = 10_000_000_000L;
+  private static final long LOOK_NANOS = 100_000_000;
 
   private WarmUps() {}
 
@@ -39,13 +43,19 @@ final class WarmUps {
         });
   }
 
-  /** Begins to rehearse, on one thread. */
-  static void rehearse() {
+  /**
+   * Begins to rehearse, on one thread. It gives way to the real thing, for ten seconds in all.
+   *
+   * @param calm whether the speaker has time for it
+   */
+  static void rehearse(BooleanSupplier calm) {
     start(
         () -> {
           try {
-            var _ = Rehearsal.play();
+            long latestNanos = System.nanoTime() + GIVE_WAY_NANOS;
+            var _ = Rehearsal.play(() -> giveWay(calm, latestNanos));
             collect();
+            LOG.atInfo().addKeyValue("event", "warmed-up").log("warmed up for the first failover");
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
@@ -58,6 +68,12 @@ final class WarmUps {
    */
   static void collect() {
     System.gc();
+  }
+
+  private static void giveWay(BooleanSupplier calm, long latestNanos) {
+    while (!calm.getAsBoolean() && System.nanoTime() - latestNanos < 0) {
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
   }
 
   private static void load() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RehearsalTest {
   @Test
   void whatIsRehearsedIsARealFailover() throws InterruptedException {
-    SpeakerStatus status = Rehearsal.play();
+    SpeakerStatus status = Rehearsal.play(() -> {});
 
     assertThat(status.state()).isEqualTo(SpeakerState.ACTIVE);
     assertThat(status.ips()).anyMatch(SpeakerStatus.IpStatus::answering);
