@@ -33,8 +33,11 @@ final class OwnDescription {
   /** How long to wait for confirmations before the same is said again. */
   static final long REPEAT_NANOS = 250_000_000L;
 
-  /** How often it is said again in one view, at most. */
-  private static final int REPEATS_MAX = 40;
+  /** The same after some tries: whoever is only behind with its reading is not helped by more. */
+  private static final long REPEAT_NANOS_MAX = 1_000_000_000L;
+
+  /** How often it is said again in one view, at most: for ten seconds. */
+  private static final int REPEATS_MAX = 12;
 
   private final SortedSet<MemberId> unconfirmed = new TreeSet<>();
   private Description wanted = Description.UNKNOWN;
@@ -42,7 +45,7 @@ final class OwnDescription {
   private long sequence;
   private long barrierNanos = NEVER;
   private long repeatNanos = NEVER;
-  private int repeatsLeft;
+  private int repeats;
   private int missing;
   private boolean saidEstablished;
   private SortedSet<MacAddress> saidMacs = new TreeSet<>();
@@ -101,8 +104,9 @@ final class OwnDescription {
     if (!Instants.hasCome(repeatNanos, nowNanos)) {
       return false;
     }
-    repeatsLeft--;
-    repeatNanos = repeatsLeft > 0 ? nowNanos + REPEAT_NANOS : NEVER;
+    long gapNanos = Math.min(REPEAT_NANOS << repeats, REPEAT_NANOS_MAX);
+    repeats++;
+    repeatNanos = repeats < REPEATS_MAX ? nowNanos + gapNanos : NEVER;
     return true;
   }
 
@@ -138,7 +142,7 @@ final class OwnDescription {
     unconfirmed.clear();
     unconfirmed.addAll(others);
     repeatNanos = unconfirmed.isEmpty() ? NEVER : nowNanos + REPEAT_NANOS;
-    repeatsLeft = REPEATS_MAX;
+    repeats = 0;
     long patience = isHandingOver() ? DRAIN_NANOS : GAIN_NANOS;
     barrierNanos = isInEffect() ? NEVER : nowNanos + patience;
   }

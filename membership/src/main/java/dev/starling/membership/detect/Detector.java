@@ -1,7 +1,6 @@
 package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -196,9 +195,9 @@ public final class Detector {
     return subjects.observed();
   }
 
-  /** How long a silence is borne where processors are short; see {@link #isStrained}. */
-  public static Duration strainedTimeout(DetectorSettings settings) {
-    return Duration.ofNanos(Strain.TIMEOUTS * settings.timeoutNanos());
+  /** How long answers wait in queues at present, at the worst; 0 while all come in time. */
+  public long delayNanos() {
+    return subjects.delayNanos();
   }
 
   /** Whether this member is often late, so that its silences are borne for four timeouts. */
@@ -221,7 +220,7 @@ public final class Detector {
     if (subject.isOverdue(nowNanos)) {
       effects.add(new Effect.Knock(id));
       probing.ask(id, subject, nowNanos, effects);
-    } else if (round && (!subject.isRegular() || subject.isLate(nowNanos, settings))) {
+    } else if (round && subject.isDue(nowNanos, settings)) {
       probing.ask(id, subject, nowNanos, effects);
     }
     if (subject.silent && !subject.borrowed) {
@@ -239,7 +238,7 @@ public final class Detector {
     if (subject == null || number <= subject.lastAck || number > subject.lastProbe) {
       return;
     }
-    subject.answered(number, nowNanos);
+    subjects.answered(subject, number, nowNanos);
     Verification running = subject.verification;
     if (running != null && running.isAnsweredBy(number)) {
       subject.verification = null;

@@ -49,4 +49,14 @@ public record DetectorSettings(
         Duration.ofMillis(12).toNanos(),
         Duration.ofMillis(4).toNanos());
   }
+
+  /** An answer that takes so long has waited in a queue: a patient one takes an interval. */
+  long congestedNanos() {
+    return Math.max(2 * intervalNanos, timeoutNanos / 2);
+  }
+
+  /** How long a silence is borne where processors are short; see {@link Detector#isStrained}. */
+  public Duration strainedTimeout() {
+    return Duration.ofNanos(Strain.TIMEOUTS * timeoutNanos);
+  }
 }

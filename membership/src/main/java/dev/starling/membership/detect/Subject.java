@@ -10,6 +10,8 @@ final class Subject {
   /** How many pauses of ours one silence may be longer for: more, and the dead would live on. */
   private static final int PAUSES_MAX = 2;
 
+  final RoundTrips roundTrips;
+
   /** When it last answered; at the start, when the watching began. */
   long lastAckNanos;
 
@@ -22,7 +24,7 @@ final class Subject {
   /** The same of the last one that is to be answered at once. */
   long lastUrgentProbe;
 
-  /** When it will have asked us again, if {@link #isRegular}: a little later than it should. */
+  /** When it will have asked us again, if {@link #regular}: a little later than it should. */
   private long askedAgainNanos;
 
   /** Whether it asks first, and goes on doing so. */
@@ -66,7 +68,8 @@ final class Subject {
    * @param lastProbe the highest number used for anybody so far: a member that we watch again must
    *     not see numbers that it has seen before
    */
-  Subject(long lastProbe, long nowNanos) {
+  Subject(long lastProbe, RoundTrips roundTrips, long nowNanos) {
+    this.roundTrips = roundTrips;
     this.lastProbe = lastProbe;
     lastUrgentProbe = lastProbe;
     lastAckNanos = nowNanos;
@@ -78,13 +81,15 @@ final class Subject {
 
   /** It has answered the probe {@code number}. */
   void answered(long number, long nowNanos) {
+    roundTrips.answered(number, nowNanos);
     lastAck = number;
     lastAckNanos = nowNanos;
     pauses = 0;
   }
 
-  /** Of its silence {@code nanos} were ours. Does nothing if that has been said twice of it. */
+  /** Of its silence {@code nanos} were ours. Twice in one silence they are left out of it. */
   void forgive(long nanos, long nowNanos) {
+    roundTrips.paused(nanos);
     if (pauses < PAUSES_MAX) {
       pauses++;
       long forgiven = lastAckNanos + nanos;
@@ -113,11 +118,6 @@ final class Subject {
     askedAgainNanos = nowNanos + periodNanos;
   }
 
-  /** Whether it asks first, as it should: then we ask with our answers. */
-  boolean isRegular() {
-    return regular;
-  }
-
   /** Whether it should have asked by now, and has not; from then on we ask by ourselves. */
   boolean isOverdue(long nowNanos) {
     if (!regular || nowNanos - askedAgainNanos < 0) {
@@ -134,8 +134,13 @@ final class Subject {
     return !hasBeenLate || nowNanos - reliedOnNanos >= 0;
   }
 
+  /** Whether it is to be asked in this round. One that asks first is asked with our answers. */
+  boolean isDue(long nowNanos, DetectorSettings settings) {
+    return (!regular || isLate(nowNanos, settings)) && !roundTrips.isWindowFull(nowNanos);
+  }
+
   /** Whether an answer is missing: where something was lost, each side asks by itself. */
-  boolean isLate(long nowNanos, DetectorSettings settings) {
+  private boolean isLate(long nowNanos, DetectorSettings settings) {
     return nowNanos - lastAckNanos > settings.intervalNanos() + settings.intervalNanos() / 2;
   }
 
@@ -152,6 +157,7 @@ final class Subject {
   /** The next probe; see {@link Signal.Probe} for what it says. */
   Signal.Probe nextProbe(boolean patient, boolean strained, long nowNanos) {
     lastProbe++;
+    roundTrips.sent(lastProbe, nowNanos);
     if (!patient) {
       lastUrgentProbe = lastProbe;
     }

@@ -28,6 +28,12 @@ final class Subjects {
   private long highestProbe;
 
   /**
+   * Whether anybody's answers come in time, so that our own queue is short. Not at the start, when
+   * all code runs for the first time.
+   */
+  private boolean keepingUp;
+
+  /**
    * Whose timeout has become shorter since this member last looked: it may have been over before,
    * when nobody was to look.
    */
@@ -58,7 +64,7 @@ final class Subjects {
       if (known == null || known.borrowed) {
         // What a roll call has found counts from anew: the member's lease trusts new observers for
         // as long as they could not report it.
-        Subject fresh = new Subject(highestProbe, nowNanos);
+        Subject fresh = newSubject(nowNanos);
         fresh.verification = known == null ? null : known.verification;
         probed.put(member, fresh);
       }
@@ -72,11 +78,35 @@ final class Subjects {
       if (probed.values().stream().filter(s -> s.borrowed).count() >= BORROWED_MAX) {
         return;
       }
-      known = new Subject(highestProbe, nowNanos);
+      known = newSubject(nowNanos);
       known.borrowed = true;
       probed.put(member, known);
     }
     known.borrowedUntilNanos = nowNanos + BORROWED_TIMEOUTS * timeoutNanos;
+  }
+
+  private Subject newSubject(long nowNanos) {
+    return new Subject(
+        highestProbe, new RoundTrips(settings, highestProbe + 1, keepingUp), nowNanos);
+  }
+
+  /** {@code subject} has answered the probe {@code number}. */
+  void answered(Subject subject, long number, long nowNanos) {
+    subject.answered(number, nowNanos);
+    keepingUp =
+        subject.roundTrips.isPrompt()
+            || probed.values().stream().anyMatch(s -> s.lastAck > 0 && s.roundTrips.isPrompt());
+  }
+
+  /** The longest {@link RoundTrips#delayNanos} of those that still answer; a guess at the start. */
+  long delayNanos() {
+    long longest = keepingUp ? 0 : settings.congestedNanos();
+    for (Subject subject : probed.values()) {
+      if (!subject.silent) {
+        longest = Math.max(longest, subject.roundTrips.delayNanos());
+      }
+    }
+    return longest;
   }
 
   /** Ends the roll calls that are over. */
@@ -143,6 +173,9 @@ final class Subjects {
   /** How long {@code member} may be silent until it is reported. */
   long timeoutNanos(MemberId member) {
     Subject subject = probed.get(member);
+    if (subject != null && !subject.roundTrips.isPrompt()) {
+      return Strain.TIMEOUTS * timeoutNanos;
+    }
     return strain.timeouts(member, subject != null && subject.isInterrupted()) * timeoutNanos;
   }
 

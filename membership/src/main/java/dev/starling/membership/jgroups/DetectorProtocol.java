@@ -374,6 +374,16 @@ final class DetectorProtocol extends Protocol {
     }
   }
 
+  /** See {@link Detector#delayNanos}. */
+  Pace pace() {
+    lock.lock();
+    try {
+      return new Pace(detector.delayNanos() / 1_000_000);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   long portsUnreachable() {
     return portsUnreachable.sum();
   }

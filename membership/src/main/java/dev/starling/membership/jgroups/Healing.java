@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jgroups.Address;
 import org.jgroups.EmptyMessage;
 import org.jgroups.Event;
@@ -23,6 +24,7 @@ import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
 import org.jgroups.ViewId;
 import org.jgroups.protocols.MERGE3;
+import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.util.MessageBatch;
 import org.jgroups.util.TimeScheduler;
 import org.jgroups.util.Util;
@@ -41,12 +43,7 @@ import org.slf4j.LoggerFactory;
 final class Healing extends MERGE3 {
   private static final Logger LOG = LoggerFactory.getLogger(Healing.class);
 
-  /**
-   * Between two rounds. Until a hello gets through, both sides of a split that has healed answer.
-   */
-  private static final long HELLO_MILLIS = 50;
-
-  /** The same while nobody is absent: somebody may be expected anew. */
+  /** Between two rounds while nobody is absent: somebody may be expected anew. */
   private static final long REST_MILLIS = 1000;
 
   private static final long REPLY_GAP_NANOS = 100_000_000;
@@ -72,6 +69,7 @@ final class Healing extends MERGE3 {
   private final Hosts hosts;
   private final Membership.Listener listener;
   private final Seeking seeking;
+  private final Supplier<Pace> pace;
   private final Map<Address, Outside> outsiders = new HashMap<>();
   private final AtomicBoolean armed = new AtomicBoolean();
   private @Nullable Future<?> hellos;
@@ -85,7 +83,9 @@ final class Healing extends MERGE3 {
   /** Makes this life's numbers differ from an earlier one's on the same host. */
   private final long numberOffset = ThreadLocalRandom.current().nextLong();
 
-  Healing(Hosts hosts, Membership.Listener listener, Membership.Seeker seeker) {
+  Healing(
+      Hosts hosts, Membership.Listener listener, Membership.Seeker seeker, Supplier<Pace> pace) {
+    this.pace = pace;
     this.hosts = hosts;
     this.listener = listener;
     seeking = new Seeking(hosts, seeker);
@@ -119,13 +119,14 @@ final class Healing extends MERGE3 {
     public long nextInterval() {
       if (!begun) {
         begun = true;
-        return Util.random(HELLO_MILLIS);
+        return Util.random(Pace.USUAL.helloMillis());
       }
-      return isSomebodyAwaited ? HELLO_MILLIS : REST_MILLIS;
+      return isSomebodyAwaited ? pace.get().helloMillis() : REST_MILLIS;
     }
 
     @Override
     public void run() {
+      stack.<GMS>findProtocol(GMS.class).setMergeTimeout(pace.get().mergeMillis());
       sayHello(absent -> greetings.round(absent, makers()));
     }
   }

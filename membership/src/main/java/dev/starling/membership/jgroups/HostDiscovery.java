@@ -26,7 +26,12 @@ final class HostDiscovery extends Discovery {
    */
   private static final int QUESTIONS = 5;
 
+  /** Between further ones: where many start at once, all of them ask the same busy leader. */
+  private static final long LATER_GAP_NANOS = 350_000_000;
+
   private final Hosts hosts;
+  private int asked;
+  private long askedNanos;
 
   HostDiscovery(Hosts hosts) {
     this.hosts = hosts;
@@ -42,6 +47,10 @@ final class HostDiscovery extends Discovery {
 
   @Override
   public void findMembers(@Nullable List<Address> members, boolean initial, Responses responses) {
+    // JGroups asks on to the end of each attempt to join, also when the next one has begun.
+    if (initial && (responses.isDone() || !takeTurn(System.nanoTime()))) {
+      return;
+    }
     PhysicalAddress self = physical(local_addr);
     PingData about =
         new PingData(local_addr, is_server, NameCache.get(local_addr), self).coord(is_coord);
@@ -62,6 +71,15 @@ final class HostDiscovery extends Discovery {
               .setFlag(Message.Flag.OOB, Message.Flag.DONT_BUNDLE)
               .setFlag(Message.TransientFlag.DONT_LOOPBACK));
     }
+  }
+
+  private synchronized boolean takeTurn(long nowNanos) {
+    if (asked == QUESTIONS && nowNanos - askedNanos < LATER_GAP_NANOS) {
+      return false;
+    }
+    asked = Math.min(asked + 1, QUESTIONS);
+    askedNanos = nowNanos;
+    return true;
   }
 
   /** There is no use in waiting for more answers than there are hosts. */

@@ -6,9 +6,10 @@ import org.jgroups.PhysicalAddress;
 import org.jgroups.util.MaxOneThreadPerSender;
 
 /**
- * Detectors' signals are handled on the receiving thread: a probe's answer must wait neither for a
- * free thread nor behind other work. All else goes to the pool as usual, but for what comes from a
- * speaker under a wrong name.
+ * Handles on the receiving thread what waits for nothing: the detector's signals, hellos, discovery
+ * and acknowledgements. A pool that is busy cannot hold them up then. Nor can they have threads
+ * made: the receiver waits until each new one has run, which takes long where processors are short.
+ * All else goes to the pool as usual, but for what comes from a speaker under a wrong name.
  */
 final class InlineSignals extends MaxOneThreadPerSender {
   private final Gate gate;
@@ -25,10 +26,18 @@ final class InlineSignals extends MaxOneThreadPerSender {
     if (address != null && gate.isMisnamed(source, address)) {
       return true;
     }
-    if (message.getHeader(WireIds.DETECTOR) == null) {
+    if (!waitsForNothing(message)) {
       return super.process(message, outOfBand);
     }
     tp.passMessageUp(message, true, message.getDest() == null, true);
     return true;
+  }
+
+  /* Data of the reliable protocols may bring views with it, and those wait for answers. */
+  private static boolean waitsForNothing(Message message) {
+    return message.getHeader(WireIds.DETECTOR) != null
+        || message.getHeader(WireIds.HELLO) != null
+        || message.getHeader(WireIds.DISCOVERY) != null
+        || Retransmission.isControl(message);
   }
 }

@@ -161,12 +161,13 @@ public final class JGroupsMembership implements Membership {
     WireIds.register();
     // No class of ours or of the JDK's is ever read by name from the wire.
     System.setProperty(Global.DESERIALIZATION_FILTER, "!*");
+    var detector = new DetectorProtocol(new Detector(self, config.detector()), listener);
     ProtocolStack fresh =
         new ProtocolStack(
             transports.apply(gate, hosts),
-            new DetectorProtocol(new Detector(self, config.detector()), listener),
+            detector,
             new HostDiscovery(hosts),
-            new Healing(hosts, listener, seeker));
+            new Healing(hosts, listener, seeker, detector::pace));
     JChannel created = new JChannel(fresh.protocols(config));
     created.setName(config.node());
     created.setDiscardOwnMessages(true);
@@ -317,7 +318,7 @@ public final class JGroupsMembership implements Membership {
     if (strained && !toldOfStrain) {
       LOG.warn(
           "this node is short of processor time: its silence counts after {} ms",
-          Detector.strainedTimeout(config.detector()).toMillis());
+          config.detector().strainedTimeout().toMillis());
     } else if (!strained && toldOfStrain) {
       LOG.info(
           "this node has processor time again: its silence counts after {} ms",

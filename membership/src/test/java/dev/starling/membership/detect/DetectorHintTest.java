@@ -62,7 +62,7 @@ class DetectorHintTest {
       for (long seed = 0; seed < 50; seed++) {
         var lone = new LoneDetector(STANDARD, members(seed));
         MemberId stranger = unobserved(lone);
-        lone.runForNanos(300 * MS);
+        lone.runForNanos(500 * MS);
         lone.answerNanos = afterMillis * MS + 200 * US;
         lone.hint(stranger);
         if (viewBetween) {

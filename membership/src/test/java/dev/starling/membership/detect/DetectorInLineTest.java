@@ -17,6 +17,7 @@ class DetectorInLineTest {
   @CsvSource({"5", "8", "20", "100", "300", "1000"})
   void theLastOfManyThatDieAtOnceIsNotWaitingForTheDead(int size) {
     LoneDetector last = lastOf(size);
+    last.runForNanos(RoundTrips.PROMPT_ANSWERS * STANDARD.intervalNanos());
     last.dead.addAll(others(last));
 
     // Ten roll calls to widen to 16 at a time, then one for each 16.

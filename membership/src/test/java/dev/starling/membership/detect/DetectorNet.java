@@ -25,6 +25,10 @@ final class DetectorNet {
   final List<MemberId> knocks = new ArrayList<>();
   final SortedMap<MemberId, Long> pausedUntilNanos = new TreeMap<>();
   final SortedMap<MemberId, Long> faultyUntilNanos = new TreeMap<>();
+
+  /** How long each of these takes to read one signal. The next ones wait in its socket. */
+  final SortedMap<MemberId, Long> readingNanos = new TreeMap<>();
+
   BiPredicate<MemberId, MemberId> passes = (from, to) -> true;
   double loss;
   long delayMaxNanos = 300 * US;
@@ -37,6 +41,7 @@ final class DetectorNet {
   private final SortedMap<MemberId, Detector> detectors = new TreeMap<>();
   private final PriorityQueue<Event> queue =
       new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
+  private final SortedMap<MemberId, Long> readUntilNanos = new TreeMap<>();
   private final SplittableRandom random;
   private long orders;
 
@@ -157,7 +162,26 @@ final class DetectorNet {
     }
     at(
         random.nextLong(50 * US, delayMaxNanos + 51 * US),
-        () -> whenAwake(to, () -> receive(from, to, signal)));
+        () -> whenAwake(to, () -> enqueue(from, to, signal)));
+  }
+
+  /** How long {@code member} takes to read all that waits in its socket. */
+  long backlogNanos(MemberId member) {
+    return Math.max(0, readUntilNanos.getOrDefault(member, nowNanos) - nowNanos);
+  }
+
+  long delayNanos(MemberId member) {
+    return of(member).delayNanos();
+  }
+
+  private void enqueue(MemberId from, MemberId to, Signal signal) {
+    long waitNanos = backlogNanos(to) + readingNanos.getOrDefault(to, 0L);
+    if (waitNanos == 0) {
+      receive(from, to, signal);
+    } else {
+      readUntilNanos.put(to, nowNanos + waitNanos);
+      at(waitNanos, () -> receive(from, to, signal));
+    }
   }
 
   private void receive(MemberId from, MemberId to, Signal signal) {

@@ -228,7 +228,7 @@ class DetectorTest {
     List<MemberId> two = List.of(MemberId.of("n1", 1), MemberId.of("n2", 1));
     var lone = new LoneDetector(STANDARD, two);
     lone.answerNanos = 10 * MS;
-    lone.runForNanos(305 * MS);
+    lone.runForNanos(505 * MS);
     lone.dead.add(two.getLast());
     lone.stallAndReadForNanos(700 * MS);
     lone.runForNanos(260 * MS);

@@ -157,7 +157,7 @@ class StrainTest {
   }
 
   /** After the death of {@code member}. */
-  private static long millisUntilSuspected(DetectorNet of, MemberId member) {
+  static long millisUntilSuspected(DetectorNet of, MemberId member) {
     of.passes = (from, to) -> !from.equals(member) && !to.equals(member);
     long since = of.nowNanos;
     of.runForMillis(3_000);
