@@ -195,7 +195,7 @@ public final class Detector {
     return subjects.observed();
   }
 
-  /** How long answers wait in queues at present, at the worst; 0 while all come in time. */
+  /** How long most answers wait in queues at present; 0 while they come in time. */
   public long delayNanos() {
     return subjects.delayNanos();
   }

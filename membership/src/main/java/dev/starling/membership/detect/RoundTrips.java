@@ -57,12 +57,12 @@ final class RoundTrips {
   }
 
   /** We have paused: that explains late answers to what was asked before, unless a queue stands. */
-  void paused(long nanos) {
+  void paused(long nanos, long nowNanos) {
     if (nanos < settings.congestedNanos()) {
       return;
     }
     lastBeforePause = lastProbe;
-    if (promptAnswersOwed == 0) {
+    if (promptAnswersOwed == 0 && nowNanos - lateSinceNanos <= nanos) {
       delayNanos = 0;
     }
   }
@@ -77,9 +77,10 @@ final class RoundTrips {
     return delayNanos;
   }
 
-  /** Whether the last probe may still wait in the queue, so that another would be of no use. */
+  /** Whether the last probe may still wait in a standing queue, so that another is of no use. */
   boolean isWindowFull(long nowNanos) {
     return delayNanos > 0
+        && promptAnswersOwed > 0
         && lastAnswered < lastProbe
         && nowNanos - sentNanos[slot(lastProbe)] < settings.timeoutNanos();
   }

@@ -89,7 +89,7 @@ final class Subject {
 
   /** Of its silence {@code nanos} were ours. Twice in one silence they are left out of it. */
   void forgive(long nanos, long nowNanos) {
-    roundTrips.paused(nanos);
+    roundTrips.paused(nanos, nowNanos);
     if (pauses < PAUSES_MAX) {
       pauses++;
       long forgiven = lastAckNanos + nanos;

@@ -1,6 +1,7 @@
 package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Set;
 import java.util.SortedMap;
@@ -20,6 +21,9 @@ final class Subjects {
 
   /** How many timeouts a roll call lasts. */
   private static final int BORROWED_TIMEOUTS = 3;
+
+  /** How late answers are taken to be until some have come in time. */
+  private static final long ASSUMED_DELAY_NANOS = 100_000_000;
 
   private final DetectorSettings settings;
   private final long timeoutNanos;
@@ -98,15 +102,21 @@ final class Subjects {
             || probed.values().stream().anyMatch(s -> s.lastAck > 0 && s.roundTrips.isPrompt());
   }
 
-  /** The longest {@link RoundTrips#delayNanos} of those that still answer; a guess at the start. */
+  /**
+   * The {@link RoundTrips#delayNanos} that most of those have who still answer: one slow member
+   * must not slow down what goes on between the others.
+   */
   long delayNanos() {
-    long longest = keepingUp ? 0 : settings.congestedNanos();
+    long[] delays = new long[probed.size()];
+    int answering = 0;
     for (Subject subject : probed.values()) {
       if (!subject.silent) {
-        longest = Math.max(longest, subject.roundTrips.delayNanos());
+        delays[answering++] = subject.roundTrips.delayNanos();
       }
     }
-    return longest;
+    Arrays.sort(delays, 0, answering);
+    long median = answering == 0 ? 0 : delays[(answering - 1) / 2];
+    return keepingUp ? median : Math.max(median, ASSUMED_DELAY_NANOS);
   }
 
   /** Ends the roll calls that are over. */

@@ -47,7 +47,6 @@ final class HostDiscovery extends Discovery {
 
   @Override
   public void findMembers(@Nullable List<Address> members, boolean initial, Responses responses) {
-    // JGroups asks on to the end of each attempt to join, also when the next one has begun.
     if (initial && (responses.isDone() || !takeTurn(System.nanoTime()))) {
       return;
     }
@@ -80,6 +79,14 @@ final class HostDiscovery extends Discovery {
     asked = Math.min(asked + 1, QUESTIONS);
     askedNanos = nowNanos;
     return true;
+  }
+
+  /** Cancels none: JGroups would cancel the questions of a new attempt for the end of the last. */
+  @Override
+  protected void clearRequestFutures() {
+    synchronized (discovery_req_futures) {
+      discovery_req_futures.clear();
+    }
   }
 
   /** There is no use in waiting for more answers than there are hosts. */

@@ -3,7 +3,7 @@ package dev.starling.membership.jgroups;
 /**
  * The timers of the group's protocols, which follow the round-trip time (decision 28).
  *
- * @param delayMillis how long answers wait in queues at present; 0 while all come in time
+ * @param delayMillis how long most answers wait in queues at present; 0 while they come in time
  */
 record Pace(long delayMillis) {
   /** While no answer is late. */
@@ -21,9 +21,10 @@ record Pace(long delayMillis) {
 
   /**
    * How long a merge waits. It leaves out whoever has not answered in half of that; one that fails
-   * holds up the next view for twice as long.
+   * holds up the next view for twice as long. Less than twice the usual, so that a slow member and
+   * a prompt one do not give up on each other.
    */
   long mergeMillis() {
-    return Math.min(600 + 4 * delayMillis, 2_400);
+    return Math.min(600 + 4 * delayMillis, 1_100);
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.membership.jgroups;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jgroups.Message;
 import org.jgroups.conf.ClassConfigurator;
@@ -8,20 +9,21 @@ import org.jgroups.protocols.UnicastHeader3;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.pbcast.NakAckHeader2;
 import org.jgroups.stack.Protocol;
-import org.jgroups.util.TimeScheduler;
 
 /**
  * JGroups' reliable multicasts and unicasts, on one timer that follows the round-trip time. Their
  * own timers are fixed: what only waits in a queue for a second would be sent twenty times more,
  * into the same queue (decision 28).
  */
-final class Retransmission implements TimeScheduler.Task {
+final class Retransmission {
+  private static final long TICK_MILLIS = Pace.USUAL.retransmitMillis();
   private static final short MULTICASTS = ClassConfigurator.getProtocolId(NAKACK2.class);
   private static final short UNICASTS = ClassConfigurator.getProtocolId(UNICAST3.class);
 
   private final Supplier<Pace> pace;
   private final NAKACK2 multicasts = new Multicasts();
   private final UNICAST3 unicasts = new Unicasts();
+  private long waitedMillis;
 
   Retransmission(Supplier<Pace> pace) {
     this.pace = pace;
@@ -44,13 +46,14 @@ final class Retransmission implements TimeScheduler.Task {
     return unicasts;
   }
 
-  @Override
-  public long nextInterval() {
-    return pace.get().retransmitMillis();
-  }
-
-  @Override
-  public void run() {
+  /* The pace is asked anew each time: a delay may end sooner than what it has put off. */
+  private void tick() {
+    waitedMillis += TICK_MILLIS;
+    if (waitedMillis < pace.get().retransmitMillis()) {
+      unicasts.sendPendingAcks();
+      return;
+    }
+    waitedMillis = 0;
     unicasts.triggerXmit();
     multicasts.triggerXmit();
   }
@@ -78,7 +81,9 @@ final class Retransmission implements TimeScheduler.Task {
     @Override
     public void startRetransmitTask() {
       if (xmit_task == null || xmit_task.isDone()) {
-        xmit_task = timer.scheduleWithDynamicInterval(Retransmission.this, sends_can_block);
+        xmit_task =
+            timer.scheduleWithFixedDelay(
+                Retransmission.this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS, sends_can_block);
       }
     }
   }

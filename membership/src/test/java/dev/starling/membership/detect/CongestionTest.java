@@ -40,6 +40,7 @@ class CongestionTest {
   void theDelayIsToldForAsLongAsItLasts() {
     congest();
     assertThat(net.delayNanos(slow)).isBetween(100 * MS, 800 * MS);
+    assertThat(net.delayNanos(net.member(0))).as("of one beside it").isZero();
 
     net.readingNanos.clear();
     net.runForMillis(1_000);
@@ -54,7 +55,6 @@ class CongestionTest {
     congest();
 
     assertThat(millisUntilSuspected(slow)).isBetween(600L, 870L);
-    assertThat(net.delayNanos(net.member(0))).isZero();
   }
 
   @Test
