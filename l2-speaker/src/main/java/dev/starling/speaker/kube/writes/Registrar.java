@@ -19,10 +19,19 @@ public final class Registrar {
   private static final long SYNC_MILLIS_MAX = 30_000;
   private static final long ROTATION_LOOK_MILLIS = 30_000;
 
+  /**
+   * Twenty writes a second after the first thirty, as kube-controller-manager has it. A failover
+   * leaves hundreds to be written, just when the API server and this node have better things to do.
+   */
+  private static final int BURST = 30;
+
+  private static final long WRITE_MILLIS = 50;
+
   private final WriterRules rules;
   private final long startNanos;
   private final Outbox outbox;
   private final Patience patience;
+  private final TokenBucket rate;
   private final Statuses statuses;
   private final ServiceEvents events;
   private final @Nullable KeyRotation rotation;
@@ -45,6 +54,7 @@ public final class Registrar {
     statusesAwaited = rules.status();
     outbox = new Outbox(Outbox.WRITES_MAX);
     patience = new Patience(seed);
+    rate = new TokenBucket(BURST, WRITE_MILLIS, nowNanos);
     statuses = new Statuses(rules.node(), outbox, notes::add, nowNanos);
     events = new ServiceEvents(rules.node(), outbox, seed + 1, nowNanos);
     rotation = rules.keyPeriod() == null ? null : new KeyRotation(rules.keyPeriod(), nowNanos);
@@ -158,6 +168,7 @@ public final class Registrar {
         }
         if (!isKnown(entry.write())) {
           inFlight = entry;
+          rate.take(nowNanos);
           return entry.write();
         }
       }
@@ -246,6 +257,9 @@ public final class Registrar {
 
   private long readyNanos(WriteKind kind, long nowNanos) {
     long ready = patience.readyNanos(kind, nowNanos);
+    if (!leaving) {
+      ready = Times.later(ready, rate.readyNanos(nowNanos));
+    }
     if (kind != WriteKind.EVENT) {
       return ready;
     }
