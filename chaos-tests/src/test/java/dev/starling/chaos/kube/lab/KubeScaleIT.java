@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Hundreds of Services in a real API server, and speakers of the image as plain processes: how soon
@@ -45,7 +47,9 @@ class KubeScaleIT extends SpeakersCase {
   private static final int SERVICES = 500;
   private static final int MANY_SERVICES = 2_000;
   private static final int MANY_NODES = 50;
-  private static final int STARTS = 3;
+  private static final int STARTS = 5;
+  private static final Duration AT_REST = Duration.ofSeconds(2);
+  private static final int SCRAPE_MILLIS = 1_000;
 
   /** The IPs that one Service gets in turn. */
   private static final List<String> CHANGED =
@@ -103,12 +107,22 @@ class KubeScaleIT extends SpeakersCase {
         .isPresent();
   }
 
-  @Test
+  /**
+   * The API server shares its cores with the speakers here. Right after a speaker's end it is busy
+   * with the records of what has moved.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   @Order(1)
-  void aSpeakerAnswersSoonAfterItsStart() {
+  void aSpeakerAnswersSoonAfterItsStart(boolean atRest) {
     List<Double> all = new ArrayList<>();
     for (int i = 0; i < STARTS; i++) {
-      restart(List.of(owner), Posix.SIGTERM);
+      lab.speaker(owner).end(Posix.SIGTERM);
+      lab.speaker(owner).awaitEnd(END_LIMIT);
+      if (atRest) {
+        awaitQuiet(without(owner), AT_REST);
+      }
+      lab.speaker(owner).startAgain();
       long started = lab.speaker(owner).startedNanos();
       String ip = lab.plan().ipv4();
       Patience.await(
@@ -121,8 +135,8 @@ class KubeScaleIT extends SpeakersCase {
     }
     Distribution found = Distribution.of(all);
     tell(
-        "exec to first frame, %d Services: %.0f ms, most %.0f",
-        SERVICES, found.median(), found.most());
+        "exec to first frame, %d Services, API server %s: %.0f ms, most %.0f",
+        SERVICES, atRest ? "at rest" : "busy", found.median(), found.most());
 
     assertThat(found.median()).isLessThan(ANSWER_MILLIS);
   }
@@ -131,14 +145,20 @@ class KubeScaleIT extends SpeakersCase {
   @Order(2)
   void whileNothingChangesNothingIsAsked() {
     // What the starts before have left to be written is written at a bounded rate.
-    long[] before = {-1, 0};
     long began = System.nanoTime();
+    long requests = awaitQuiet(lab.plan().nodes(), QUIET);
+    tell("quiet after %.0f s, with %d requests of all", seconds(began), requests);
+  }
+
+  /** Returns how many requests the speakers of {@code nodes} have made in all. */
+  private long awaitQuiet(List<String> nodes, Duration quiet) {
+    long[] before = {-1, 0};
     Patience.await(
-        "no request but for watches in " + QUIET.toSeconds() + " s",
+        "no request but for watches in " + quiet.toSeconds() + " s",
         QUIET_LIMIT,
-        () -> isQuietSince(before),
+        () -> quietNanos(nodes, before) >= quiet.toNanos(),
         () -> "requests of all until now: " + before[0]);
-    tell("quiet after %.0f s, with %d requests of all", seconds(began), before[0]);
+    return before[0];
   }
 
   @Test
@@ -192,13 +212,14 @@ class KubeScaleIT extends SpeakersCase {
     assertThat(falseAlarms).as("views").isLessThan(FALSE_ALARMS_MAX);
   }
 
-  private boolean isQuietSince(long[] before) {
-    long now = lab.plan().nodes().stream().mapToLong(this::requests).sum();
+  private long quietNanos(List<String> nodes, long[] before) {
+    Patience.pause(SCRAPE_MILLIS);
+    long now = nodes.stream().mapToLong(this::requests).sum();
     if (now != before[0]) {
       before[0] = now;
       before[1] = System.nanoTime();
     }
-    return System.nanoTime() - before[1] >= QUIET.toNanos();
+    return System.nanoTime() - before[1];
   }
 
   private static double seconds(long since) {
