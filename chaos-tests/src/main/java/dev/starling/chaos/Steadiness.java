@@ -16,7 +16,10 @@ public final class Steadiness {
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final long HOLD_NANOS = 500_000_000L;
 
-  /** The start of many JVMs may have strained them, which ends after ten calm seconds. */
+  /**
+   * A speaker that has just started rehearses, and pauses for a collection. The start of many may
+   * have strained them, which ends after ten calm seconds.
+   */
   private static final long STRAIN_NANOS_MAX = 12_000_000_000L;
 
   /**
@@ -78,7 +81,8 @@ public final class Steadiness {
           }
           long steadyNanos = since[0] == Long.MIN_VALUE ? 0 : now - since[0];
           return steadyNanos >= HOLD_NANOS
-              && (steadyNanos >= STRAIN_NANOS_MAX || !isStrained(lab, expected));
+              && (steadyNanos >= STRAIN_NANOS_MAX
+                  || (isWarm(lab, expected) && !isStrained(lab, expected)));
         },
         () -> describe(lab));
   }
@@ -140,6 +144,10 @@ public final class Steadiness {
                 ip ->
                     isOwned(lab, expected, ip)
                         && (!expected.withClient() || serves(lab, expected.ownerOf(ip), ip, now)));
+  }
+
+  private static boolean isWarm(Lab lab, Expected expected) {
+    return expected.members().stream().allMatch(node -> lab.speaker(node).hasWarmedUp());
   }
 
   private static boolean isStrained(Lab lab, Expected expected) {

@@ -47,6 +47,11 @@ public record LogEvent(long nanos, String name, JsonNode fields) {
     return name.equals(VIEW_INSTALLED) && !members().contains(node);
   }
 
+  /** Whether all that follows a start is over. */
+  public boolean endsWarmUp() {
+    return name.equals("warmed-up");
+  }
+
   /** The members of the view that came into force. */
   public List<String> members() {
     List<String> members = new ArrayList<>();

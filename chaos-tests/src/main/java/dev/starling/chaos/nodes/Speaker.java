@@ -22,6 +22,7 @@ public final class Speaker {
   private Process process;
   private long startedNanos;
   private boolean retired;
+  private boolean warm;
   private volatile boolean told;
 
   /** Starts the speaker of {@code node} with the program {@code launcher}. */
@@ -50,12 +51,19 @@ public final class Speaker {
     return log;
   }
 
+  /** Whether all that follows the start of its present life is over. */
+  public boolean hasWarmedUp() {
+    warm = warm || log.eventsSince(startedNanos).stream().anyMatch(LogEvent::endsWarmUp);
+    return warm;
+  }
+
   /** Starts it again after it has ended. */
   public void startAgain() {
     awaitEnd(Duration.ofSeconds(1));
     startedNanos = System.nanoTime();
     process = launch();
     told = false;
+    warm = false;
   }
 
   /** Sends a signal and returns the moment before; fails if the speaker is gone. */

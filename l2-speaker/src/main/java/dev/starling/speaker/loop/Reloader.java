@@ -161,7 +161,7 @@ final class Reloader implements AutoCloseable {
               : "{} has changed: key {} stays the newest",
           where,
           ring.newest().name());
-      WarmUps.collect();
+      WarmUps.tidyUp();
     }
   }
 
