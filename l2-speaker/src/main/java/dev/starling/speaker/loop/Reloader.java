@@ -39,12 +39,14 @@ final class Reloader implements AutoCloseable {
    *
    * @param configure takes a good configuration up
    * @param refused hears of a bad one
+   * @param stretched hears that a key was stretched, which leaves 8 MB behind
    * @param broken hears of mistakes of ours
    */
   record Targets(
       Membership membership,
       Consumer<SpeakerConfig> configure,
       Runnable refused,
+      Runnable stretched,
       Consumer<Throwable> broken) {}
 
   /**
@@ -161,7 +163,7 @@ final class Reloader implements AutoCloseable {
               : "{} has changed: key {} stays the newest",
           where,
           ring.newest().name());
-      WarmUps.tidyUp();
+      targets.stretched.run();
     }
   }
 

@@ -44,6 +44,7 @@ final class RunningSpeaker {
   private final Narrator narrator;
   private final Teller teller;
   private final Loop loop;
+  private final HeapKeeper heap;
   private final Watchdog watchdog;
   private final Groups groups;
   private final LinkWorker links;
@@ -82,6 +83,7 @@ final class RunningSpeaker {
     narrator = new Narrator(identity.executed(), this::rehearse);
     teller = new Teller(narrator);
     loop = loop(config);
+    heap = new HeapKeeper(loop::isCalm, config.detection().timeout());
     loop.start();
     watchdog = new Watchdog(loop::turnNanos, lastResort);
     watchdog.start();
@@ -142,7 +144,8 @@ final class RunningSpeaker {
       KeyStretching stretching,
       Identity identity) {
     var refusals = new Refusals();
-    var targets = new Reloader.Targets(membership, this::configure, refusals, lastResort);
+    var targets =
+        new Reloader.Targets(membership, this::configure, refusals, heap::hint, lastResort);
     Reloader reloading = new Reloader(source, first, stretching, targets, InstantSource.system());
     reloader = reloading;
     reloading.start();
@@ -174,7 +177,7 @@ final class RunningSpeaker {
   }
 
   private void rehearse() {
-    WarmUps.rehearse(loop::isCalm);
+    WarmUps.rehearse(loop::isCalm, heap);
   }
 
   private @Nullable KubeReport kubeReport() {

@@ -4,8 +4,6 @@ import dev.starling.arpndp.pcap.PcapLink;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -19,8 +17,6 @@ final class WarmUps {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUps.class);
   private static final long GIVE_WAY_NANOS = 10_000_000_000L;
   private static final long LOOK_NANOS = 100_000_000;
-  private static final int COLLECT_TRIES = 60;
-  private static final AtomicBoolean COLLECTING = new AtomicBoolean();
 
   private WarmUps() {}
 
@@ -51,49 +47,25 @@ final class WarmUps {
    * Begins to rehearse, on one thread. It gives way to the real thing, for ten seconds in all.
    *
    * @param calm whether the speaker has time for it
+   * @param heap has the thread afterwards
    */
-  static void rehearse(BooleanSupplier calm) {
+  static void rehearse(BooleanSupplier calm, HeapKeeper heap) {
     start(
         () -> {
           try {
             long latestNanos = System.nanoTime() + GIVE_WAY_NANOS;
             var _ = Rehearsal.play(() -> giveWay(calm, latestNanos));
-            collect();
+            heap.collect();
             LOG.atInfo()
                 .addKeyValue("event", "warmed-up")
                 .addKeyValue("nanos", System.nanoTime())
                 .log("warmed up for the first failover");
+            Thread.currentThread().setName("heap-keeper");
+            heap.keep();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
         });
-  }
-
-  /**
-   * Begins to give memory back that was needed once: stretching a key takes 8 MB that a quiet
-   * speaker would hold for days.
-   */
-  static void tidyUp() {
-    start(WarmUps::collect);
-  }
-
-  /*
-   * Stops all threads for some 20 ms of a core: with a tenth of one, long enough to be taken for
-   * dead. Where none is spare for some minutes, the memory stays until the JVM needs it.
-   */
-  private static void collect() {
-    if (!COLLECTING.compareAndSet(false, true)) {
-      return;
-    }
-    for (int tries = 1; tries <= COLLECT_TRIES; tries++) {
-      if (SpareCore.isThere(System::nanoTime)) {
-        System.gc();
-        break;
-      }
-      // By chance, or speakers that share a host would stand in one another's way each time.
-      LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(tries * 2L * LOOK_NANOS));
-    }
-    COLLECTING.set(false);
   }
 
   private static void giveWay(BooleanSupplier calm, long latestNanos) {

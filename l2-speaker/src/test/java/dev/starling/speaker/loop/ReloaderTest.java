@@ -42,7 +42,8 @@ class ReloaderTest {
     FileSource source =
         new FileSource(folder.resolve("starling.yaml"), Surroundings.named("host"), clock);
     var first = (FileSource.Outcome.Applied) source.poll(true);
-    var targets = new Reloader.Targets(membership, configured::add, () -> refused++, broken::add);
+    var targets =
+        new Reloader.Targets(membership, configured::add, () -> refused++, () -> {}, broken::add);
     reloader = new Reloader(source, first, new KeyStretching("c"), targets, clock);
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a registrar writes about Services and keys. */
@@ -270,5 +272,26 @@ class RegistrarTest extends RegistrarCase {
     registrar.leave(nowNanos);
     assertThat(all(new Outcome.Deleted())).hasSize(2);
     assertThat(registrar.isIdle()).isTrue();
+  }
+
+  @Test
+  void afterThirtyWritesTwentyGoOutInASecondButAllAtTheEnd() {
+    begin();
+    owners(
+        IntStream.range(0, 100)
+            .boxed()
+            .flatMap(i -> Stream.<Object>of("web" + i, World.owned("n1")))
+            .toArray());
+    pass(250);
+    assertThat(written()).hasSize(30);
+    assertThat(registrar.dueNanos(nowNanos)).isEqualTo(nowNanos + World.nanos(50));
+    pass(1_000);
+    assertThat(written()).hasSize(20);
+
+    registrar.leave(nowNanos);
+
+    assertThat(all(new Outcome.Deleted()))
+        .filteredOn(Write.DeleteStatus.class::isInstance)
+        .hasSize(50);
   }
 }

@@ -1,0 +1,41 @@
+package dev.starling.speaker.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class HeapGrowthTest {
+  private static final long MB = 1 << 20;
+
+  private final HeapGrowth growth = new HeapGrowth(100);
+
+  @Test
+  void aHeapIsCollectedWhenItHasStoppedGrowing() {
+    growth.collected(15 * MB, 100);
+
+    assertThat(growth.isDue(17 * MB, true)).as("little").isFalse();
+    assertThat(growth.isDue(19 * MB, false)).as("growing").isFalse();
+    assertThat(growth.isDue(19 * MB, false)).isTrue();
+  }
+
+  @Test
+  void longPausesBecomeRareUntilOneIsShort() {
+    growth.collected(15 * MB, 101);
+    assertThat(growth.isDue(26 * MB, true)).isFalse();
+    assertThat(growth.isDue(27 * MB, true)).isTrue();
+
+    growth.collected(15 * MB, 101);
+    assertThat(growth.isDue(62 * MB, true)).isFalse();
+
+    growth.collected(15 * MB, 100);
+    assertThat(growth.isDue(18 * MB, true)).isTrue();
+  }
+
+  @Test
+  void growthCountsFromWhatTheJvmsOwnCollectionHasLeft() {
+    growth.collected(30 * MB, 100);
+
+    assertThat(growth.isDue(10 * MB, true)).isFalse();
+    assertThat(growth.isDue(13 * MB, true)).isTrue();
+  }
+}
