@@ -21,6 +21,12 @@ public final class Bounds {
   public static final long HANDOVER_MILLIS = 50;
 
   /**
+   * The same where each hears of it from the API server, one later than the other; measured 10 to
+   * 50, and 120 in the first seconds of the speakers.
+   */
+  public static final long CHANGE_MILLIS = 360;
+
+  /**
    * How long both sides of a split may answer after it has healed: until one says hello, each 50.
    */
   public static final long HEAL_MILLIS = 150;

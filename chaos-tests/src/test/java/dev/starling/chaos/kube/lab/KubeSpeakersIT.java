@@ -105,12 +105,12 @@ class KubeSpeakersIT extends SpeakersCase {
     Watch away = Watch.start(lab);
     cluster.annotate("node", owner, DRAIN + "=true");
     awaitOwnerAmong(without(owner));
-    away.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().noViewChange().clientEndsAt(heir);
+    away.overlapAtMost(Bounds.CHANGE_MILLIS).nothingLost().noViewChange().clientEndsAt(heir);
 
     Watch back = Watch.start(lab);
     cluster.annotate("node", owner, DRAIN + "-");
     Steadiness.await(lab);
-    back.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().noViewChange().clientEndsAt(owner);
+    back.overlapAtMost(Bounds.CHANGE_MILLIS).nothingLost().noViewChange().clientEndsAt(owner);
   }
 
   @Test
