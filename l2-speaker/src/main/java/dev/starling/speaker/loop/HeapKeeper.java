@@ -46,14 +46,14 @@ final class HeapKeeper {
   /** Collects, unless there is no good moment in some five seconds. */
   void collect() throws InterruptedException {
     for (int tries = 1; tries <= TRIES; tries++) {
-      if (calm.getAsBoolean() && SpareCore.isThere(System::nanoTime)) {
+      if (calm.getAsBoolean() && SpareCore.isThere(System::nanoTime) && calm.getAsBoolean()) {
         long beganNanos = System.nanoTime();
         System.gc();
         growth.collected(Runtime.getRuntime().totalMemory(), System.nanoTime() - beganNanos);
         return;
       }
       // By chance, or speakers that share a host would stand in one another's way each time.
-      Thread.sleep(ThreadLocalRandom.current().nextLong(tries * RETRY_MILLIS));
+      Thread.sleep(Duration.ofMillis(ThreadLocalRandom.current().nextLong(tries * RETRY_MILLIS)));
     }
   }
 }
