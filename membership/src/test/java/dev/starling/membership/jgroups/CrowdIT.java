@@ -84,6 +84,7 @@ final class CrowdIT {
 
   private static void awaitPermits(Cluster cluster) {
     await()
+        .pollDelay(Duration.ofMillis(700)) // until the newest speaker has had its first answers
         .pollInterval(Duration.ofMillis(100))
         .atMost(Duration.ofSeconds(20))
         .until(

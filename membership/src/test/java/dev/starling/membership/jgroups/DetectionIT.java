@@ -159,7 +159,9 @@ final class DetectionIT {
 
   /** Until every speaker may answer by the last view that it was told of. */
   static void awaitPermits(Cluster cluster) {
+    // In its first 0.4 s a speaker bears a silence for four timeouts (decision 28).
     await()
+        .during(Duration.ofMillis(700))
         .pollInterval(Duration.ofMillis(5))
         .atMost(Duration.ofSeconds(5))
         .untilAsserted(
