@@ -20,8 +20,9 @@ public final class Registrar {
   private static final long ROTATION_LOOK_MILLIS = 30_000;
 
   /**
-   * Twenty writes a second after the first thirty, as kube-controller-manager has it. A failover
-   * leaves hundreds to be written, just when the API server and this node have better things to do.
+   * Twenty status objects a second after the first thirty; Events and the key go in between. A
+   * failover leaves hundreds to be written, just when the API server and this node have better
+   * things to do.
    */
   private static final int BURST = 30;
 
@@ -168,7 +169,9 @@ public final class Registrar {
         }
         if (!isKnown(entry.write())) {
           inFlight = entry;
-          rate.take(nowNanos);
+          if (kind == WriteKind.STATUS) {
+            rate.take(nowNanos);
+          }
           return entry.write();
         }
       }
@@ -257,7 +260,7 @@ public final class Registrar {
 
   private long readyNanos(WriteKind kind, long nowNanos) {
     long ready = patience.readyNanos(kind, nowNanos);
-    if (!leaving) {
+    if (kind == WriteKind.STATUS && !leaving) {
       ready = Times.later(ready, rate.readyNanos(nowNanos));
     }
     if (kind != WriteKind.EVENT) {

@@ -275,7 +275,7 @@ class RegistrarTest extends RegistrarCase {
   }
 
   @Test
-  void afterThirtyWritesTwentyGoOutInASecondButAllAtTheEnd() {
+  void afterThirtyStatusesTwentyGoOutInASecondButAllAtTheEnd() {
     begin();
     owners(
         IntStream.range(0, 100)
@@ -283,7 +283,9 @@ class RegistrarTest extends RegistrarCase {
             .flatMap(i -> Stream.<Object>of("web" + i, World.owned("n1")))
             .toArray());
     pass(250);
-    assertThat(written()).hasSize(30);
+    List<Write> first = written();
+    assertThat(first).filteredOn(Write.ApplyStatus.class::isInstance).hasSize(30);
+    assertThat(events(first)).as("not behind the statuses").hasSize(100);
     assertThat(registrar.dueNanos(nowNanos)).isEqualTo(nowNanos + World.nanos(50));
     pass(1_000);
     assertThat(written()).hasSize(20);
