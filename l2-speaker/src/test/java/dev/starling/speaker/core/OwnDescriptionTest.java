@@ -7,6 +7,7 @@ import static dev.starling.speaker.core.Cast.setOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.MemberId;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,14 +159,16 @@ class OwnDescriptionTest {
   }
 
   @Test
-  void sameIsSaidAgainFortyTimesAtMost() {
+  void sameIsSaidAgainEverMoreRarelyForTenSeconds() {
     own.describe(ON_A, OTHERS, 0);
     assertThat(own.takeRepetition(249 * MILLI_NANOS)).isFalse();
-    int repetitions = 0;
+    List<Long> millis = new ArrayList<>();
     for (long now = 0; now < 60_000 * MILLI_NANOS; now += 10 * MILLI_NANOS) {
-      repetitions += own.takeRepetition(now) ? 1 : 0;
+      if (own.takeRepetition(now)) {
+        millis.add(now / MILLI_NANOS);
+      }
     }
-    assertThat(repetitions).isEqualTo(40);
+    assertThat(millis).hasSize(12).startsWith(250L, 500L, 1_000L, 2_000L).endsWith(10_000L);
     assertThat(own.sequence()).isEqualTo(1);
     own.takeEffect(OTHERS, 60_000 * MILLI_NANOS);
     assertThat(own.deadlineNanos()).isEqualTo(Instants.NEVER);
