@@ -7,13 +7,20 @@ package dev.starling.speaker.loop;
 final class HeapGrowth {
   private static final long WORTH_BYTES_MIN = 3 << 20;
   private static final long WORTH_BYTES_MAX = 1 << 30;
+  private static final int BACKOFF_LOOKS_MAX = 720;
 
   private final long pauseNanosMax;
   private long worthBytes = WORTH_BYTES_MIN;
   private long smallestBytes;
   private long lastBytes;
+  private boolean harmful;
+  private int backoffLooks;
+  private int looksToSkip;
 
-  /** After each pause beyond {@code pauseNanosMax} it takes four times the growth. */
+  /**
+   * After each pause beyond {@code pauseNanosMax} it takes four times the growth. One that is half
+   * as long again is the last: the others were about to give this speaker up.
+   */
   HeapGrowth(long pauseNanosMax) {
     this.pauseNanosMax = pauseNanosMax;
   }
@@ -26,12 +33,24 @@ final class HeapGrowth {
     boolean rests = over || bytes == lastBytes;
     lastBytes = bytes;
     smallestBytes = Math.min(smallestBytes, bytes);
-    return rests && bytes - smallestBytes >= worthBytes;
+    if (looksToSkip > 0) {
+      looksToSkip--;
+      return false;
+    }
+    return !harmful && rests && bytes - smallestBytes >= worthBytes;
+  }
+
+  /** There was no good moment. To look for one costs a busy node time, so that backs off. */
+  void putOff() {
+    backoffLooks = Math.clamp(2L * backoffLooks, 1, BACKOFF_LOOKS_MAX);
+    looksToSkip = backoffLooks;
   }
 
   /** A collection of {@code pauseNanos} has left a heap of {@code bytes}. */
   void collected(long bytes, long pauseNanos) {
     smallestBytes = bytes;
+    backoffLooks = 0;
+    harmful = pauseNanos > pauseNanosMax + pauseNanosMax / 2;
     worthBytes =
         pauseNanos > pauseNanosMax ? Math.min(4 * worthBytes, WORTH_BYTES_MAX) : WORTH_BYTES_MIN;
   }

@@ -55,5 +55,6 @@ final class HeapKeeper {
       // By chance, or speakers that share a host would stand in one another's way each time.
       Thread.sleep(Duration.ofMillis(ThreadLocalRandom.current().nextLong(tries * RETRY_MILLIS)));
     }
+    growth.putOff();
   }
 }

@@ -3,8 +3,8 @@ package dev.starling.speaker.loop;
 import java.util.function.LongSupplier;
 
 /**
- * Finds out whether this process would get a core to itself, by trying. That sees other processes,
- * a container's limit and a hypervisor alike.
+ * Finds out whether this process would get a core to itself, by trying. That sees other processes
+ * and a hypervisor, but no container's limit above a fifth of a core.
  */
 final class SpareCore {
   /** Several slices of the kernel's scheduler. */

@@ -2,6 +2,8 @@ package dev.starling.speaker.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HeapGrowthTest {
@@ -37,5 +39,25 @@ class HeapGrowthTest {
 
     assertThat(growth.isDue(10 * MB, true)).isFalse();
     assertThat(growth.isDue(13 * MB, true)).isTrue();
+  }
+
+  @Test
+  void aPauseThatNearlyCostTheMembershipIsTheLast() {
+    growth.collected(15 * MB, 151);
+
+    assertThat(growth.isDue(2_000 * MB, true)).isFalse();
+  }
+
+  @Test
+  void aBusyNodeIsTriedEverMoreRarely() {
+    List<Integer> tried = new ArrayList<>();
+    for (int look = 0; look < 20; look++) {
+      if (growth.isDue(20 * MB, true)) {
+        tried.add(look);
+        growth.putOff();
+      }
+    }
+
+    assertThat(tried).containsExactly(0, 2, 5, 10, 19);
   }
 }
