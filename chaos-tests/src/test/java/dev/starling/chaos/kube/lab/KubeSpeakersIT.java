@@ -110,7 +110,7 @@ class KubeSpeakersIT extends SpeakersCase {
     Watch back = Watch.start(lab);
     cluster.annotate("node", owner, DRAIN + "-");
     Steadiness.await(lab);
-    back.overlapAtMost(Bounds.CHANGE_MILLIS).nothingLost().noViewChange().clientEndsAt(owner);
+    back.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().noViewChange().clientEndsAt(owner);
   }
 
   @Test
