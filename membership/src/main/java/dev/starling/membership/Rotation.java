@@ -1,6 +1,7 @@
 package dev.starling.membership;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,11 +10,26 @@ import java.util.SortedMap;
 /**
  * Which keys a speaker holds while keys change, and with which it seals for whom. A key that the
  * configuration no longer lists stays accepted until every other member has moved to the newest and
- * a linger has passed, so no order of steps on the nodes can part two speakers.
+ * a linger has passed since, so no order of steps on the nodes can part two speakers.
  *
  * @param held newest first
+ * @param lag who was last seen to need an older key
  */
-public record Rotation(List<Held> held) {
+public record Rotation(List<Held> held, Lag lag) {
+  /**
+   * Members that lack the newest key. They are remembered beyond their place in the view: who is
+   * out of it for a moment needs its key to come back.
+   *
+   * @param ids the newest keys that they have announced
+   * @param nanos when there last was one, or the newest key came
+   */
+  public record Lag(List<Integer> ids, long nanos) {
+    /** Copies the list. */
+    public Lag {
+      ids = List.copyOf(ids);
+    }
+  }
+
   /**
    * A key in use.
    *
@@ -39,7 +55,8 @@ public record Rotation(List<Held> held) {
   /** The start: exactly the configured keys. */
   public static Rotation of(Keyring configured, long nowNanos) {
     return new Rotation(
-        configured.keys().stream().map(key -> new Held(key, nowNanos, true)).toList());
+        configured.keys().stream().map(key -> new Held(key, nowNanos, true)).toList(),
+        new Lag(List.of(), nowNanos));
   }
 
   /** All keys that are accepted, newest first. */
@@ -49,7 +66,7 @@ public record Rotation(List<Held> held) {
 
   /**
    * Takes up changed keys: the listed ones in their order, then those no longer listed. Where that
-   * makes too many, the oldest of the latter go at once.
+   * makes too many, the oldest of the latter go at once, and last those that a member needs.
    */
   public Rotation install(Keyring configured, long nowNanos) {
     List<Held> next = new ArrayList<>();
@@ -58,30 +75,42 @@ public record Rotation(List<Held> held) {
       long since = becomesNewest ? nowNanos : holding(key).map(Held::sinceNanos).orElse(nowNanos);
       next.add(new Held(key, since, true));
     }
-    for (Held old : held) {
-      boolean gone = configured.find(old.key().id()).isEmpty();
-      if (gone && next.size() < Keyring.KEYS_MAX) {
-        next.add(new Held(old.key(), old.sinceNanos(), false));
-      }
-    }
-    return new Rotation(next);
+    List<Held> staying =
+        held.stream()
+            .filter(old -> configured.find(old.key().id()).isEmpty())
+            .sorted(Comparator.comparing(old -> !lag.ids().contains(old.key().id())))
+            .limit(Keyring.KEYS_MAX - next.size())
+            .toList();
+    held.stream()
+        .filter(staying::contains)
+        .forEach(old -> next.add(new Held(old.key(), old.sinceNanos(), false)));
+    boolean moves = !configured.newest().equals(held.getFirst().key());
+    return new Rotation(next, moves ? new Lag(lag.ids(), nowNanos) : lag);
   }
 
   /**
-   * Drops the keys that are no longer listed, once nobody needs them.
+   * Notes who lags, and drops the keys that are no longer listed once nobody needs them.
    *
    * @param newestByMember for each other member the newest key it has announced; 0 for none yet
-   * @param lingerNanos how long after the change of keys an old one is kept at least
+   * @param lingerNanos how long an old one is kept after the last member has needed it
    */
   public Rotation expire(
       SortedMap<MemberId, Integer> newestByMember, long nowNanos, long lingerNanos) {
-    Held newest = held.getFirst();
-    boolean lingered = nowNanos - newest.sinceNanos() - lingerNanos >= 0;
-    if (!lingered || !laggards(newestByMember).isEmpty()) {
-      return this;
+    List<MemberId> late = laggards(newestByMember);
+    // A newcomer that has announced nothing yet does not make the linger begin anew.
+    List<Integer> needed =
+        late.stream()
+            .map(member -> newestByMember.getOrDefault(member, 0))
+            .filter(id -> id != 0)
+            .distinct()
+            .toList();
+    if (!needed.isEmpty()) {
+      return new Rotation(held, new Lag(needed, nowNanos));
     }
-    List<Held> kept = held.stream().filter(Held::listed).toList();
-    return kept.size() == held.size() ? this : new Rotation(kept);
+    boolean lingered = nowNanos - lag.nanos() - lingerNanos >= 0;
+    return lingered && late.isEmpty()
+        ? new Rotation(held.stream().filter(Held::listed).toList(), lag)
+        : this;
   }
 
   /** The other members that have not announced this speaker's newest key. */

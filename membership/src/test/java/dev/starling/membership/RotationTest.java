@@ -47,7 +47,8 @@ final class RotationTest {
   void keepsAnUnlistedKeyUntilAllHaveMovedAndTheLingerHasPassed(long start) {
     Rotation rotation = Rotation.of(ring(OLD), start - 50).install(ring(NEW), start);
     assertThat(rotation.ring()).isEqualTo(ring(NEW, OLD));
-    assertThat(rotation.expire(members(OLD, NEW), start + LINGER, LINGER)).isEqualTo(rotation);
+    assertThat(rotation.expire(members(OLD, NEW), start + LINGER, LINGER).ring())
+        .isEqualTo(ring(NEW, OLD));
     assertThat(rotation.expire(members(NEW, NEW), start + LINGER - 1, LINGER)).isEqualTo(rotation);
     assertThat(rotation.expire(members(NEW, NEW), start + LINGER, LINGER).ring())
         .isEqualTo(ring(NEW));
@@ -100,6 +101,25 @@ final class RotationTest {
     assertThatThrownBy(() -> ring(key(1), key(2), key(3), key(4), key(5)))
         .hasMessageContaining("one to 4 keys");
     assertThatThrownBy(() -> ring(OLD, OLD)).hasMessageContaining("one id");
+  }
+
+  @Test
+  void aLaggardThatLeavesTheViewHasALingerToComeBackIn() {
+    Rotation rotation =
+        Rotation.of(ring(OLD), 0).install(ring(NEW), 0).expire(members(OLD, NEW), 5_000, LINGER);
+    SortedMap<MemberId, Integer> rest = new TreeMap<>(Map.of(B, NEW.id()));
+
+    assertThat(rotation.expire(rest, 4_999 + LINGER, LINGER).ring()).isEqualTo(ring(NEW, OLD));
+    assertThat(rotation.expire(rest, 5_000 + LINGER, LINGER).ring()).isEqualTo(ring(NEW));
+  }
+
+  @Test
+  void theKeyOfALaggardOutlastsAnyNumberOfNewOnes() {
+    Rotation rotation = Rotation.of(ring(OLD), 0);
+    for (int i = 2; i <= 6; i++) {
+      rotation = rotation.install(ring(key(i)), i).expire(members(OLD, key(i)), i, LINGER);
+    }
+    assertThat(rotation.ring()).isEqualTo(ring(key(6), key(5), key(4), OLD));
   }
 
   private static Optional<Heard> heard(MasterKey newest, MasterKey sealedWith) {

@@ -174,7 +174,8 @@ final class Gate {
   /** Drops keys that nobody needs any more; true if one went. */
   synchronized boolean expire(SortedMap<MemberId, Integer> newestByMember, long lingerNanos) {
     Rotation next = rotation.expire(newestByMember, System.nanoTime(), lingerNanos);
-    boolean changed = !next.equals(rotation);
+    boolean changed = !next.held().equals(rotation.held());
+    rotation = next;
     if (changed) {
       use(next);
     }
