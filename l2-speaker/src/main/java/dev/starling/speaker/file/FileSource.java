@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A speaker's file and its key file, and what of them is in force. A change of either counts with
- * the other: both are good and taken, or the last good pair stays. Of one thread.
+ * the other: both are good and taken, or the last good pair stays. Only a good key does not wait
+ * for settings that are refused: speakers that start meanwhile have no other. Of one thread.
  */
 public final class FileSource {
   private final String name;
@@ -60,6 +61,14 @@ public final class FileSource {
       }
     }
 
+    /** These keys are in force from now on, while the settings stay refused. */
+    record Rekeyed(List<KeyText> keys) implements Outcome {
+      /** Copies the list. */
+      public Rekeyed {
+        keys = List.copyOf(keys);
+      }
+    }
+
     /** After a refusal the files again say what is in force. */
     record Restored() implements Outcome {}
   }
@@ -96,10 +105,16 @@ public final class FileSource {
       read(changed);
     }
     boolean keysChanged = lookAtKeys(asked);
-    if (changed == null && !keysChanged && !asked) {
-      return new Outcome.Unchanged();
+    Outcome outcome =
+        changed != null || keysChanged || asked ? judge(asked) : new Outcome.Unchanged();
+    if (outcome instanceof Outcome.Unchanged
+        && config != null
+        && keyFaults().isEmpty()
+        && !latestKeys.keys().equals(keys)) {
+      keys = latestKeys.keys();
+      return new Outcome.Rekeyed(keys);
     }
-    return judge(asked);
+    return outcome;
   }
 
   private void read(WatchedFile.Content content) {
@@ -114,7 +129,11 @@ public final class FileSource {
   }
 
   private boolean lookAtKeys(boolean asked) {
-    if (!(latestConfig instanceof ConfigResult.Good(SpeakerConfig latest))) {
+    SpeakerConfig latest =
+        latestConfig instanceof ConfigResult.Good(SpeakerConfig good) && settingsFaults().isEmpty()
+            ? good
+            : config;
+    if (latest == null) {
       return false;
     }
     Path path = ConfigText.keyFile(folder, latest.keyFile());
@@ -140,7 +159,7 @@ public final class FileSource {
   }
 
   private Outcome judge(boolean asked) {
-    List<String> found = faultsNow();
+    List<String> found = settingsFaults().isEmpty() ? keyFaults() : settingsFaults();
     boolean told = found.equals(faults);
     faults = found;
     if (!found.isEmpty()) {
@@ -158,7 +177,7 @@ public final class FileSource {
     return new Outcome.Applied(latest, keys);
   }
 
-  private List<String> faultsNow() {
+  private List<String> settingsFaults() {
     if (unreadable != null) {
       return List.of(unreadable);
     }
@@ -174,7 +193,7 @@ public final class FileSource {
                   + String.join(", ", fixed)
                   + ": only a restart applies a change of this; restart the speaker, or undo it");
         }
-        yield keyFaults();
+        yield List.of();
       }
     };
   }

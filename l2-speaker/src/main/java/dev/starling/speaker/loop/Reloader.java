@@ -112,6 +112,7 @@ final class Reloader implements AutoCloseable {
         }
       }
       case FileSource.Outcome.Applied applied -> apply(applied);
+      case FileSource.Outcome.Rekeyed rekeyed -> takeFile(rekeyed.keys());
       case FileSource.Outcome.Refused refused -> {
         status = new ConfigStatus(source.name(), loaded, refused.faults());
         targets.refused.run();
@@ -146,7 +147,10 @@ final class Reloader implements AutoCloseable {
       install(secret.keys(), "the Secret");
     } else {
       String why = secret.faults().getFirst().reason().message();
-      LOG.error("the key of the Secret is refused, the last good one stays in force: {}", why);
+      LOG.error(
+          "the key of the Secret is refused, the last good one stays in force: {}. No Pod can"
+              + " start until it is mended",
+          why);
       targets.refused.run();
     }
   }
@@ -167,13 +171,17 @@ final class Reloader implements AutoCloseable {
     }
   }
 
-  private void apply(FileSource.Outcome.Applied applied) {
+  private void takeFile(List<KeyText> read) {
     // The Secret may be ahead of the file: then another setting is no reason to go back.
-    if (!applied.keys().equals(fileKeys)) {
-      fileKeys = applied.keys();
+    if (!read.equals(fileKeys)) {
+      fileKeys = read;
       followsSecret &= fileKeys.equals(keys);
       install(fileKeys, "the key file");
     }
+  }
+
+  private void apply(FileSource.Outcome.Applied applied) {
+    takeFile(applied.keys());
     if (!applied.config().equals(config)) {
       config = applied.config();
       if (config.kubernetes() == null) {

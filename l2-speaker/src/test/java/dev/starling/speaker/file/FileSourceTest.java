@@ -2,6 +2,7 @@ package dev.starling.speaker.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.membership.KeyFile;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.file.FileSource.Outcome;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FileSourceTest {
   private static final String GOOD =
@@ -210,6 +213,19 @@ class FileSourceTest {
                           key
                               + ": cannot be read: no such file; 'starling keygen' prints a key to put there"));
             });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"port: 7947", "prot: 7947"})
+  void aNewKeyDoesNotWaitForSettingsThatAreRefused(String line) throws IOException {
+    source.poll(true);
+    replace(file, GOOD + line);
+    replace(key, NEW_KEY);
+
+    assertThat(source.poll(false)).isInstanceOf(Outcome.Refused.class);
+    assertThat(source.poll(false)).isEqualTo(new Outcome.Rekeyed(KeyFile.parse(NEW_KEY).keys()));
+    replace(key, "weak");
+    assertThat(source.poll(false)).isInstanceOf(Outcome.Unchanged.class);
   }
 
   private void replace(Path path, String text) throws IOException {
