@@ -24,7 +24,10 @@ final class ServiceEvents {
 
   private static final int SERVICE_BURST = 10;
   private static final long SERVICE_MILLIS = 30_000;
-  private static final int OVERALL_BURST = 100;
+
+  /** Small, for a node that goes makes all others post at the same moment. */
+  private static final int OVERALL_BURST = 25;
+
   private static final long OVERALL_MILLIS = 100;
 
   private final String self;

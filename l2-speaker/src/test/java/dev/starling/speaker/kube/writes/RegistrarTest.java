@@ -285,10 +285,12 @@ class RegistrarTest extends RegistrarCase {
     pass(250);
     List<Write> first = written();
     assertThat(first).filteredOn(Write.ApplyStatus.class::isInstance).hasSize(30);
-    assertThat(events(first)).as("not behind the statuses").hasSize(100);
+    assertThat(events(first)).as("not behind the statuses").hasSize(25);
     assertThat(registrar.dueNanos(nowNanos)).isEqualTo(nowNanos + World.nanos(50));
     pass(1_000);
-    assertThat(written()).hasSize(20);
+    List<Write> next = written();
+    assertThat(next).filteredOn(Write.ApplyStatus.class::isInstance).hasSize(20);
+    assertThat(events(next)).hasSize(10);
 
     registrar.leave(nowNanos);
 
