@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube;
 
-import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.ReadFault;
 import dev.starling.speaker.kube.model.ObjectName;
@@ -54,19 +53,17 @@ final class LeftOut {
     coming.remove(name);
   }
 
-  void add(ApiObject<?> object, ReadFault why) {
+  void add(ObjectName name, ReadFault why) {
     count++;
     if (why != ReadFault.UNREADABLE && coming.size() < NAMES_MAX) {
-      coming.add(object.name());
+      coming.add(name);
     }
     // One of ours that cannot be read was told with its cause.
-    if (why != ReadFault.UNREADABLE
-        && told.size() < TOLD_MAX
-        && told.add(object.name() + " " + why)) {
+    if (why != ReadFault.UNREADABLE && told.size() < TOLD_MAX && told.add(name + " " + why)) {
       boolean last = told.size() == TOLD_MAX;
       LOG.warn(
           "{} of the {} {}, and is left out{}",
-          ApiStatus.oneLine(object.name().toString()),
+          ApiStatus.oneLine(name.toString()),
           kind,
           why.text(),
           last ? "; others are counted and not named" : "");

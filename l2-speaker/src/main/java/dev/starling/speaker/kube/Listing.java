@@ -3,11 +3,11 @@ package dev.starling.speaker.kube;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ApiStatus;
+import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,15 +43,12 @@ final class Listing<T> {
     if (single != null) {
       return get(single);
     }
-    sink.listing();
     Taken taken = new Taken();
-    List<ApiObject<T>> all = new ArrayList<>();
     String next = "";
     String version = "";
     int pages = 0;
     do {
       ObjectList<T> page = page(resource.listPath(next), taken);
-      all.addAll(page.objects());
       version = page.version();
       next = page.next();
       pages++;
@@ -59,7 +56,7 @@ final class Listing<T> {
         throw new IOException("a list of more than " + PAGES_MAX + " pages");
       }
     } while (!next.isEmpty());
-    return new ObjectList<>(all, version, "");
+    return new ObjectList<>(taken.draft.kept().get(), version, "");
   }
 
   /**
@@ -69,7 +66,7 @@ final class Listing<T> {
   boolean reaches(String version) throws IOException {
     ObjectReader<T> none =
         json -> {
-          json.skipChildren();
+          Json.skip(json);
           return null;
         };
     long newest = ApiObject.placeOf(page(resource.probePath(), none).version());
@@ -100,11 +97,10 @@ final class Listing<T> {
     }
   }
 
-  /** Lets through what the sink has room for, object by object: a page may be large. */
+  /** Hands each object to the sink as it is read, and none to its page, which may be large. */
   private final class Taken implements ObjectReader<T> {
+    private final ObjectSink.Draft<T> draft = sink.listing();
     private int read;
-    private int objects;
-    private long bytes;
 
     @Override
     public @Nullable ApiObject<T> read(JsonParser json) throws IOException {
@@ -113,15 +109,10 @@ final class Listing<T> {
       if (read > READ_MAX) {
         throw new IOException("a list of more than " + READ_MAX + " objects");
       }
-      if (object == null || (object.kept() == null && object.fault() == null)) {
-        return null;
+      if (object != null && (object.kept() != null || object.fault() != null)) {
+        draft.add().accept(object);
       }
-      ApiObject<T> fitting = sink.fitting(object, objects, bytes);
-      if (fitting != null) {
-        objects++;
-        bytes += fitting.bytes();
-      }
-      return fitting;
+      return null;
     }
   }
 }

@@ -2,23 +2,31 @@ package dev.starling.speaker.kube;
 
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ObjectList;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Takes in what a {@link Reflector} hears. Called by one thread, one call at a time. */
 interface ObjectSink<T> {
-  /** A list is being read from now on; {@link #replaced} tells if it was read to its end. */
-  default void listing() {}
-
   /**
-   * An object of a list that is being read, as it is to be kept until the list is whole; null for
-   * one that is left out.
+   * What is kept of a list until it is whole.
    *
-   * @param objects that were kept of the list so far
-   * @param bytes that those of them take that were not held before
+   * @param add takes each object as it is read
+   * @param kept tells those that were not left out
    */
-  default @Nullable ApiObject<T> fitting(ApiObject<T> object, int objects, long bytes) {
-    return object.fault() == null ? object : null;
+  record Draft<T>(Consumer<ApiObject<T>> add, Supplier<List<ApiObject<T>>> kept) {}
+
+  /** A list is being read from now on; {@link #replaced} tells if it was read to its end. */
+  default Draft<T> listing() {
+    List<ApiObject<T>> all = new ArrayList<>();
+    return new Draft<>(all::add, () -> all.stream().filter(it -> it.fault() == null).toList());
+  }
+
+  /** Whether a list might bring what was left out: no watch tells of it again. */
+  default boolean wantsList() {
+    return false;
   }
 
   /** Why a list is unlikely to be true, or null if it may well be. */

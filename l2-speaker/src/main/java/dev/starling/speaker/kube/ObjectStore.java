@@ -7,10 +7,12 @@ import dev.starling.speaker.kube.model.ObjectName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,23 +21,23 @@ import org.jspecify.annotations.Nullable;
  * which is that of all stores of a snapshot.
  */
 final class ObjectStore<T> implements ObjectSink<T> {
-  /** More LoadBalancers than there may be IPs, and slices for a large cluster. */
-  static final int OBJECTS_MAX = 50_000;
-
   /** What a newcomer must leave of the bytes, for those that are held to change. */
   private static final int RESERVE = 4;
 
   private final long bytesMax;
   private final ReentrantLock lock;
   private final Condition changed;
-  private TreeMap<ObjectName, Held<T>> objects = new TreeMap<>();
+  private FairShares<Held<T>> objects = new FairShares<>(Held::bytes);
   private boolean listed;
   private boolean absent;
   private boolean fresh;
   private final LeftOut leftOut;
 
-  /** That the objects take, roughly. */
-  private long bytes;
+  /** Whether one has found no room since the last list began. */
+  private boolean cramped;
+
+  /** Whether one has gone or shrunk after that. */
+  private boolean relieved;
 
   /** The place of the newest that was heard of. */
   private long newest = ApiObject.NO_PLACE;
@@ -67,7 +69,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
   }
 
   boolean isEmpty() {
-    return objects.isEmpty();
+    return objects.all().isEmpty();
   }
 
   /** Whether anything has changed since the last call. */
@@ -78,14 +80,14 @@ final class ObjectStore<T> implements ObjectSink<T> {
   }
 
   void forEach(Each<T> each) {
-    objects.forEach((name, held) -> each.take(name, held.object));
+    objects.all().forEach((name, held) -> each.take(name, held.object));
   }
 
   @Override
   public int count() {
     lock.lock();
     try {
-      return objects.size();
+      return objects.all().size();
     } finally {
       lock.unlock();
     }
@@ -112,26 +114,44 @@ final class ObjectStore<T> implements ObjectSink<T> {
   }
 
   @Override
-  public void listing() {
+  public boolean wantsList() {
+    return relieved && leftOut() > 0;
+  }
+
+  @Override
+  public Draft<T> listing() {
     lock.lock();
     try {
       leftOut.begin();
+      cramped = false;
+      Gathered gathered = new Gathered();
+      return new Draft<>(gathered::add, gathered::kept);
     } finally {
       lock.unlock();
     }
   }
 
-  @Override
-  public @Nullable ApiObject<T> fitting(ApiObject<T> object, int listed, long listedBytes) {
-    lock.lock();
-    try {
-      Held<T> old = objects.get(object.name());
-      if (old != null && old.object.equals(object.kept())) {
-        return object.sharing(old.object);
+  /** Only what differs from what is held takes memory of its own, and needs room. */
+  private final class Gathered {
+    private final Map<ObjectName, ApiObject<T>> same = new TreeMap<>();
+    private final FairShares<ApiObject<T>> other = new FairShares<>(ApiObject::bytes);
+
+    private void add(ApiObject<T> object) {
+      lock.lock();
+      try {
+        Held<T> old = objects.all().get(object.name());
+        if (old != null && old.object.equals(object.kept())) {
+          same.put(object.name(), object.sharing(old.object));
+        } else {
+          admit(other, object, object.kept() == null ? null : object, old);
+        }
+      } finally {
+        lock.unlock();
       }
-      return isFitting(object, old, listed, listedBytes) ? object : null;
-    } finally {
-      lock.unlock();
+    }
+
+    private List<ApiObject<T>> kept() {
+      return Stream.concat(same.values().stream(), other.all().values().stream()).toList();
     }
   }
 
@@ -147,8 +167,8 @@ final class ObjectStore<T> implements ObjectSink<T> {
         return "the list is older than what was known";
       }
       boolean empty = list.objects().stream().allMatch(object -> object.kept() == null);
-      return empty && !objects.isEmpty()
-          ? "the list has none of the " + objects.size() + " that were known"
+      return empty && !objects.all().isEmpty()
+          ? "the list has none of the " + objects.all().size() + " that were known"
           : null;
     } finally {
       lock.unlock();
@@ -159,28 +179,27 @@ final class ObjectStore<T> implements ObjectSink<T> {
   public void replaced(List<ApiObject<T>> list, String version) {
     lock.lock();
     try {
-      TreeMap<ObjectName, Held<T>> before = objects;
+      Map<ObjectName, Held<T>> before = objects.all();
       List<ApiObject<T>> sorted = new ArrayList<>(list);
       sorted.sort(Comparator.comparingInt(object -> rank(before.get(object.name()), object)));
-      TreeMap<ObjectName, Held<T>> after = new TreeMap<>();
-      long total = 0;
-      boolean same = listed && !absent;
+      FairShares<Held<T>> after = new FairShares<>(Held::bytes);
       for (ApiObject<T> object : sorted) {
         Held<T> old = before.get(object.name());
-        Held<T> now = fitted(object, old, after.size(), total);
-        if (now != null) {
-          total += now.bytes;
-          after.put(object.name(), now);
-          same &= old != null && old.object.equals(now.object);
-        }
+        admit(after, object, held(object, old), old);
       }
+      boolean same =
+          listed
+              && !absent
+              && after.all().size() == before.size()
+              && before.entrySet().stream()
+                  .allMatch(old -> isSame(old.getValue(), after.all().get(old.getKey())));
       leftOut.end();
       objects = after;
-      bytes = total;
+      relieved = false;
       newest = ApiObject.placeOf(version);
       listed = true;
       absent = false;
-      if (!same || after.size() != before.size()) {
+      if (!same) {
         signal();
       }
     } finally {
@@ -193,10 +212,9 @@ final class ObjectStore<T> implements ObjectSink<T> {
     lock.lock();
     try {
       if (!listed || !absent) {
-        objects.clear();
+        objects = new FairShares<>(Held::bytes);
         leftOut.begin();
         leftOut.end();
-        bytes = 0;
         listed = true;
         absent = true;
         newest = ApiObject.NO_PLACE;
@@ -216,16 +234,12 @@ final class ObjectStore<T> implements ObjectSink<T> {
         return;
       }
       newest = Math.max(newest, place);
-      Held<T> old = objects.get(object.name());
-      long others = bytes - (old == null ? 0 : old.bytes);
-      Held<T> now = fitted(object, old, objects.size(), others);
-      if (now == null) {
-        objects.remove(object.name());
-      } else {
-        objects.put(object.name(), now);
-      }
-      bytes = others + (now == null ? 0 : now.bytes);
-      if (!Objects.equals(old == null ? null : old.object, now == null ? null : now.object)) {
+      Held<T> old = objects.all().get(object.name());
+      int count = objects.all().size();
+      Held<T> next = held(object, old);
+      relieved |= cramped && old != null && (next == null || next.bytes < old.bytes);
+      admit(objects, object, next, old);
+      if (!isSame(old, objects.all().get(object.name())) || objects.all().size() != count) {
         signal();
       }
     } finally {
@@ -243,9 +257,9 @@ final class ObjectStore<T> implements ObjectSink<T> {
       }
       newest = Math.max(newest, place);
       leftOut.forget(object.name());
-      Held<T> old = objects.remove(object.name());
-      if (old != null) {
-        bytes -= old.bytes;
+      if (objects.all().containsKey(object.name())) {
+        objects.remove(object.name());
+        relieved |= cramped;
         signal();
       }
     } finally {
@@ -258,7 +272,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
     if (place == ApiObject.NO_PLACE) {
       return false;
     }
-    Held<T> held = objects.get(name);
+    Held<T> held = objects.all().get(name);
     return place <= (held == null ? newest : held.place);
   }
 
@@ -270,40 +284,45 @@ final class ObjectStore<T> implements ObjectSink<T> {
     return object.bytes() <= old.bytes ? 0 : 1;
   }
 
-  private boolean isFitting(ApiObject<T> object, @Nullable Held<T> old, int count, long total) {
-    ReadFault fault = object.fault();
-    if (fault == null && !hasRoom(object, old, count, total)) {
-      fault = ReadFault.NO_ROOM;
-    }
-    if (fault == null) {
-      leftOut.forget(object.name());
-    } else {
-      leftOut.add(object, fault);
-    }
-    return fault == null;
+  private static <T> boolean isSame(@Nullable Held<T> one, @Nullable Held<T> other) {
+    return Objects.equals(one == null ? null : one.object, other == null ? null : other.object);
   }
 
-  /** What is to be held of an object in place of {@code old}, beside others; may be null. */
-  private @Nullable Held<T> fitted(
-      ApiObject<T> object, @Nullable Held<T> old, int count, long total) {
+  /** What is to be held of an object in place of {@code old}, if anything. */
+  private static <T> @Nullable Held<T> held(ApiObject<T> object, @Nullable Held<T> old) {
     T value = object.kept();
     long place = ApiObject.placeOf(object.version());
     if (old != null && old.object.equals(value)) {
       return new Held<>(place, old.object, old.bytes);
     }
-    return isFitting(object, old, count, total) && value != null
-        ? new Held<>(place, value, object.bytes())
-        : null;
+    return value == null ? null : new Held<>(place, value, object.bytes());
   }
 
-  private boolean hasRoom(ApiObject<T> object, @Nullable Held<T> old, int count, long total) {
-    if (object.kept() == null) {
-      return true;
+  /** Puts what is {@code kept} of an object into {@code room}, or counts why it is left out. */
+  private <V> void admit(
+      FairShares<V> room, ApiObject<T> object, @Nullable V kept, @Nullable Held<T> old) {
+    leftOut.forget(object.name());
+    ReadFault fault = object.fault();
+    if (fault != null) {
+      leftOut.add(object.name(), fault);
     }
+    if (kept == null) {
+      room.remove(object.name());
+    } else if (!room.put(object.name(), kept, limit(object, old), this::crowdOut)) {
+      crowdOut(object.name());
+    }
+  }
+
+  private long limit(ApiObject<T> object, @Nullable Held<T> old) {
     if (old == null) {
-      return count < OBJECTS_MAX && total + object.bytes() <= bytesMax - bytesMax / RESERVE;
+      return bytesMax - bytesMax / RESERVE;
     }
-    return object.bytes() <= old.bytes || total + object.bytes() <= bytesMax;
+    return object.bytes() <= old.bytes ? Long.MAX_VALUE : bytesMax;
+  }
+
+  private void crowdOut(ObjectName name) {
+    cramped = true;
+    leftOut.add(name, ReadFault.NO_ROOM);
   }
 
   private void signal() {

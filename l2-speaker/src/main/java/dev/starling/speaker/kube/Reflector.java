@@ -153,7 +153,7 @@ final class Reflector<T> implements Runnable {
       unsure = false;
       version = reached ? version : "";
     }
-    if (version.isEmpty() || resource.single() != null) {
+    if (version.isEmpty() || resource.single() != null || sink.wantsList()) {
       ObjectList<T> all = listing.all();
       awayNanos = null;
       String doubt = sink.doubt(all);

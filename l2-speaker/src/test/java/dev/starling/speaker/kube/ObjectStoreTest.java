@@ -6,13 +6,16 @@ import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ReadFault;
 import dev.starling.speaker.kube.model.ObjectName;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ObjectStoreTest {
   private final ReentrantLock lock = new ReentrantLock();
@@ -97,11 +100,11 @@ class ObjectStoreTest {
   @Test
   void whatThereIsNoRoomForIsLeftOutAndCounted() {
     List<ApiObject<String>> all =
-        IntStream.rangeClosed(0, ObjectStore.OBJECTS_MAX)
+        IntStream.rangeClosed(0, FairShares.OBJECTS_MAX)
             .mapToObj(i -> object("o" + i, 1, "x"))
             .toList();
     replace("5", all);
-    assertThat(store.count()).isEqualTo(ObjectStore.OBJECTS_MAX);
+    assertThat(store.count()).isEqualTo(FairShares.OBJECTS_MAX);
     assertThat(store.dropped()).isEqualTo(1);
     store.changed(object("another", 6, "x"));
     assertThat(store.dropped()).isEqualTo(2);
@@ -129,11 +132,8 @@ class ObjectStoreTest {
   void aListTellsAnewWhatIsLeftOut() {
     replace("5", List.of(sized("a", 1, "x", 700)));
     store.changed(sized("b", 6, "x", 300));
-    store.listing();
-    assertThat(store.fitting(sized("broken off", 7, "x", 800), 0, 0)).isNull();
-    store.listing();
-    assertThat(store.fitting(sized("c", 7, "x", 800), 0, 0)).isNull();
-    assertThat(store.fitting(sized("d", 7, "x", 800), 0, 0)).isNull();
+    assertThat(gathered(List.of(sized("broken off", 7, "x", 800)))).isEmpty();
+    assertThat(gathered(List.of(sized("c", 7, "x", 800), sized("d", 7, "x", 800)))).isEmpty();
     assertThat(store.leftOut()).as("until the list is whole").isEqualTo(1);
     replace("8", List.of(sized("a", 1, "x", 700)));
     assertThat(store.leftOut()).isEqualTo(2);
@@ -142,7 +142,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void whatIsHeldIsNotDroppedForSomethingNew() {
+  void whatIsHeldIsNotDroppedForSomethingNewOfItsNamespace() {
     replace("5", List.of(sized("a", 1, "x", 400), sized("b", 2, "x", 300)));
     store.changed(sized("c", 6, "x", 100));
     assertThat(contents()).isEqualTo("{a=x, b=x}");
@@ -152,7 +152,7 @@ class ObjectStoreTest {
 
     List<ApiObject<String>> next =
         List.of(sized("0", 8, "x", 100), sized("a", 7, "yy", 600), sized("b", 2, "x", 300));
-    assertThat(next.stream().filter(object -> store.fitting(object, 0, 0) != null)).hasSize(3);
+    assertThat(gathered(next)).hasSize(3);
     replace("9", next);
     assertThat(contents()).isEqualTo("{a=yy, b=x}");
     assertThat(store.dropped()).isEqualTo(2);
@@ -176,13 +176,13 @@ class ObjectStoreTest {
   void aLongListIsCutWhileItIsRead() {
     replace("5", List.of(sized("a", 1, "x", 400)));
     String equal = new String(new char[] {'x'});
-    ApiObject<String> shared = store.fitting(sized("a", 6, equal, 400), 1_000_000, 1_000_000);
-    assertThat(Objects.requireNonNull(shared).kept()).isSameAs("x");
-    assertThat(store.fitting(sized("a", 6, "y", 300), 1_000_000, 1_000_000)).isNotNull();
-    assertThat(store.fitting(sized("b", 6, "y", 1), ObjectStore.OBJECTS_MAX, 0)).isNull();
-    assertThat(store.fitting(sized("b", 6, "y", 1), 0, 750)).isNull();
-    assertThat(store.fitting(sized("b", 6, "y", 1), 0, 749)).isNotNull();
-    assertThat(store.dropped()).isEqualTo(2);
+    List<ApiObject<String>> kept =
+        gathered(
+            List.of(sized("0", 6, "y", 750), sized("1", 6, "z", 1), sized("a", 6, equal, 400)));
+    assertThat(kept).extracting(ApiObject::kept).containsExactly("x", "y");
+    assertThat(kept.getFirst().kept()).isSameAs("x");
+    assertThat(gathered(List.of(sized("0", 6, "y", 750), sized("a", 6, "y", 300)))).hasSize(2);
+    assertThat(store.dropped()).isEqualTo(1);
   }
 
   @Test
@@ -192,7 +192,7 @@ class ObjectStoreTest {
     store.changed(ApiObject.unreadable());
     assertThat(contents()).isEqualTo("{b=y}");
     assertThat(store.dropped()).isEqualTo(2);
-    assertThat(store.fitting(ApiObject.unreadable(), 0, 0)).isNull();
+    assertThat(gathered(List.of(ApiObject.unreadable()))).isEmpty();
     assertThat(store.dropped()).isEqualTo(3);
   }
 
@@ -207,6 +207,44 @@ class ObjectStoreTest {
     replace("5", List.of());
     assertThat(store.isAbsent()).isFalse();
     assertThat(store.takeFresh()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"aaa", "web-2"})
+  void aNamespaceThatFillsTheRoomCrowdsOutItsOwn(String greedy) {
+    List<ApiObject<String>> all = new ArrayList<>(List.of(of("web", "w", 1, 100)));
+    IntStream.range(0, 9).forEach(i -> all.add(of(greedy, "g" + i, 1, 250)));
+    all.sort(Comparator.comparing(ApiObject::name));
+    replace("5", gathered(all));
+    assertThat(contents()).isEqualTo("{g0=1, g1=1, w=1}");
+
+    store.changed(of(greedy, "g0", 6, 650));
+    store.changed(of("web", "w", 7, 110));
+    assertThat(contents()).as("grown in a full room").isEqualTo("{g0=6, w=7}");
+    store.changed(of("new", "n", 8, 100));
+    assertThat(contents()).isEqualTo("{n=8, w=7}");
+    assertThat(store.leftOut()).isEqualTo(9);
+  }
+
+  @Test
+  void aListIsWantedOnceThereMayBeRoomForWhatWasLeftOut() {
+    replace("5", gathered(List.of(sized("a", 1, "x", 700), sized("b", 2, "x", 800))));
+    assertThat(store.wantsList()).isFalse();
+    store.deleted(sized("a", 6, "x", 700));
+    assertThat(store.wantsList()).isTrue();
+    replace("6", gathered(List.of(sized("b", 2, "x", 800))));
+    assertThat(store.wantsList()).as("not again and again").isFalse();
+  }
+
+  private List<ApiObject<String>> gathered(List<ApiObject<String>> list) {
+    ObjectSink.Draft<String> draft = store.listing();
+    list.forEach(draft.add());
+    return draft.kept().get();
+  }
+
+  private static ApiObject<String> of(String namespace, String name, long version, long bytes) {
+    String text = Long.toString(version);
+    return new ApiObject<>(new ObjectName(namespace, name), text, text, bytes, null);
   }
 
   private void replace(String version, List<ApiObject<String>> objects) {

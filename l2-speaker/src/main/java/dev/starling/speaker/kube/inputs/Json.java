@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * leaves it on the last one of it. A value of another type than the one asked for reads as missing.
  */
 public final class Json {
-  private static final int DEPTH = 200;
+  /** The API server takes {@code managedFields} of 10,000 levels, from whoever may write. */
+  private static final int DEPTH = 10_100;
 
   /**
    * Of a text, and of the name of a field: {@code managedFields} has names with values in them.
@@ -40,6 +41,7 @@ public final class Json {
             StreamReadConstraints.builder()
                 .maxNestingDepth(DEPTH)
                 .maxNameLength(TEXT_LENGTH)
+                .maxNumberLength(TEXT_LENGTH)
                 .maxStringLength(TEXT_LENGTH)
                 .build())
         .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
@@ -60,24 +62,44 @@ public final class Json {
     @Nullable T read(JsonParser json) throws IOException;
   }
 
+  /**
+   * Skips what is in an object or a list. Jackson's own way leaves the last name of each level in
+   * the parser, which lasts as long as a watch: a megabyte a level, if somebody wants it so.
+   *
+   * @throws IOException if the stream breaks off or is no JSON
+   */
+  public static void skip(JsonParser json) throws IOException {
+    int open =
+        json.hasToken(JsonToken.START_OBJECT) || json.hasToken(JsonToken.START_ARRAY) ? 1 : 0;
+    while (open > 0) {
+      switch (json.nextToken()) {
+        case null -> throw new IOException("a value that does not end");
+        case START_OBJECT, START_ARRAY -> open++;
+        case END_OBJECT, END_ARRAY -> open--;
+        case FIELD_NAME -> json.overrideCurrentName("");
+        default -> {}
+      }
+    }
+  }
+
   /** Hands on each field of an object. */
   static void object(JsonParser json, Field field) throws IOException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
-      json.skipChildren();
+      skip(json);
       return;
     }
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       json.nextToken();
       field.read(name, json);
-      json.skipChildren();
+      skip(json);
     }
   }
 
   /** The elements of a list that are what {@code element} wants. */
   static <T> List<T> list(JsonParser json, Element<T> element) throws IOException {
     if (json.currentToken() != JsonToken.START_ARRAY) {
-      json.skipChildren();
+      skip(json);
       return List.of();
     }
     List<T> list = new ArrayList<>();
@@ -86,7 +108,7 @@ public final class Json {
         throw new IOException("a list that does not end");
       }
       T read = element.read(json);
-      json.skipChildren();
+      skip(json);
       if (read != null) {
         list.add(read);
       }

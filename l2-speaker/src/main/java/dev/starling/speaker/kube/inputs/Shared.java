@@ -1,5 +1,6 @@
 package dev.starling.speaker.kube.inputs;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -7,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one instance of values that come again and again: the names of nodes, labels that are the
- * same on all of them. Remembers {@value #SLOTS} values; a newer one takes the place of another.
+ * same on all of them. Remembers {@value #SLOTS} values. One that has come again keeps its place
+ * for as long as anything refers to it, so no more than so many are ever in use without being
+ * counted.
  */
 final class Shared<T> {
   private static final int SLOTS = 1 << 13;
@@ -15,11 +18,11 @@ final class Shared<T> {
   private final List<@Nullable Slot<T>> slots = new ArrayList<>(Collections.nCopies(SLOTS, null));
 
   private static final class Slot<T> {
-    private final T value;
+    private final WeakReference<T> value;
     private boolean again;
 
     Slot(T value) {
-      this.value = value;
+      this.value = new WeakReference<>(value);
     }
   }
 
@@ -29,18 +32,21 @@ final class Shared<T> {
   T one(T value) {
     int index = index(value);
     Slot<T> slot = slots.get(index);
-    if (slot != null && slot.value.equals(value)) {
+    T known = slot == null ? null : slot.value.get();
+    if (slot != null && known != null && known.equals(value)) {
       slot.again = true;
-      return slot.value;
+      return known;
     }
-    slots.set(index, new Slot<>(value));
+    if (slot == null || known == null || !slot.again) {
+      slots.set(index, new Slot<>(value));
+    }
     return value;
   }
 
   /** Whether the instance has come more than once, so that it costs nothing but a reference. */
   boolean isShared(T instance) {
     Slot<T> slot = slots.get(index(instance));
-    return slot != null && slot.again && slot.value.equals(instance);
+    return slot != null && slot.again && slot.value.refersTo(instance);
   }
 
   private static int index(Object value) {

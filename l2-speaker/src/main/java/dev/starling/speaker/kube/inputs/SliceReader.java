@@ -41,7 +41,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     for (Endpoint each : slice.endpoints()) {
       String node = each.node();
       sum += Weight.REFERENCE;
-      if (node != null && !shared.isShared(each)) {
+      if (node != null && (node.length() > Weight.FREE_LENGTH_MAX || !shared.isShared(each))) {
         sum += ENDPOINT_BYTES + Weight.of(node);
       }
     }

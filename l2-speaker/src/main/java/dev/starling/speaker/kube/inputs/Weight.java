@@ -12,6 +12,11 @@ final class Weight {
   /** A reference to something that is there anyway. */
   static final int REFERENCE = 8;
 
+  /**
+   * A longer text counts though it is {@link Shared}: those that do not take a megabyte at most.
+   */
+  static final int FREE_LENGTH_MAX = 63;
+
   private static final int TEXT = 56;
   private static final int ENTRY = 40;
 
@@ -43,7 +48,7 @@ final class Weight {
   }
 
   private static long ofShared(String text, Shared<String> shared) {
-    return shared.isShared(text) ? 0 : of(text);
+    return text.length() <= FREE_LENGTH_MAX && shared.isShared(text) ? 0 : of(text);
   }
 
   static long ofSelectors(Collection<LabelSelector> selectors) {

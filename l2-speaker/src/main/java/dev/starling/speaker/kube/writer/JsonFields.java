@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.writer;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.starling.speaker.kube.inputs.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ final class JsonFields {
       String name = json.currentName();
       json.nextToken();
       Object value = LEFT_OUT.contains(name) ? null : value(json);
-      json.skipChildren();
+      Json.skip(json);
       if (value != null) {
         map.put(name, value);
       }

@@ -2,6 +2,10 @@ package dev.starling.speaker.kube.inputs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -44,6 +48,41 @@ class LabelsTest {
                 new PodReader(),
                 Reading.quoted("{'metadata':{'managedFields':{'" + name + "':{}},'name':'p'}}")))
         .isNotNull();
+  }
+
+  @Test
+  void anObjectAsDeepAsTheApiServerTakesIsRead() {
+    String deep = "{'f:a':".repeat(9_998) + "1".repeat(2_000) + "}".repeat(9_998);
+    String text = "{'metadata':{'managedFields':" + deep + ",'name':'p'}}";
+    assertThat(Reading.kept(new PodReader(), Reading.quoted(text))).isNotNull();
+  }
+
+  @Test
+  void aParserKeepsNoNameOfWhatItHasSkipped() throws IOException {
+    try (JsonParser json = Json.factory().createParser(Reading.quoted("{'long':{}} 7"))) {
+      json.nextToken();
+      JsonStreamContext level = json.getParsingContext();
+      Json.skip(json);
+      assertThat(level.getCurrentName()).isEmpty();
+      assertThat(json.nextIntValue(0)).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void toNameEachTextTwiceDoesNotMakeThemFree() {
+    SliceReader reader = new SliceReader();
+    List<ApiObject<?>> held = new ArrayList<>();
+    for (int slice = 0; slice < 100; slice++) {
+      String endpoints =
+          IntStream.range(slice * 1_000, (slice + 1) * 1_000)
+              .mapToObj(i -> "{'nodeName':'" + "x".repeat(50) + i / 2 + "'}")
+              .collect(Collectors.joining(","));
+      String text =
+          "{'metadata':{'name':'a','labels':{'%s':'a'}},'endpoints':[%s]}"
+              .formatted(SliceReader.SERVICE_LABEL, endpoints);
+      held.add(Objects.requireNonNull(Reading.object(reader, Reading.quoted(text))));
+    }
+    assertThat(held.stream().mapToLong(ApiObject::bytes).sum()).isGreaterThan(50_000 * 100);
   }
 
   private static ApiObject<?> read(ObjectReader<?> reader, String type, int labels) {

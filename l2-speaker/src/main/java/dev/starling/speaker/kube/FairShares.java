@@ -1,0 +1,88 @@
+package dev.starling.speaker.kube;
+
+import dev.starling.speaker.kube.model.ObjectName;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+
+/**
+ * Objects by name, in a room that namespaces share by max-min fairness: any may use what is free,
+ * and where nothing is, the one that takes most gives way to one that takes less. So a tenant who
+ * fills the room loses objects of his own, whichever come first. Of one thread at a time.
+ */
+final class FairShares<V> {
+  /** More LoadBalancers than there may be IPs, and slices for a large cluster. */
+  static final int OBJECTS_MAX = 50_000;
+
+  private final ToLongFunction<V> weight;
+  private final NavigableMap<ObjectName, V> objects = new TreeMap<>();
+  private final Map<String, Long> byNamespace = new HashMap<>();
+  private final NavigableSet<Share> bySize =
+      new TreeSet<>(Comparator.comparingLong(Share::bytes).thenComparing(Share::namespace));
+  private long bytes;
+
+  private record Share(long bytes, String namespace) {}
+
+  /** An empty room; {@code weight} tells the bytes of an object, the same each time. */
+  FairShares(ToLongFunction<V> weight) {
+    this.weight = weight;
+  }
+
+  /** A view of all that it has. */
+  SortedMap<ObjectName, V> all() {
+    return Collections.unmodifiableSortedMap(objects);
+  }
+
+  /**
+   * Puts an object in the place of that of its name, and tells whether there was room. If not, that
+   * one is gone all the same.
+   *
+   * @param bytesMax beyond which it may not make all together grow
+   * @param displaced hears of those that have given way: the last by name of their namespace
+   */
+  boolean put(ObjectName name, V object, long bytesMax, Consumer<ObjectName> displaced) {
+    long limit = Math.max(bytesMax, bytes);
+    remove(name);
+    long needed = weight.applyAsLong(object);
+    long share = byNamespace.getOrDefault(name.namespace(), 0L) + needed;
+    while (bytes + needed > limit || objects.size() >= OBJECTS_MAX) {
+      if (bySize.isEmpty() || bySize.last().bytes() <= share) {
+        return false;
+      }
+      ObjectName beyond = new ObjectName(bySize.last().namespace() + '\0', "");
+      ObjectName last = objects.headMap(beyond).lastKey();
+      remove(last);
+      displaced.accept(last);
+    }
+    objects.put(name, object);
+    charge(name.namespace(), needed);
+    return true;
+  }
+
+  /** Takes out the object of that name, if there is one. */
+  void remove(ObjectName name) {
+    V old = objects.remove(name);
+    if (old != null) {
+      charge(name.namespace(), -weight.applyAsLong(old));
+    }
+  }
+
+  private void charge(String namespace, long more) {
+    long before = Objects.requireNonNullElse(byNamespace.remove(namespace), 0L);
+    bySize.remove(new Share(before, namespace));
+    if (before + more > 0) {
+      byNamespace.put(namespace, before + more);
+      bySize.add(new Share(before + more, namespace));
+    }
+    bytes += more;
+  }
+}
