@@ -30,6 +30,12 @@ public interface Membership extends AutoCloseable {
   void install(Keyring keys);
 
   /**
+   * Tells the observers that this process is about to stand still, or that this is over. From its
+   * next probes on they bear its silence for four timeouts. Its permit lasts no longer for it.
+   */
+  void announcePause(boolean ahead);
+
+  /**
    * Sends to every other member of the current view: reliably and once, but in no order. A message
    * waits for none before it that was lost.
    */

@@ -40,6 +40,21 @@ final class HeapGrowth {
     return !harmful && rests && bytes - smallestBytes >= worthBytes;
   }
 
+  /**
+   * Whether the JVM will soon collect a heap of {@code bytes} by itself, at whatever moment: two
+   * thirds of the way to a full old generation, which is three quarters of {@code bytesMax}.
+   */
+  boolean isNearlyFull(long bytes, long bytesMax) {
+    smallestBytes = Math.min(smallestBytes, bytes);
+    long roomBytes = bytesMax / 4 * 3 - smallestBytes;
+    return bytes - smallestBytes >= Math.max(roomBytes / 3 * 2, bytesMax / 16);
+  }
+
+  /** A collection that the others were told of has left a heap of {@code bytes}. */
+  void collectedWithNotice(long bytes) {
+    smallestBytes = bytes;
+  }
+
   /** There was no good moment. To look for one costs a busy node time, so that backs off. */
   void putOff() {
     backoffLooks = Math.clamp(2L * backoffLooks, 1, BACKOFF_LOOKS_MAX);

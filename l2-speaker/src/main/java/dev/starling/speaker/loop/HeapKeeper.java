@@ -5,26 +5,36 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives memory back that was needed once (decision 13). That stops all threads for 20 ms of a core
- * or more: with a tenth of one, long enough to be taken for dead. So it waits for a spare one.
+ * or more: with a tenth of one, long enough to be taken for dead. So it waits for a spare one. A
+ * heap that is nearly full cannot wait, and the others are told of the pause (decision 29).
  */
 final class HeapKeeper {
+  private static final Logger LOG = LoggerFactory.getLogger(HeapKeeper.class);
   private static final long LOOK_SECONDS = 5;
   private static final int TRIES = 10;
   private static final long RETRY_MILLIS = 200;
 
   private final Semaphore hints = new Semaphore(0);
   private final BooleanSupplier calm;
+  private final Consumer<Boolean> notice;
+  private final Duration timeout;
   private final HeapGrowth growth;
 
   /**
    * @param calm whether the speaker has nothing else to do
+   * @param notice tells the others that a pause is ahead, or over
    * @param timeout after which its silence is taken for death
    */
-  HeapKeeper(BooleanSupplier calm, Duration timeout) {
+  HeapKeeper(BooleanSupplier calm, Consumer<Boolean> notice, Duration timeout) {
     this.calm = calm;
+    this.notice = notice;
+    this.timeout = timeout;
     growth = new HeapGrowth(timeout.toNanos() / 2);
   }
 
@@ -35,11 +45,35 @@ final class HeapKeeper {
 
   /** Collects whenever that is due, until the thread is interrupted. */
   void keep() throws InterruptedException {
-    while (true) {
-      boolean hinted = hints.tryAcquire(LOOK_SECONDS, TimeUnit.SECONDS);
-      if (growth.isDue(Runtime.getRuntime().totalMemory(), hinted)) {
+    Runtime jvm = Runtime.getRuntime();
+    for (long second = 1; ; second++) {
+      boolean hinted = hints.tryAcquire(1, TimeUnit.SECONDS);
+      if (growth.isNearlyFull(jvm.totalMemory(), jvm.maxMemory())) {
+        collectWithNotice();
+      } else if ((hinted || second % LOOK_SECONDS == 0)
+          && growth.isDue(jvm.totalMemory(), hinted)) {
         collect();
       }
+    }
+  }
+
+  private void collectWithNotice() throws InterruptedException {
+    notice.accept(true);
+    try {
+      // An observer that has heard no probe in this time has given this speaker up anyway.
+      Thread.sleep(timeout);
+      long beganNanos = System.nanoTime();
+      System.gc();
+      long bytes = Runtime.getRuntime().totalMemory();
+      growth.collectedWithNotice(bytes);
+      LOG.info(
+          "the heap was nearly full: collected in {} ms, {} MiB are left in it",
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos),
+          bytes >> 20);
+      // Or the first probe might end the patience before the first answer has ended the silence.
+      Thread.sleep(timeout);
+    } finally {
+      notice.accept(false);
     }
   }
 

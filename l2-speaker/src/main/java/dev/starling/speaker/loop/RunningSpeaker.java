@@ -83,7 +83,7 @@ final class RunningSpeaker {
     narrator = new Narrator(identity.executed(), this::rehearse);
     teller = new Teller(narrator);
     loop = loop(config);
-    heap = new HeapKeeper(loop::isCalm, config.detection().timeout());
+    heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
     loop.start();
     watchdog = new Watchdog(loop::turnNanos, lastResort);
     watchdog.start();

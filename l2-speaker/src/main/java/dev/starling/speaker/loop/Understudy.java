@@ -37,6 +37,9 @@ final class Understudy implements Membership {
   public void expect(Collection<Peer> peers) {}
 
   @Override
+  public void announcePause(boolean ahead) {}
+
+  @Override
   public void install(Keyring keys) {}
 
   @Override

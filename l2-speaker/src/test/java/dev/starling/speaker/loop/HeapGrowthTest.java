@@ -60,4 +60,14 @@ class HeapGrowthTest {
 
     assertThat(tried).containsExactly(0, 2, 5, 10, 19);
   }
+
+  @Test
+  void aHeapIsNearlyFullBeforeTheJvmFindsItSoAndOnlyAfterGrowth() {
+    growth.collected(18 * MB, 151);
+    assertThat(growth.isNearlyFull(37 * MB, 64 * MB)).isFalse();
+    assertThat(growth.isNearlyFull(38 * MB, 64 * MB)).isTrue();
+    growth.collectedWithNotice(50 * MB);
+    assertThat(growth.isNearlyFull(53 * MB, 64 * MB)).isFalse();
+    assertThat(growth.isNearlyFull(54 * MB, 64 * MB)).isTrue();
+  }
 }

@@ -109,6 +109,9 @@ public final class ScriptedMembership implements Membership {
   }
 
   @Override
+  public void announcePause(boolean ahead) {}
+
+  @Override
   public void install(Keyring keys) {
     installed.add(keys);
   }

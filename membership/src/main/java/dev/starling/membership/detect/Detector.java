@@ -178,7 +178,7 @@ public final class Detector {
     }
     long next = subjects.nextVerificationNanos(subjects.nextTimeoutNanos(nextRoundNanos));
     next = subjects.nextOverdueNanos(next);
-    return answersAwaited ? earlier(next, answersLateNanos) : next;
+    return answersAwaited && answersLateNanos - next < 0 ? answersLateNanos : next;
   }
 
   /**
@@ -204,6 +204,11 @@ public final class Detector {
   public boolean isStrained() {
     // Who is alone looks at nobody, and would never learn that it is over.
     return members.size() > 1 && subjects.isStrained();
+  }
+
+  /** While {@code ahead}, this member's probes ask for the patience that a strained one gets. */
+  public void announcePause(boolean ahead) {
+    subjects.announcePause(ahead);
   }
 
   private void renewPermit(long nowNanos) {
@@ -388,9 +393,5 @@ public final class Detector {
         suspect(member, Suspicions.Ground.CRASH, nowNanos, effects);
       }
     }
-  }
-
-  private static long earlier(long one, long other) {
-    return other - one < 0 ? other : one;
   }
 }

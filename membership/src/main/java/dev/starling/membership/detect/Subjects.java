@@ -28,6 +28,7 @@ final class Subjects {
   private final DetectorSettings settings;
   private final long timeoutNanos;
   private final Strain strain;
+  private boolean pauseAhead;
   private final SortedMap<MemberId, Subject> probed = new TreeMap<>();
   private long highestProbe;
 
@@ -136,7 +137,7 @@ final class Subjects {
 
   /** The next probe to {@code subject}; see {@link Subject#nextProbe}. */
   Signal.Probe nextProbe(Subject subject, boolean patient, long nowNanos) {
-    Signal.Probe next = subject.nextProbe(patient, strain.isOurs(), nowNanos);
+    Signal.Probe next = subject.nextProbe(patient, pauseAhead || strain.isOurs(), nowNanos);
     highestProbe = Math.max(highestProbe, next.number());
     return next;
   }
@@ -187,6 +188,11 @@ final class Subjects {
       return Strain.TIMEOUTS * timeoutNanos;
     }
     return strain.timeouts(member, subject != null && subject.isInterrupted()) * timeoutNanos;
+  }
+
+  /** See {@link Detector#announcePause}. */
+  void announcePause(boolean ahead) {
+    pauseAhead = ahead;
   }
 
   /** Whether this member needs more time. */

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jgroups.Address;
 import org.jgroups.EmptyMessage;
 import org.jgroups.Event;
@@ -200,12 +201,7 @@ final class DetectorProtocol extends Protocol {
   }
 
   private boolean isSuspected(Address address) {
-    lock.lock();
-    try {
-      return Addresses.member(address).filter(suspected::contains).isPresent();
-    } finally {
-      lock.unlock();
-    }
+    return locked(() -> Addresses.member(address).filter(suspected::contains).isPresent());
   }
 
   private void passUp(List<Address> suspects) {
@@ -305,14 +301,7 @@ final class DetectorProtocol extends Protocol {
   }
 
   private void sendToOthers(SignalHeader header) {
-    List<MemberId> others;
-    lock.lock();
-    try {
-      others = members;
-    } finally {
-      lock.unlock();
-    }
-    for (MemberId member : others) {
+    for (MemberId member : locked(() -> members)) {
       if (!Addresses.address(member).equals(local_addr)) {
         send(member, header);
       }
@@ -366,19 +355,27 @@ final class DetectorProtocol extends Protocol {
 
   /** See {@link Detector#isStrained}. */
   boolean isStrained() {
-    lock.lock();
-    try {
-      return detector.isStrained();
-    } finally {
-      lock.unlock();
-    }
+    return locked(() -> detector.isStrained());
   }
 
   /** See {@link Detector#delayNanos}. */
   Pace pace() {
+    return locked(() -> new Pace(detector.delayNanos() / 1_000_000));
+  }
+
+  /** See {@link Detector#announcePause}. */
+  void announcePause(boolean ahead) {
+    step(
+        _ -> {
+          detector.announcePause(ahead);
+          return List.of();
+        });
+  }
+
+  private <T> T locked(Supplier<T> read) {
     lock.lock();
     try {
-      return new Pace(detector.delayNanos() / 1_000_000);
+      return read.get();
     } finally {
       lock.unlock();
     }

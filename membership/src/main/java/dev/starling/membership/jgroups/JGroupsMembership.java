@@ -187,6 +187,14 @@ public final class JGroupsMembership implements Membership {
   }
 
   @Override
+  public void announcePause(boolean ahead) {
+    ProtocolStack current = stack;
+    if (current != null) {
+      current.detector().announcePause(ahead);
+    }
+  }
+
+  @Override
   public void install(Keyring keys) {
     gate.install(keys);
     announceKeys();

@@ -79,6 +79,10 @@ final class DetectorNet {
     return until == Long.MAX_VALUE || until - nowNanos > 0;
   }
 
+  void announcePause(MemberId member, boolean ahead) {
+    of(member).announcePause(ahead);
+  }
+
   boolean isStrained(MemberId member) {
     return of(member).isStrained();
   }

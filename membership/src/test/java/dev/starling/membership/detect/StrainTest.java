@@ -136,6 +136,18 @@ class StrainTest {
     assertThat(strain.isOurs()).isTrue();
   }
 
+  @Test
+  void aPauseThatWasAnnouncedIsBorneAndThenAllIsAsBefore() {
+    net.announcePause(busy, true);
+    pause(1, 600);
+    assertThat(net.suspicions).isEmpty();
+    assertThat(net.isStrained(busy)).isFalse();
+
+    net.announcePause(busy, false);
+    net.runForMillis(1_000);
+    assertThat(millisUntilSuspected()).isLessThan(230);
+  }
+
   private void pause(int times, int millis) {
     pause(net, busy, times, millis);
   }
