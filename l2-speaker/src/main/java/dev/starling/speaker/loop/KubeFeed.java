@@ -233,7 +233,7 @@ final class KubeFeed {
     log.tell(unplanned);
     tell(next.absence(), resolved.peers().size());
     if (begun || next.absence() == null) {
-      take(next, kubernetes);
+      take(last == null ? next : next.after(last), kubernetes);
     }
   }
 

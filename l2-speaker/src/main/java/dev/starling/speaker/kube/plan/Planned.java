@@ -31,4 +31,9 @@ public record Planned(
     verdicts = Collections.unmodifiableSortedMap(new TreeMap<>(verdicts));
     unplanned = List.copyOf(unplanned);
   }
+
+  /** An equal one, whose plan shares with that of {@code before} all that has not changed. */
+  public Planned after(Planned before) {
+    return new Planned(Unchanged.keep(before.plan, plan), peers, verdicts, unplanned, absence);
+  }
 }

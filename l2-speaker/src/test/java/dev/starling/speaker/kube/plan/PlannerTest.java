@@ -228,6 +228,20 @@ class PlannerTest {
     assertThat(services.getFirst().eligibility()).isSameAs(services.getLast().eligibility());
   }
 
+  @Test
+  void whatHasNotChangedIsTheVeryObjectOfThePlanBefore() {
+    announce("moves", nodes("a", "b"), "192.0.2.81");
+    announce("stays", nodes("a"), FOUR);
+    Planned before = plan();
+    announce("moves", nodes("a", "b"), "192.0.2.82");
+    Planned next = plan().after(before);
+
+    assertThat(next).isEqualTo(plan());
+    assertThat(next.plan().services().getLast()).isSameAs(before.plan().services().getLast());
+    assertThat(next.plan().services().getFirst().eligibility())
+        .isSameAs(before.plan().services().getFirst().eligibility());
+  }
+
   private void announce(String name, SortedMap<String, Candidate> nodes, String... ips) {
     List<ServiceIp> all = Arrays.stream(ips).map(ServiceIp::of).toList();
     verdicts.put(name(name), new Verdict.Announced("p", all, nodes, new TreeMap<>(), false));
