@@ -3,6 +3,10 @@
 test_classpath() {
   mkdir -p "$(dirname "$2")"
   mvn --batch-mode --no-transfer-progress -pl "$1" -am -Dspotless.check.skip=true test-compile \
-    dependency:build-classpath -Dmdep.includeScope=test -Dmdep.outputFile=target/test-classpath \
-    >"$2" 2>&1 || { tail -n 40 "$2" >&2 && return 1; }
+    "${write_test_classpath[@]}" >"$2" 2>&1 || { tail -n 40 "$2" >&2 && return 1; }
 }
+
+# The words by which Maven writes those files.
+write_test_classpath=(
+  dependency:build-classpath -Dmdep.includeScope=test -Dmdep.outputFile=target/test-classpath
+)
