@@ -99,8 +99,8 @@ spec:
               drop: [ALL]
               # ARP and neighbour discovery, read and written as raw frames.
               add: [NET_RAW]
-          # No CPU limit: throttling is a pause, and a paused speaker loses its IPs. RSS is 131 MiB
-          # at most with 500 Services; the rest is for `starling status` beside it, and for more. At
+          # No CPU limit: throttling is a pause, and a paused speaker loses its IPs. RSS is 110 MiB
+          # or so with 500 Services; the rest is for `starling status` beside it, and for more. At
           # rest it takes 4 % of a core; the request is its weight where a node is short of CPU, and
           # there with less a start among 500 Services was suspected by the others.
           resources:

@@ -35,6 +35,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KubeFeedTest {
   private static final String POOLS =
@@ -270,6 +272,15 @@ class KubeFeedTest {
     feed.take(ownPodAt("192.0.2.9"));
     feed.take(ownPodAt("192.0.2.1"));
     assertThat(calls).doesNotContain("end");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ignoreExcludeLabel", "notReady", "outOfService", "cordoned"})
+  void eachSettingOfNodesIsTheRuleOfItsName(String name) {
+    SpeakerConfig config = config(POOLS + "  loadBalancerClass: a.b/c\n  " + name + ": true\n");
+    assertThat(KubeFeed.rules(Objects.requireNonNull(config.kubernetes())).toString())
+        .contains(name + "=true", "loadBalancerClass=a.b/c")
+        .containsOnlyOnce("=true");
   }
 
   private static Snapshot ownPodAt(String address) {

@@ -21,9 +21,15 @@ public final class Rollout {
 
   /** Runs it; the lab is steady before and after. */
   public KubeFigures.Rollout run() {
+    return run(() -> {});
+  }
+
+  /** The same, with something done as soon as the rollout has begun. */
+  KubeFigures.Rollout run(Runnable meanwhile) {
     lab.awaitSteadyAnew();
     List<String> before = lab.installation().pods();
     long since = lab.installation().restart();
+    meanwhile.run();
     lab.installation().awaitRollout();
     double millis = Millis.between(since, System.nanoTime());
     lab.awaitSteady();

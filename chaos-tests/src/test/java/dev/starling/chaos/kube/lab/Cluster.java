@@ -39,7 +39,7 @@ final class Cluster {
     writeKey(key);
     addNodes();
     addSpeakerPods();
-    makeWell();
+    endpoints(plan.nodes());
     addService("web", plan.serviceIps());
   }
 

@@ -112,8 +112,12 @@ class KubeLabIT {
   }
 
   @Test
-  void aRolloutReplacesEverySpeakerAndLosesNothing() {
-    KubeFigures.Rollout rollout = new Rollout(lab).run();
+  void aRolloutReplacesEverySpeakerAndLosesNothingThoughTheKeyChanges() {
+    List<String> before = keys();
+    String key = lab.installation().newKey();
+    KubeFigures.Rollout rollout = new Rollout(lab).run(() -> lab.installation().replaceKey(key));
+
+    assertThat(keys()).hasSize(1).isNotEqualTo(before);
 
     assertThat(rollout.speakers()).isEqualTo(KubeLabSetup.NODES);
     assertThat(rollout.moves())
@@ -123,5 +127,12 @@ class KubeLabIT {
               assertThat(each.home()).isGreaterThan(requireNonNull(each.away()));
               assertThat(each.lostProbes()).isZero();
             });
+  }
+
+  private List<String> keys() {
+    return lab.plan().nodes().stream()
+        .map(node -> lab.status(node).orElseThrow().newestKey().id())
+        .distinct()
+        .toList();
   }
 }

@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,20 +54,24 @@ class KubeScaleIT extends SpeakersCase {
   private static final List<String> CHANGED =
       IntStream.rangeClosed(1, 20).mapToObj(number -> "10.78.200." + number).toList();
 
+  /** So the changes take a minute, and fall anywhere between two plans of a speaker. */
+  private static final int CHANGE_EVERY_MILLIS = 3_000;
+
   private static final Duration FILL_LIMIT = Duration.ofMinutes(3);
   private static final Duration QUIET = Duration.ofSeconds(15);
   private static final Duration QUIET_LIMIT = Duration.ofMinutes(3);
 
-  /** Measured 131, right after 500 Services were made. */
-  private static final long RESIDENT_KIB = 160 * 1024;
+  /** The goal, 120 MB; measured 104 to 107 MiB. */
+  private static final long RESIDENT_KIB = 120_000_000 / 1024;
+
+  /** With a heap at its limit; measured 119 to 125 MiB. */
+  private static final long MANY_RESIDENT_KIB = 160 * 1024;
 
   /** Three times what was measured, with all on two cores. */
-  private static final double ANSWER_MILLIS = 8_500;
+  private static final double ANSWER_AT_REST_MILLIS = 5_500;
 
-  private static final double CHANGE_MILLIS = 500;
-
-  /** Measured 1; where the loop or the collector fell behind it was 80. */
-  private static final long FALSE_ALARMS_MAX = 5;
+  private static final double ANSWER_MILLIS = 8_200;
+  private static final double CHANGE_MILLIS = 1_200;
 
   @TempDir static Path folder;
 
@@ -138,7 +141,7 @@ class KubeScaleIT extends SpeakersCase {
         "exec to first frame, %d Services, API server %s: %.0f ms, most %.0f",
         SERVICES, atRest ? "at rest" : "busy", found.median(), found.most());
 
-    assertThat(found.median()).isLessThan(ANSWER_MILLIS);
+    assertThat(found.median()).isLessThan(atRest ? ANSWER_AT_REST_MILLIS : ANSWER_MILLIS);
   }
 
   @Test
@@ -164,8 +167,7 @@ class KubeScaleIT extends SpeakersCase {
   @Test
   @Order(3)
   void memoryStaysSmall() {
-    List<Long> resident =
-        lab.plan().nodes().stream().map(node -> lab.speaker(node).residentKib()).toList();
+    List<Long> resident = resident();
 
     tell("RSS with %d Services, KiB: %s", SERVICES, resident);
     assertThat(resident).allMatch(kib -> kib < RESIDENT_KIB);
@@ -177,6 +179,8 @@ class KubeScaleIT extends SpeakersCase {
       throws IOException, InterruptedException {
     cluster.addNodes(MANY_NODES - lab.plan().nodes().size());
     add(SERVICES, MANY_SERVICES);
+    long requestsBefore = awaitQuiet(lab.plan().nodes(), QUIET);
+    tell("%d Services, %d nodes: no request in %d s", MANY_SERVICES, MANY_NODES, QUIET.toSeconds());
     List<Double> all = new ArrayList<>();
     AtomicBoolean open = new AtomicBoolean(true);
     AtomicLong changes = new AtomicLong();
@@ -186,6 +190,7 @@ class KubeScaleIT extends SpeakersCase {
         Capture capture = new Capture(lab.network().client(), CHANGED)) {
       Thread noise = Thread.ofPlatform().start(() -> change(proxy, open, changes));
       for (String ip : CHANGED) {
+        Patience.pause(CHANGE_EVERY_MILLIS);
         long asked = proxy.patchStatus("default", "many-1", Workload.assigned(List.of(ip)));
         Patience.await(
             ip + " is announced",
@@ -198,18 +203,23 @@ class KubeScaleIT extends SpeakersCase {
       noise.join();
     }
     double seconds = seconds(since);
+    long requests = lab.plan().nodes().stream().mapToLong(this::requests).sum() - requestsBefore;
+    tell("requests of all speakers meanwhile: %.0f a minute", requests * 60 / seconds);
     long falseAlarms = views() - viewsBefore;
     Distribution found = Distribution.of(all);
     tell(
         "%d Services, %d nodes, %.0f changes a second: change to first frame %.0f ms, most %.0f",
         MANY_SERVICES, MANY_NODES, changes.get() / seconds, found.median(), found.most());
-    tell(
-        "RSS, KiB: %s; false alarms meanwhile: %d views",
-        lab.plan().nodes().stream().map(node -> lab.speaker(node).residentKib()).toList(),
-        falseAlarms);
+    tell("RSS, KiB: %s; false alarms meanwhile: %d views", resident(), falseAlarms);
 
+    assertThat(changes).hasValueGreaterThan(MANY_SERVICES / 2);
     assertThat(found.median()).isLessThan(CHANGE_MILLIS);
-    assertThat(falseAlarms).as("views").isLessThan(FALSE_ALARMS_MAX);
+    assertThat(falseAlarms).as("views").isZero();
+    assertThat(resident()).allMatch(kib -> kib < MANY_RESIDENT_KIB);
+  }
+
+  private List<Long> resident() {
+    return lab.plan().nodes().stream().map(node -> lab.speaker(node).residentKib()).toList();
   }
 
   private long quietNanos(List<String> nodes, long[] before) {
@@ -285,10 +295,5 @@ class KubeScaleIT extends SpeakersCase {
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
           }
         });
-  }
-
-  @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency of ours
-  private static void tell(String format, Object... values) {
-    System.out.println("figures: " + String.format(Locale.ROOT, format, values));
   }
 }

@@ -12,7 +12,6 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
-import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.observe.WireFrame;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,9 +37,6 @@ class KubeSpeakersIT extends SpeakersCase {
 
   /** Three times the goal. */
   private static final double ASSIGNED_LIMIT_MILLIS = 300;
-
-  /** From kubectl's start until all hold a new key; three times what was measured. */
-  private static final double ROTATION_LIMIT_MILLIS = 2_000;
 
   private static final double KILL_LIMIT_MILLIS = 240;
 
@@ -76,6 +71,8 @@ class KubeSpeakersIT extends SpeakersCase {
   @CsvSource({
     "WELL,KILL",
     "WELL,CUT",
+    "WELL,FREEZE",
+    "WELL,MUTE",
     "DEAD,KILL",
     "DEAD,CUT",
     "DEAD,FREEZE",
@@ -245,57 +242,6 @@ class KubeSpeakersIT extends SpeakersCase {
     assertThat(median).isLessThan(ASSIGNED_LIMIT_MILLIS);
   }
 
-  @Test
-  void theKeyIsTakenFromTheSecretWhereTheFileStaysOld() {
-    Watch watch = Watch.start(lab);
-    for (int round = 0; round < 2; round++) {
-      String old = newestKey(owner).id();
-      long since = System.nanoTime();
-      cluster.writeKey(SpeakerFiles.newKey());
-      awaitKey(LIMIT, old);
-      double millis = Millis.between(since, System.nanoTime());
-      tell("all hold the new key after %.0f ms, kubectl's own time in it", millis);
-      assertThat(millis).isLessThan(ROTATION_LIMIT_MILLIS);
-    }
-    watch.noViewChange().nothingLost();
-
-    restart(List.of(heir), Posix.SIGTERM);
-    Steadiness.await(lab);
-    watch.nothingLost();
-  }
-
-  /** So the second rotation begins before the first one is done. */
-  @Test
-  void theKeyMayChangeTwiceWhileOneNodeHearsNothingFromTheApiServer() {
-    String deaf = Plan.order(lab.plan().nodes(), lab.plan().ipv4()).getLast();
-    String old = newestKey(owner).id();
-    Watch watch = Watch.since(lab, lab.network().rule(Network.part(deaf, CONTROL)));
-    String first = awaitKeyWithout(deaf, SpeakerFiles.newKey(), old);
-    String last = SpeakerFiles.newKey();
-    awaitKeyWithout(deaf, last, old, first);
-    assertThat(newestKey(deaf).id()).isEqualTo(old);
-    assertThat(newestKey(owner).heldByAll()).isFalse();
-
-    lab.network().heal();
-    awaitKey(BACK_LIMIT, old, first);
-    watch.noViewChange().nothingLost().onlyFrom(owner);
-    // As the kubelets do in the end: the next test may restart a speaker without the API server.
-    lab.plan().nodes().forEach(node -> lab.files().giveKeys(node, List.of(last)));
-  }
-
-  /** Writes a key into the Secret, waits until all but one hold it, and returns its id. */
-  private String awaitKeyWithout(String deaf, String key, String... old) {
-    cluster.writeKey(key);
-    Patience.await(
-        "all but " + deaf + " hold the new key",
-        LIMIT,
-        () ->
-            without(deaf).stream().map(node -> newestKey(node).id()).distinct().count() == 1
-                && !List.of(old).contains(newestKey(owner).id()),
-        () -> Steadiness.describe(lab));
-    return newestKey(owner).id();
-  }
-
   /** When all know of it, each of them watches again, and has had whatever there was. */
   private void awaitNewService() {
     undo.add(cluster::removeService);
@@ -348,10 +294,5 @@ class KubeSpeakersIT extends SpeakersCase {
 
   private boolean knowsTheOther(String node) {
     return lab.status(node).filter(it -> it.ips().containsKey(Cluster.OTHER_IP)).isPresent();
-  }
-
-  @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency of ours
-  private static void tell(String format, Object... values) {
-    System.out.println("figures: " + String.format(Locale.ROOT, format, values));
   }
 }

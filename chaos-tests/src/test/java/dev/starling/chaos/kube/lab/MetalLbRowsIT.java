@@ -1,7 +1,10 @@
 package dev.starling.chaos.kube.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
@@ -171,11 +174,11 @@ class MetalLbRowsIT extends SpeakersCase {
 
   @Test
   void aPoolIsARangeOrAPrefixAndWhatIsOutsideIsNotAnnounced() {
-    cluster.pool("[10.77.0.128/25, 'fd77::/64']");
-    Steadiness.await(lab);
-
     cluster.pool("[10.77.99.0/24]");
     awaitSilence();
+
+    cluster.pool("[10.77.0.128/25, 'fd77::/64']");
+    Steadiness.await(lab);
   }
 
   @Test
@@ -190,6 +193,76 @@ class MetalLbRowsIT extends SpeakersCase {
 
     cluster.label("service", "web", "app=c");
     awaitSilence();
+  }
+
+  @Test
+  void interfacesCountOnTheNodesThatTheirAdvertisementSelects() {
+    cluster.advertise("{ipAddressPools: [lab], interfaces: [eth9]}");
+    cluster.advertise("second", on(heir, "interfaces: [eth0]"));
+    awaitOwnerAmong(List.of(heir));
+  }
+
+  @Test
+  void aServiceOfTcpAndUdpIsAnnouncedByOneNodeOfTheAdvertisementsThatSelectIt() {
+    List<String> order = Plan.order(lab.plan().nodes(), lab.plan().ipv4());
+    cluster.service(
+        """
+        {"ports":[{"name":"u","port":7777,"protocol":"UDP"},{"name":"t","port":7777}]}""");
+    cluster.label("service", "web", "app=a");
+    cluster.advertise(on(order.getLast(), services("a")));
+    cluster.advertise("second", on(heir, services("b")));
+    awaitOwnerAmong(List.of(order.getLast()));
+
+    cluster.advertise("second", on(heir, services("a")));
+    awaitOwnerAmong(List.of(heir));
+  }
+
+  /** Each step has another owner than the one before, so none passes before it has arrived. */
+  @Test
+  void aPreferenceCountsOnlyWhereAllElseAllowsTheNode() {
+    String last = Plan.order(lab.plan().nodes(), lab.plan().ipv4()).getLast();
+    cluster.advertise("{%s}".formatted(prefer(last)));
+    awaitOwnerAmong(List.of(last));
+    cluster.label("node", last, EXCLUDE + "=");
+    awaitOwnerAmong(without(last));
+    cluster.label("node", last, EXCLUDE + "-");
+    awaitOwnerAmong(List.of(last));
+
+    cluster.advertise(on(heir, prefer(last)));
+    awaitOwnerAmong(List.of(heir));
+    cluster.advertise("{%s}".formatted(prefer("nobody")));
+    Steadiness.await(lab);
+
+    cluster.advertise("second", "{%s, %s}".formatted(prefer(last), services("a")));
+    cluster.label("service", "web", "app=a");
+    awaitOwnerAmong(List.of(last));
+    cluster.label("service", "web", "app=b");
+    Steadiness.await(lab);
+  }
+
+  @Test
+  void theMetricsCountAnnouncementsAndNoIpThatIsGone() {
+    String announced = "starling_announcements_total";
+    cluster.endpoints(List.of());
+    awaitSilence();
+    Ledger silent = Ledger.of(lab, owner);
+    assertThat(silent.total("starling_owned_ips")).isZero();
+
+    cluster.endpoints(lab.plan().nodes());
+    Steadiness.await(lab);
+    assertThat(Ledger.of(lab, owner).total(announced)).isGreaterThan(silent.total(announced));
+  }
+
+  private static String on(String node, String more) {
+    return "{ipAddressPools: [lab], nodeSelectors: [%s], %s}".formatted(host(node), more);
+  }
+
+  private static String services(String app) {
+    return "serviceSelectors: [{matchLabels: {app: " + app + "}}]";
+  }
+
+  private static String prefer(String node) {
+    return "preferredNodeSelectors: [{weight: 50, preference: " + host(node) + "}]";
   }
 
   private static String host(String node) {

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -90,8 +91,8 @@ abstract class SpeakersCase {
     owner = lab.plan().firstOwner();
     heir = lab.plan().nextOwner();
     cluster = new Cluster(plane, lab.plan());
-    MetalLbObjects.define(plane.kubectl());
     cluster.create(home, lab.files().firstKey());
+    definePools();
     String access = grantAccess();
     for (String node : lab.plan().nodes()) {
       SpeakerSettings settings = lab.files().settings(node);
@@ -110,6 +111,12 @@ abstract class SpeakersCase {
   /** The lab of this class, from that of most. */
   LabSetup setup(LabSetup usual) throws IOException, InterruptedException {
     return usual;
+  }
+
+  /** Installs MetalLB's kinds, with a pool and an advertisement. */
+  void definePools() throws IOException {
+    MetalLbObjects.define(plane.kubectl());
+    cluster.makeWell();
   }
 
   /** Lets the speakers reach the API server; returns the settings for it, each before a comma. */
@@ -214,5 +221,11 @@ abstract class SpeakersCase {
     List<String> rest = new ArrayList<>(lab.plan().nodes());
     rest.remove(node);
     return rest;
+  }
+
+  /** Prints what was measured. */
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency of ours
+  static void tell(String format, Object... values) {
+    System.out.println("figures: " + String.format(Locale.ROOT, format, values));
   }
 }
