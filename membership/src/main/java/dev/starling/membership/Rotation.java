@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * Which keys a speaker holds while keys change, and with which it seals for whom. A key that the
@@ -20,7 +21,7 @@ public record Rotation(List<Held> held, Lag lag) {
    * Members that lack the newest key. They are remembered beyond their place in the view: who is
    * out of it for a moment needs its key to come back.
    *
-   * @param ids the newest keys that they have announced
+   * @param ids the keys that they have announced as their newest, the latest announced first
    * @param nanos when there last was one, or the newest key came
    */
   public record Lag(List<Integer> ids, long nanos) {
@@ -78,7 +79,7 @@ public record Rotation(List<Held> held, Lag lag) {
     List<Held> staying =
         held.stream()
             .filter(old -> configured.find(old.key().id()).isEmpty())
-            .sorted(Comparator.comparing(old -> !lag.ids().contains(old.key().id())))
+            .sorted(Comparator.comparingInt(this::need))
             .limit(Keyring.KEYS_MAX - next.size())
             .toList();
     held.stream()
@@ -105,11 +106,16 @@ public record Rotation(List<Held> held, Lag lag) {
             .distinct()
             .toList();
     if (!needed.isEmpty()) {
-      return new Rotation(held, new Lag(needed, nowNanos));
+      List<Integer> ids =
+          Stream.concat(needed.stream(), lag.ids().stream())
+              .distinct()
+              .filter(id -> ring().find(id).isPresent())
+              .toList();
+      return new Rotation(held, new Lag(ids, nowNanos));
     }
     boolean lingered = nowNanos - lag.nanos() - lingerNanos >= 0;
     return lingered && late.isEmpty()
-        ? new Rotation(held.stream().filter(Held::listed).toList(), lag)
+        ? new Rotation(held.stream().filter(Held::listed).toList(), new Lag(List.of(), lag.nanos()))
         : this;
   }
 
@@ -131,6 +137,15 @@ public record Rotation(List<Held> held, Lag lag) {
         .flatMap(peer -> ring.find(peer.newestId()).or(() -> ring.find(peer.sealedWithId())))
         .map(List::of)
         .orElse(ring.keys());
+  }
+
+  /** Lower for a key that is needed more: the newest, then those of laggards, the latest first. */
+  private int need(Held old) {
+    if (old.equals(held.getFirst())) {
+      return -1;
+    }
+    int place = lag.ids().indexOf(old.key().id());
+    return place < 0 ? Integer.MAX_VALUE : place;
   }
 
   private Optional<Held> holding(MasterKey key) {

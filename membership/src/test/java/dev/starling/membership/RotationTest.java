@@ -120,6 +120,9 @@ final class RotationTest {
       rotation = rotation.install(ring(key(i)), i).expire(members(OLD, key(i)), i, LINGER);
     }
     assertThat(rotation.ring()).isEqualTo(ring(key(6), key(5), key(4), OLD));
+
+    rotation = rotation.expire(members(key(5), key(6)), 7, LINGER).install(ring(key(7)), 7);
+    assertThat(rotation.ring()).as("while it is away").isEqualTo(ring(key(7), key(6), key(5), OLD));
   }
 
   private static Optional<Heard> heard(MasterKey newest, MasterKey sealedWith) {

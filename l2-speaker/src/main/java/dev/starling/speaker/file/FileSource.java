@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,7 +160,7 @@ public final class FileSource {
   }
 
   private Outcome judge(boolean asked) {
-    List<String> found = settingsFaults().isEmpty() ? keyFaults() : settingsFaults();
+    List<String> found = Stream.concat(settingsFaults().stream(), keyFaults().stream()).toList();
     boolean told = found.equals(faults);
     faults = found;
     if (!found.isEmpty()) {

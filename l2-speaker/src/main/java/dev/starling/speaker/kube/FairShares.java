@@ -44,7 +44,7 @@ final class FairShares<V> {
 
   /**
    * Puts an object in the place of that of its name, and tells whether there was room. If not, that
-   * one is gone all the same.
+   * one is gone all the same, and no other.
    *
    * @param bytesMax beyond which it may not make all together grow
    * @param displaced hears of those that have given way: the last by name of their namespace
@@ -54,18 +54,30 @@ final class FairShares<V> {
     remove(name);
     long needed = weight.applyAsLong(object);
     long share = byNamespace.getOrDefault(name.namespace(), 0L) + needed;
+    Map<ObjectName, V> yielding = new TreeMap<>();
     while (bytes + needed > limit || objects.size() >= OBJECTS_MAX) {
       if (bySize.isEmpty() || bySize.last().bytes() <= share) {
+        yielding.forEach(this::add);
         return false;
       }
       ObjectName beyond = new ObjectName(bySize.last().namespace() + '\0', "");
-      ObjectName last = objects.headMap(beyond).lastKey();
-      remove(last);
-      displaced.accept(last);
+      Map.Entry<ObjectName, V> last = Objects.requireNonNull(objects.lowerEntry(beyond));
+      remove(last.getKey());
+      yielding.put(last.getKey(), last.getValue());
     }
-    objects.put(name, object);
-    charge(name.namespace(), needed);
+    yielding.keySet().forEach(displaced);
+    add(name, object);
     return true;
+  }
+
+  private void add(ObjectName name, V object) {
+    objects.put(name, object);
+    charge(name.namespace(), weight.applyAsLong(object));
+  }
+
+  /** What all together take. */
+  long bytes() {
+    return bytes;
   }
 
   /** Takes out the object of that name, if there is one. */

@@ -115,7 +115,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
 
   @Override
   public boolean wantsList() {
-    return relieved && leftOut() > 0;
+    return relieved;
   }
 
   @Override
@@ -217,6 +217,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
         leftOut.end();
         listed = true;
         absent = true;
+        relieved = false;
         newest = ApiObject.NO_PLACE;
         signal();
       }
@@ -236,9 +237,9 @@ final class ObjectStore<T> implements ObjectSink<T> {
       newest = Math.max(newest, place);
       Held<T> old = objects.all().get(object.name());
       int count = objects.all().size();
-      Held<T> next = held(object, old);
-      relieved |= cramped && old != null && (next == null || next.bytes < old.bytes);
-      admit(objects, object, next, old);
+      long bytes = objects.bytes();
+      admit(objects, object, held(object, old), old);
+      relieved |= cramped && objects.bytes() < bytes;
       if (!isSame(old, objects.all().get(object.name())) || objects.all().size() != count) {
         signal();
       }

@@ -51,6 +51,9 @@ final class Reflector<T> implements Runnable {
   /** Since when a list has been doubted, or the kind has been missing; null if it is not. */
   private @Nullable Long doubtedNanos;
 
+  /** A list that is only wished for, and fails, must not stand in the way of the next watch. */
+  private boolean watchedSinceList;
+
   /** Whether the server knew the kind when it was last asked. */
   private boolean present;
 
@@ -153,20 +156,22 @@ final class Reflector<T> implements Runnable {
       unsure = false;
       version = reached ? version : "";
     }
-    if (version.isEmpty() || resource.single() != null || sink.wantsList()) {
+    if (version.isEmpty() || resource.single() != null || (watchedSinceList && sink.wantsList())) {
+      watchedSinceList = false;
       ObjectList<T> all = listing.all();
       awayNanos = null;
       String doubt = sink.doubt(all);
       if (doubt != null && isDoubtful()) {
         return failed(doubt);
       }
-      doubtedNanos = null;
       unsure = false;
       sink.replaced(all.objects(), all.version());
       version = all.version();
       present = true;
       record.listed();
     }
+    watchedSinceList = true;
+    doubtedNanos = null;
     return watch();
   }
 

@@ -48,13 +48,18 @@ final class HeapKeeper {
     Runtime jvm = Runtime.getRuntime();
     for (long second = 1; ; second++) {
       boolean hinted = hints.tryAcquire(1, TimeUnit.SECONDS);
-      if (growth.isNearlyFull(jvm.totalMemory(), jvm.maxMemory())) {
+      if (isNearlyFull()) {
         collectWithNotice();
       } else if ((hinted || second % LOOK_SECONDS == 0)
           && growth.isDue(jvm.totalMemory(), hinted)) {
         collect();
       }
     }
+  }
+
+  private boolean isNearlyFull() {
+    Runtime jvm = Runtime.getRuntime();
+    return growth.isNearlyFull(jvm.totalMemory(), jvm.maxMemory());
   }
 
   private void collectWithNotice() throws InterruptedException {
@@ -79,7 +84,7 @@ final class HeapKeeper {
 
   /** Collects, unless there is no good moment in some five seconds. */
   void collect() throws InterruptedException {
-    for (int tries = 1; tries <= TRIES; tries++) {
+    for (int tries = 1; tries <= TRIES && !isNearlyFull(); tries++) {
       if (calm.getAsBoolean() && SpareCore.isThere(System::nanoTime) && calm.getAsBoolean()) {
         long beganNanos = System.nanoTime();
         System.gc();

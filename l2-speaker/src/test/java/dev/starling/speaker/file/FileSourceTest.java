@@ -225,6 +225,7 @@ class FileSourceTest {
     assertThat(source.poll(false)).isInstanceOf(Outcome.Refused.class);
     assertThat(source.poll(false)).isEqualTo(new Outcome.Rekeyed(KeyFile.parse(NEW_KEY).keys()));
     replace(key, "weak");
+    assertThat(source.poll(false)).isInstanceOf(Outcome.Refused.class);
     assertThat(source.poll(false)).isInstanceOf(Outcome.Unchanged.class);
   }
 

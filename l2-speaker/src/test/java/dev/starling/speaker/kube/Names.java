@@ -20,12 +20,22 @@ final class Names implements ObjectSink<String>, ObjectReader<String> {
   static final String BITTER = "bitter";
 
   private final ConcurrentSkipListSet<String> held = new ConcurrentSkipListSet<>();
+  private volatile boolean wantsList;
   private volatile long newest = ApiObject.NO_PLACE;
 
   /** An object as {@link FakeApi} sends it. */
   static String object(String name, long version) {
     return "{'metadata':{'resourceVersion':'%s','name':'%s','x':[{}]},'spec':{'a':[1]}}"
         .formatted(version, name);
+  }
+
+  void wishForLists() {
+    wantsList = true;
+  }
+
+  @Override
+  public boolean wantsList() {
+    return wantsList;
   }
 
   List<String> held() {

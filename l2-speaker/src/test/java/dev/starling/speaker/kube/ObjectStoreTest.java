@@ -224,6 +224,7 @@ class ObjectStoreTest {
     store.changed(of("new", "n", 8, 100));
     assertThat(contents()).isEqualTo("{n=8, w=7}");
     assertThat(store.leftOut()).isEqualTo(9);
+    assertThat(store.wantsList()).isTrue();
   }
 
   @Test
@@ -234,6 +235,13 @@ class ObjectStoreTest {
     assertThat(store.wantsList()).isTrue();
     replace("6", gathered(List.of(sized("b", 2, "x", 800))));
     assertThat(store.wantsList()).as("not again and again").isFalse();
+  }
+
+  @Test
+  void nothingGivesWayInVain() {
+    replace("5", List.of(of("a", "a1", 1, 300), of("a", "a2", 1, 100), of("b", "b", 1, 340)));
+    store.changed(of("c", "c", 6, 350));
+    assertThat(contents()).isEqualTo("{a1=1, a2=1, b=1}");
   }
 
   private List<ApiObject<String>> gathered(List<ApiObject<String>> list) {

@@ -172,6 +172,20 @@ class ReflectorIT {
     assertThat(reflector.status().lists()).isZero();
   }
 
+  @Test
+  void aListThatIsWishedForIsTriedOnceBetweenTwoWatches() {
+    begin();
+    names.wishForLists();
+    server.list(PATH, 50, Names.object("doubted", 40));
+    server.end(PATH);
+    await().until(() -> server.requests("watch=true").size() == 2 && server.watching(PATH) == 1);
+    assertThat(names.held()).containsExactly("a");
+
+    server.list(PATH, 120, Names.object("b", 110));
+    server.end(PATH);
+    await().until(() -> names.held().equals(List.of("b")));
+  }
+
   /** Ends the watch with an error, and waits for the next. */
   private void error(int code) {
     int before = server.requests("watch=true").size();

@@ -143,4 +143,14 @@ class ReloaderTest {
     assertThat(refused).isEqualTo(1);
     assertThat(membership.installed()).isEmpty();
   }
+
+  @Test
+  void aKeyIsInstalledAndTheSettingsStayRefused() throws IOException {
+    Files.writeString(folder.resolve("starling.yaml"), "nonsense: 1\n");
+    Files.writeString(folder.resolve("key"), NEW_KEY);
+    reloader.poll(true);
+    reloader.poll(false);
+    assertThat(membership.installed()).hasSize(1);
+    assertThat(reloader.status().faults()).isNotEmpty();
+  }
 }

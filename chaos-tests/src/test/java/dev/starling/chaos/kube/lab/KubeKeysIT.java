@@ -71,11 +71,11 @@ class KubeKeysIT extends SpeakersCase {
     Watch watch = Watch.start(lab);
     lab.speaker(owner).end(Posix.SIGTERM);
     lab.speaker(owner).awaitEnd(END_LIMIT);
+    cluster.writeKey(key);
     if (mountedAfter) {
       lab.files().giveKeys(owner, List.of(key));
     }
     lab.speaker(owner).startAgain();
-    cluster.writeKey(key);
     awaitKey(LIMIT, old);
     Steadiness.await(lab);
 

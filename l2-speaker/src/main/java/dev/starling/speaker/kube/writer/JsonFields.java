@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class JsonFields {
   private static final Set<String> LEFT_OUT = Set.of("managedFields", "data", "stringData");
 
+  /** What is deeper reads as missing: each level takes of the stack. */
+  private static final int DEPTH_MAX = 50;
+
   /** Without any field. */
   static final JsonFields NONE = new JsonFields(Map.of());
 
@@ -51,6 +54,10 @@ final class JsonFields {
   }
 
   private static @Nullable Object value(JsonParser json) throws IOException {
+    if (json.getParsingContext().getNestingDepth() > DEPTH_MAX) {
+      Json.skip(json);
+      return null;
+    }
     return switch (json.currentToken()) {
       case START_OBJECT -> new JsonFields(map(json));
       case START_ARRAY -> list(json);
