@@ -1,6 +1,7 @@
 package dev.starling.chaos.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
@@ -21,6 +22,7 @@ class ScaleIT {
   @Test
   @Tag("long")
   void twentySpeakersFailOverLikeFive() {
+    assumeTrue(Runtime.getRuntime().availableProcessors() > 2, "twenty JVMs need over two cores");
     try (Crowd crowd = new Crowd(LabSetup.of(20, Needs.lab()), Duration.ofSeconds(60))) {
       Quiet quiet = Quiet.watch(crowd.lab(), 5);
       Millis millis = crowd.powerOff();
