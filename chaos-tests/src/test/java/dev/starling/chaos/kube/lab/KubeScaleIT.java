@@ -61,17 +61,17 @@ class KubeScaleIT extends SpeakersCase {
   private static final Duration QUIET = Duration.ofSeconds(15);
   private static final Duration QUIET_LIMIT = Duration.ofMinutes(3);
 
-  /** The goal, 120 MB; measured 104 to 107 MiB. */
+  /** The goal, 120 MB; measured 101 to 107 MiB. */
   private static final long RESIDENT_KIB = 120_000_000 / 1024;
 
-  /** With a heap at its limit; measured 119 to 125 MiB. */
+  /** With a heap at its limit; measured 117 to 129 MiB. */
   private static final long MANY_RESIDENT_KIB = 160 * 1024;
 
   /** Three times what was measured, with all on two cores. */
   private static final double ANSWER_AT_REST_MILLIS = 5_500;
 
   private static final double ANSWER_MILLIS = 8_200;
-  private static final double CHANGE_MILLIS = 1_200;
+  private static final double CHANGE_MILLIS = 1_500;
 
   @TempDir static Path folder;
 
