@@ -12,19 +12,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Objects by name, in a room that namespaces share by max-min fairness: any may use what is free,
  * and where nothing is, the one that takes most gives way to one that takes less. So a tenant who
- * fills the room loses objects of his own, whichever come first. Of one thread at a time.
+ * fills the room loses objects of his own, whichever come first. An object that is not in use has
+ * no share: it takes what is free, and gives way before any other. Of one thread at a time.
  */
 final class FairShares<V> {
   /** More LoadBalancers than there may be IPs, and slices for a large cluster. */
   static final int OBJECTS_MAX = 50_000;
 
   private final ToLongFunction<V> weight;
+  private final Predicate<V> inUse;
   private final NavigableMap<ObjectName, V> objects = new TreeMap<>();
+
+  /** Those that were not in use when last asked. */
+  private final NavigableSet<ObjectName> spare = new TreeSet<>();
+
   private final Map<String, Long> byNamespace = new HashMap<>();
   private final NavigableSet<Share> bySize =
       new TreeSet<>(Comparator.comparingLong(Share::bytes).thenComparing(Share::namespace));
@@ -32,9 +40,15 @@ final class FairShares<V> {
 
   private record Share(long bytes, String namespace) {}
 
-  /** An empty room; {@code weight} tells the bytes of an object, the same each time. */
-  FairShares(ToLongFunction<V> weight) {
+  /**
+   * An empty room.
+   *
+   * @param weight the bytes of an object, the same each time
+   * @param inUse whether anything depends on an object now
+   */
+  FairShares(ToLongFunction<V> weight, Predicate<V> inUse) {
     this.weight = weight;
+    this.inUse = inUse;
   }
 
   /** A view of all that it has. */
@@ -47,7 +61,7 @@ final class FairShares<V> {
    * one is gone all the same, and no other.
    *
    * @param bytesMax beyond which it may not make all together grow
-   * @param displaced hears of those that have given way: the last by name of their namespace
+   * @param displaced hears of those that have given way
    */
   boolean put(ObjectName name, V object, long bytesMax, Consumer<ObjectName> displaced) {
     long limit = Math.max(bytesMax, bytes);
@@ -56,22 +70,36 @@ final class FairShares<V> {
     long share = byNamespace.getOrDefault(name.namespace(), 0L) + needed;
     Map<ObjectName, V> yielding = new TreeMap<>();
     while (bytes + needed > limit || objects.size() >= OBJECTS_MAX) {
-      if (bySize.isEmpty() || bySize.last().bytes() <= share) {
+      ObjectName next = inUse.test(object) ? nextToYield(share) : null;
+      if (next == null) {
         yielding.forEach(this::add);
         return false;
       }
-      ObjectName beyond = new ObjectName(bySize.last().namespace() + '\0', "");
-      Map.Entry<ObjectName, V> last = Objects.requireNonNull(objects.lowerEntry(beyond));
-      remove(last.getKey());
-      yielding.put(last.getKey(), last.getValue());
+      yielding.put(next, Objects.requireNonNull(objects.get(next)));
+      remove(next);
     }
     yielding.keySet().forEach(displaced);
     add(name, object);
     return true;
   }
 
+  /** A spare one, or else the last by name of a namespace that takes more than {@code share}. */
+  private @Nullable ObjectName nextToYield(long share) {
+    for (ObjectName name = spare.pollLast(); name != null; name = spare.pollLast()) {
+      if (!inUse.test(Objects.requireNonNull(objects.get(name)))) {
+        return name;
+      }
+    }
+    return bySize.isEmpty() || bySize.last().bytes() <= share
+        ? null
+        : objects.lowerKey(new ObjectName(bySize.last().namespace() + '\0', ""));
+  }
+
   private void add(ObjectName name, V object) {
     objects.put(name, object);
+    if (!inUse.test(object)) {
+      spare.add(name);
+    }
     charge(name.namespace(), weight.applyAsLong(object));
   }
 
@@ -84,6 +112,7 @@ final class FairShares<V> {
   void remove(ObjectName name) {
     V old = objects.remove(name);
     if (old != null) {
+      spare.remove(name);
       charge(name.namespace(), -weight.applyAsLong(old));
     }
   }

@@ -65,7 +65,8 @@ public final class KubeSource implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final ObjectStore<KubeService> services = store("services", SERVICES_BYTES);
-  private final ObjectStore<KubeEndpoints> slices = store("endpointslices", SLICES_BYTES);
+  private final ObjectStore<KubeEndpoints> slices =
+      new ObjectStore<>("endpointslices", SLICES_BYTES, this::isInUse, lock, changed);
   private final ObjectStore<KubeNode> nodes = store("nodes", NODES_BYTES);
   private final ObjectStore<SpeakerPod> pods = store("pods", OTHERS_BYTES);
   private final ObjectStore<AddressPool> pools = store("ipaddresspools", OTHERS_BYTES);
@@ -73,6 +74,7 @@ public final class KubeSource implements AutoCloseable {
   private final List<ObjectStore<?>> stores =
       List.of(services, slices, nodes, pods, pools, advertisements);
   private final List<Reflector<?>> reflectors;
+  private final Reflector<KubeEndpoints> sliceReflector;
   private final Thread publisher;
   private volatile boolean closed;
   private final AtomicLong snapshots = new AtomicLong();
@@ -94,12 +96,18 @@ public final class KubeSource implements AutoCloseable {
     this.listener = listener;
     this.broken = broken;
     times = settings.times();
-    reflectors = reflectors(settings);
+    ApiHealth health = new ApiHealth(this::meanwhile);
+    String path = "/apis/discovery.k8s.io/v1/endpointslices";
+    sliceReflector =
+        reflector(
+            KubeResource.labelled("endpointslices", path, NOT_HEADLESS, new SliceReader()),
+            slices,
+            health);
+    reflectors = reflectors(settings, health);
     publisher = Thread.ofVirtual().name("kube-snapshots").unstarted(this::publish);
   }
 
-  private List<Reflector<?>> reflectors(KubeSettings settings) {
-    ApiHealth health = new ApiHealth(this::meanwhile);
+  private List<Reflector<?>> reflectors(KubeSettings settings, ApiHealth health) {
     Predicate<String> kept = name -> settings.annotations().contains(name);
     String metallb = METALLB + KubeResource.encode(settings.metallbNamespace());
     String namespace = "/api/v1/namespaces/" + KubeResource.encode(settings.namespace());
@@ -108,14 +116,7 @@ public final class KubeSource implements AutoCloseable {
             KubeResource.all("services", "/api/v1/services", new ServiceReader(kept)),
             services,
             health),
-        reflector(
-            KubeResource.labelled(
-                "endpointslices",
-                "/apis/discovery.k8s.io/v1/endpointslices",
-                NOT_HEADLESS,
-                new SliceReader()),
-            slices,
-            health),
+        sliceReflector,
         reflector(KubeResource.all("nodes", "/api/v1/nodes", new NodeReader(kept)), nodes, health),
         reflector(
             KubeResource.labelled(
@@ -135,7 +136,12 @@ public final class KubeSource implements AutoCloseable {
   }
 
   private <T> ObjectStore<T> store(String kind, long bytesMax) {
-    return new ObjectStore<>(kind, bytesMax, lock, changed);
+    return new ObjectStore<>(kind, bytesMax, _ -> true, lock, changed);
+  }
+
+  /** Most slices are of Services that are no LoadBalancers, and no watch can leave them out. */
+  private boolean isInUse(KubeEndpoints slice) {
+    return services.has(slice.service());
   }
 
   private <T> Reflector<T> reflector(
@@ -150,7 +156,7 @@ public final class KubeSource implements AutoCloseable {
   /** Begins. */
   public void start() {
     publisher.start();
-    reflectors.forEach(Reflector::start);
+    reflectors.stream().filter(each -> !each.equals(sliceReflector)).forEach(Reflector::start);
   }
 
   /** How well the cluster is known. */
@@ -172,8 +178,10 @@ public final class KubeSource implements AutoCloseable {
   private void publish() {
     Snapshot last = null;
     try {
+      awaitServices();
+      sliceReflector.start();
       while (!closed) {
-        Snapshot next = next();
+        Snapshot next = next(last);
         long beginNanos = System.nanoTime();
         if (!next.equals(last)) {
           last = next;
@@ -200,14 +208,30 @@ public final class KubeSource implements AutoCloseable {
     }
   }
 
+  /** Until they are known no slice is in use, and chance would say which ones find room. */
+  private void awaitServices() throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      while (!services.isListed()) {
+        changed.await();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Waits for a change. */
-  private Snapshot next() throws InterruptedException {
+  private Snapshot next(@Nullable Snapshot last) throws InterruptedException {
     lock.lockInterruptibly();
     try {
       while (!isDue()) {
         changed.await();
       }
-      return snapshot();
+      Snapshot next = snapshot();
+      if (last == null || !last.services().keySet().containsAll(next.services().keySet())) {
+        slices.moreInUse();
+      }
+      return next;
     } finally {
       lock.unlock();
     }
@@ -230,7 +254,7 @@ public final class KubeSource implements AutoCloseable {
     List<KubeEndpoints> endpoints = new ArrayList<>();
     slices.forEach(
         (_, slice) -> {
-          if (allServices.containsKey(slice.service())) {
+          if (isInUse(slice)) {
             endpoints.add(slice);
           }
         });

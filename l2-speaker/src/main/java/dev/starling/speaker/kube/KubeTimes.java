@@ -14,7 +14,8 @@ package dev.starling.speaker.kube;
  * @param retryMax between retries, unless the server asks for longer
  * @param retryAfterMax what it may ask for
  * @param absent between questions for a kind of object that the server does not know
- * @param doubt for which an unlikely list must stay the same before it is believed
+ * @param doubt for which an unlikely list must stay the same before it is believed, and for which a
+ *     watch lasts before it is ended for a list
  * @param gather at least between two snapshots
  */
 public record KubeTimes(

@@ -29,6 +29,11 @@ interface ObjectSink<T> {
     return false;
   }
 
+  /** Whether that is so likely that a watch is worth ending for it. */
+  default boolean wantsListSoon() {
+    return false;
+  }
+
   /** Why a list is unlikely to be true, or null if it may well be. */
   @Nullable String doubt(ObjectList<T> list);
 

@@ -4,14 +4,16 @@ import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ReadFault;
 import dev.starling.speaker.kube.model.ObjectName;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,17 +29,27 @@ final class ObjectStore<T> implements ObjectSink<T> {
   private final long bytesMax;
   private final ReentrantLock lock;
   private final Condition changed;
-  private FairShares<Held<T>> objects = new FairShares<>(Held::bytes);
+  private final Predicate<T> inUse;
+  private FairShares<Held<T>> objects;
   private boolean listed;
   private boolean absent;
   private boolean fresh;
   private final LeftOut leftOut;
 
-  /** Whether one has found no room since the last list began. */
+  /** Whether one has found no room since the last whole list began. */
   private boolean cramped;
+
+  /** The same since the last list began, whole or not. */
+  private boolean listCramped;
 
   /** Whether one has gone or shrunk after that. */
   private boolean relieved;
+
+  /** How often more have come into use: until now, until the last list, and the last whole one. */
+  private long uses;
+
+  private long usesAtList;
+  private long usesListed;
 
   /** The place of the newest that was heard of. */
   private long newest = ApiObject.NO_PLACE;
@@ -50,12 +62,23 @@ final class ObjectStore<T> implements ObjectSink<T> {
     void take(ObjectName name, T object);
   }
 
-  /** A store that knows nothing yet, of objects that take {@code bytesMax} together. */
-  ObjectStore(String kind, long bytesMax, ReentrantLock lock, Condition changed) {
+  /**
+   * A store that knows nothing yet, of objects that take {@code bytesMax} together.
+   *
+   * @param inUse whether anything depends on an object now; asked with the lock held
+   */
+  ObjectStore(
+      String kind, long bytesMax, Predicate<T> inUse, ReentrantLock lock, Condition changed) {
     this.bytesMax = bytesMax;
+    this.inUse = inUse;
+    objects = emptyRoom();
     leftOut = new LeftOut(kind);
     this.lock = lock;
     this.changed = changed;
+  }
+
+  private FairShares<Held<T>> emptyRoom() {
+    return new FairShares<>(Held::bytes, held -> inUse.test(held.object));
   }
 
   /** Whether it is known which objects there are, or that there can be none. */
@@ -72,6 +95,15 @@ final class ObjectStore<T> implements ObjectSink<T> {
     return objects.all().isEmpty();
   }
 
+  boolean has(ObjectName name) {
+    return objects.all().containsKey(name);
+  }
+
+  /** Some that were of no use may be now, and may have been left out. */
+  void moreInUse() {
+    uses++;
+  }
+
   /** Whether anything has changed since the last call. */
   boolean takeFresh() {
     boolean was = fresh;
@@ -85,29 +117,23 @@ final class ObjectStore<T> implements ObjectSink<T> {
 
   @Override
   public int count() {
-    lock.lock();
-    try {
-      return objects.all().size();
-    } finally {
-      lock.unlock();
-    }
+    return locked(() -> objects.all().size());
   }
 
   @Override
   public long dropped() {
-    lock.lock();
-    try {
-      return leftOut.count();
-    } finally {
-      lock.unlock();
-    }
+    return locked(leftOut::count);
   }
 
   @Override
   public int leftOut() {
+    return locked(leftOut::size);
+  }
+
+  private <R> R locked(Supplier<R> read) {
     lock.lock();
     try {
-      return leftOut.size();
+      return read.get();
     } finally {
       lock.unlock();
     }
@@ -115,7 +141,14 @@ final class ObjectStore<T> implements ObjectSink<T> {
 
   @Override
   public boolean wantsList() {
-    return relieved;
+    return relieved || wantsListSoon();
+  }
+
+  /* Not for each that goes: in a large cluster some always do, and all would list all the time. */
+  @Override
+  public boolean wantsListSoon() {
+    return locked(
+        () -> (cramped && uses != usesListed) || (relieved && objects.bytes() < bytesMax / 2));
   }
 
   @Override
@@ -123,7 +156,8 @@ final class ObjectStore<T> implements ObjectSink<T> {
     lock.lock();
     try {
       leftOut.begin();
-      cramped = false;
+      listCramped = false;
+      usesAtList = uses;
       Gathered gathered = new Gathered();
       return new Draft<>(gathered::add, gathered::kept);
     } finally {
@@ -134,7 +168,9 @@ final class ObjectStore<T> implements ObjectSink<T> {
   /** Only what differs from what is held takes memory of its own, and needs room. */
   private final class Gathered {
     private final Map<ObjectName, ApiObject<T>> same = new TreeMap<>();
-    private final FairShares<ApiObject<T>> other = new FairShares<>(ApiObject::bytes);
+    private final FairShares<ApiObject<T>> other =
+        new FairShares<>(
+            ApiObject::bytes, object -> inUse.test(Objects.requireNonNull(object.kept())));
 
     private void add(ApiObject<T> object) {
       lock.lock();
@@ -180,10 +216,8 @@ final class ObjectStore<T> implements ObjectSink<T> {
     lock.lock();
     try {
       Map<ObjectName, Held<T>> before = objects.all();
-      List<ApiObject<T>> sorted = new ArrayList<>(list);
-      sorted.sort(Comparator.comparingInt(object -> rank(before.get(object.name()), object)));
-      FairShares<Held<T>> after = new FairShares<>(Held::bytes);
-      for (ApiObject<T> object : sorted) {
+      FairShares<Held<T>> after = emptyRoom();
+      for (ApiObject<T> object : inOrderOfAdmission(list)) {
         Held<T> old = before.get(object.name());
         admit(after, object, held(object, old), old);
       }
@@ -195,6 +229,8 @@ final class ObjectStore<T> implements ObjectSink<T> {
                   .allMatch(old -> isSame(old.getValue(), after.all().get(old.getKey())));
       leftOut.end();
       objects = after;
+      cramped = listCramped;
+      usesListed = usesAtList;
       relieved = false;
       newest = ApiObject.placeOf(version);
       listed = true;
@@ -212,7 +248,8 @@ final class ObjectStore<T> implements ObjectSink<T> {
     lock.lock();
     try {
       if (!listed || !absent) {
-        objects = new FairShares<>(Held::bytes);
+        objects = emptyRoom();
+        cramped = false;
         leftOut.begin();
         leftOut.end();
         listed = true;
@@ -277,7 +314,20 @@ final class ObjectStore<T> implements ObjectSink<T> {
     return place <= (held == null ? newest : held.place);
   }
 
-  /** What is held already takes its place first, then what of it has grown, then what is new. */
+  /**
+   * What is held already takes its place first, then what of it has grown, then what is new. Small
+   * namespaces come before large ones, lest these give up what they held to keep what is new.
+   */
+  private List<ApiObject<T>> inOrderOfAdmission(List<ApiObject<T>> list) {
+    Map<String, Long> bytes = new HashMap<>();
+    list.forEach(object -> bytes.merge(object.name().namespace(), object.bytes(), Long::sum));
+    Comparator<ApiObject<T>> byRank =
+        Comparator.comparingInt(object -> rank(objects.all().get(object.name()), object));
+    return list.stream()
+        .sorted(byRank.thenComparingLong(it -> bytes.getOrDefault(it.name().namespace(), 0L)))
+        .toList();
+  }
+
   private static <T> int rank(@Nullable Held<T> old, ApiObject<T> object) {
     if (old == null) {
       return 2;
@@ -323,6 +373,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
 
   private void crowdOut(ObjectName name) {
     cramped = true;
+    listCramped = true;
     leftOut.add(name, ReadFault.NO_ROOM);
   }
 

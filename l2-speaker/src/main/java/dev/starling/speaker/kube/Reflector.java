@@ -186,7 +186,7 @@ final class Reflector<T> implements Runnable {
     return now - since < times.doubt() * NANOS_PER_MILLI;
   }
 
-  /** Watches until the server ends it. */
+  /** Watches until the server ends it, or a list is due. */
   private long watch() throws IOException {
     long seconds = TimeUnit.MILLISECONDS.toSeconds(times.watchLength());
     long jittered = seconds + ThreadLocalRandom.current().nextLong(seconds + 1);
@@ -218,7 +218,7 @@ final class Reflector<T> implements Runnable {
         failures = 0;
         backoff.reset();
         become(State.WATCHING);
-        event = WatchEvent.read(json, reader);
+        event = isListDue(beginNanos) ? null : WatchEvent.read(json, reader);
       }
     } finally {
       lasted = System.nanoTime() - beginNanos >= times.retryMax() * NANOS_PER_MILLI;
@@ -228,6 +228,12 @@ final class Reflector<T> implements Runnable {
     }
     // One that ends at once without a word would otherwise be begun again without a pause.
     return heard || lasted ? 0 : backoff.nextMillis();
+  }
+
+  /** Speakers that find room at different times disagree until the last one has listed. */
+  private boolean isListDue(long watchBeginNanos) {
+    return System.nanoTime() - watchBeginNanos >= times.doubt() * NANOS_PER_MILLI
+        && sink.wantsListSoon();
   }
 
   private void take(WatchEvent<T> event) throws IOException {

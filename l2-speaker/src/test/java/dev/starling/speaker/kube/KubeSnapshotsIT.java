@@ -11,12 +11,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** When which snapshots are handed out. */
 class KubeSnapshotsIT {
+  private static final String SERVICES = "/api/v1/services";
+  private static final String SLICES = "/apis/discovery.k8s.io/v1/endpointslices";
   private static final String NODES = "/api/v1/nodes";
   private static final String METALLB = "/apis/metallb.io/v1beta1/namespaces/there/";
   private static final String POOLS = METALLB + "ipaddresspools";
@@ -32,8 +36,8 @@ class KubeSnapshotsIT {
 
   KubeSnapshotsIT() throws IOException {
     server = new FakeApi();
-    server.list("/api/v1/services", 10);
-    server.list("/apis/discovery.k8s.io/v1/endpointslices", 10);
+    server.list(SERVICES, 10);
+    server.list(SLICES, 10);
     server.list("/api/v1/namespaces/here/pods", 10);
     server.list(NODES, 10, node(5));
     api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), TIMES);
@@ -106,6 +110,45 @@ class KubeSnapshotsIT {
       assertThat(begun.get(i) - begun.get(i - 1)).isGreaterThan(400_000_000);
     }
     assertThat(begun).hasSize(3);
+  }
+
+  @Test
+  void amongTooManySlicesThoseOfLoadBalancersAreKeptAlsoOfOneThatBecomesOne() {
+    server.list(SERVICES, 10, service("web", 5));
+    Stream<String> others = IntStream.range(0, FairShares.OBJECTS_MAX).mapToObj(i -> "other" + i);
+    server.list(
+        SLICES,
+        10,
+        Stream.concat(others, Stream.of("turned", "web"))
+            .map(KubeSnapshotsIT::slice)
+            .toArray(String[]::new));
+    start(snapshots::add);
+    await().until(() -> !snapshots.isEmpty());
+    assertThat(served(snapshots.getFirst())).containsExactly("web");
+
+    server.event(SERVICES, "ADDED", service("turned", 11));
+    await()
+        .until(
+            () -> {
+              server.event(SLICES, "BOOKMARK", "{'metadata':{'resourceVersion':'10'}}");
+              return served(snapshots.getLast()).equals(List.of("turned", "web"));
+            });
+  }
+
+  private static List<String> served(Snapshot snapshot) {
+    return snapshot.endpoints().stream().map(slice -> slice.service().name()).toList();
+  }
+
+  private static String service(String name, long version) {
+    return ("{'metadata':{'namespace':'a','name':'%s','resourceVersion':'%s'},"
+            + "'spec':{'type':'LoadBalancer'}}")
+        .formatted(name, version);
+  }
+
+  private static String slice(String service) {
+    return ("{'metadata':{'namespace':'a','name':'%s','resourceVersion':'5',"
+            + "'labels':{'kubernetes.io/service-name':'%s'}}}")
+        .formatted(service, service);
   }
 
   private int objects(String kind) {

@@ -38,6 +38,11 @@ final class Names implements ObjectSink<String>, ObjectReader<String> {
     return wantsList;
   }
 
+  @Override
+  public boolean wantsListSoon() {
+    return wantsList;
+  }
+
   List<String> held() {
     return List.copyOf(held);
   }

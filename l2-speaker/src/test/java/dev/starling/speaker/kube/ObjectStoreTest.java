@@ -9,7 +9,9 @@ import dev.starling.speaker.kube.model.ObjectName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ObjectStoreTest {
   private final ReentrantLock lock = new ReentrantLock();
+  private final Set<String> unused = new TreeSet<>(List.of("spare"));
   private final ObjectStore<String> store =
-      new ObjectStore<>("things", 1_000, lock, lock.newCondition());
+      new ObjectStore<>("things", 1_000, it -> !unused.contains(it), lock, lock.newCondition());
 
   @Test
   void aListReplacesEverythingAndIsNewsOnlyIfItDiffers() {
@@ -242,6 +245,64 @@ class ObjectStoreTest {
     replace("5", List.of(of("a", "a1", 1, 300), of("a", "a2", 1, 100), of("b", "b", 1, 340)));
     store.changed(of("c", "c", 6, 350));
     assertThat(contents()).isEqualTo("{a1=1, a2=1, b=1}");
+  }
+
+  @Test
+  void whatIsNotInUseDisplacesNothing() {
+    replace("5", List.of(of("large", "a", 1, 400), of("large", "b", 1, 300)));
+    store.changed(new ApiObject<>(new ObjectName("small", "c"), "6", "spare", 100, null));
+    assertThat(contents()).isEqualTo("{a=1, b=1}");
+  }
+
+  @Test
+  void whatIsNotInUseGivesWayFirstEvenInItsOwnNamespace() {
+    List<ApiObject<String>> all =
+        List.of(sized("a", 1, "spare", 300), sized("b", 1, "spare", 300), sized("z", 1, "x", 200));
+    replace("5", gathered(all));
+    assertThat(contents()).isEqualTo("{a=spare, z=x}");
+    store.changed(of("small", "c", 6, 300));
+    assertThat(contents()).isEqualTo("{c=6, z=x}");
+  }
+
+  @Test
+  void whatHasComeIntoUseSinceIsHeldLikeAnyOther() {
+    replace("5", List.of(sized("a", 1, "spare", 700)));
+    unused.clear();
+    store.changed(sized("b", 6, "x", 100));
+    assertThat(contents()).isEqualTo("{a=spare}");
+  }
+
+  @Test
+  void aNamespaceThatHasToGiveWayToAListGivesUpWhatIsNewInIt() {
+    replace("5", List.of(of("a", "old", 1, 400)));
+    replace(
+        "7",
+        gathered(List.of(of("a", "new", 6, 300), of("a", "old", 1, 400), of("b", "b", 7, 100))));
+    assertThat(contents()).isEqualTo("{b=7, old=1}");
+  }
+
+  @Test
+  void aListIsUrgentOnlyOnceHalfOfTheRoomIsFree() {
+    replace("5", List.of(sized("a", 1, "x", 100), sized("b", 1, "x", 600), sized("c", 1, "x", 99)));
+    store.deleted(sized("a", 6, "x", 100));
+    assertThat(store.wantsListSoon()).isFalse();
+    store.deleted(sized("b", 7, "x", 600));
+    assertThat(store.wantsListSoon()).isTrue();
+  }
+
+  @Test
+  void aListIsUrgentUntilOneHasBegunAndEndedSinceMoreCameIntoUse() {
+    List<ApiObject<String>> all = List.of(sized("a", 1, "spare", 700), sized("b", 1, "spare", 99));
+    store.moreInUse();
+    assertThat(store.wantsListSoon()).as("while nothing is left out").isFalse();
+    List<ApiObject<String>> begunBefore = gathered(all);
+    store.moreInUse();
+    replace("5", begunBefore);
+    assertThat(store.wantsListSoon()).isTrue();
+    gathered(List.of());
+    assertThat(store.wantsList()).as("after one that broke off").isTrue();
+    replace("6", gathered(all));
+    assertThat(store.wantsList()).isFalse();
   }
 
   private List<ApiObject<String>> gathered(List<ApiObject<String>> list) {

@@ -186,6 +186,22 @@ class ReflectorIT {
     await().until(() -> names.held().equals(List.of("b")));
   }
 
+  @Test
+  void aWatchIsEndedForAListThatIsUrgentButNotAtOnce() {
+    long before = System.nanoTime();
+    begin();
+    names.wishForLists();
+    server.list(PATH, 120, Names.object("b", 110));
+    await()
+        .until(
+            () -> {
+              server.event(PATH, "MODIFIED", Names.object("a", 101));
+              return names.held().contains("b");
+            });
+    assertThat(Duration.ofNanos(System.nanoTime() - before).toMillis())
+        .isGreaterThanOrEqualTo(DOUBT);
+  }
+
   /** Ends the watch with an error, and waits for the next. */
   private void error(int code) {
     int before = server.requests("watch=true").size();
