@@ -10,6 +10,7 @@ import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.http.ConfigStatus;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,6 +24,9 @@ final class Reloader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
   private static final long POLL_MILLIS = 500;
 
+  /** Rotations by which the key file may lag behind the Secret. */
+  private static final int AHEAD_MAX = 16;
+
   private final FileSource source;
   private final KeyStretching stretching;
   private final Targets targets;
@@ -31,6 +35,13 @@ final class Reloader implements AutoCloseable {
   private SpeakerConfig config;
   private List<KeyText> fileKeys;
   private List<KeyText> keys;
+
+  /** What the Secret said last; empty if that is not known, or was refused. */
+  private List<KeyText> secretKeys = List.of();
+
+  /** What the Secret has said and the key file not yet, oldest first. */
+  private final List<List<KeyText>> ahead = new ArrayList<>();
+
   private volatile ConfigStatus status;
   private volatile boolean followsSecret;
 
@@ -142,10 +153,18 @@ final class Reloader implements AutoCloseable {
 
   /** Takes up what the Secret says, on the thread of all else. */
   void takeSecret(KeyFile secret) {
-    followsSecret = secret.faults().isEmpty();
-    if (followsSecret) {
-      install(secret.keys(), "the Secret");
+    if (secret.faults().isEmpty()) {
+      secretKeys = secret.keys();
+      if (!ahead.isEmpty() || !secretKeys.equals(fileKeys)) {
+        ahead.add(secretKeys);
+      }
+      if (ahead.size() > AHEAD_MAX) {
+        ahead.removeFirst();
+      }
+      install(secretKeys, "the Secret");
     } else {
+      secretKeys = List.of();
+      followsSecret = false;
       String why = secret.faults().getFirst().reason().message();
       LOG.error(
           "the key of the Secret is refused, the last good one stays in force: {}. No Pod can"
@@ -169,14 +188,21 @@ final class Reloader implements AutoCloseable {
           ring.newest().name());
       targets.stretched.run();
     }
+    followsSecret = keys.equals(secretKeys);
   }
 
   private void takeFile(List<KeyText> read) {
     // The Secret may be ahead of the file: then another setting is no reason to go back.
-    if (!read.equals(fileKeys)) {
-      fileKeys = read;
-      followsSecret &= fileKeys.equals(keys);
-      install(fileKeys, "the key file");
+    if (read.equals(fileKeys)) {
+      return;
+    }
+    fileKeys = read;
+    int caughtUp = ahead.indexOf(read);
+    if (caughtUp >= 0) {
+      ahead.subList(0, caughtUp + 1).clear();
+    } else {
+      ahead.clear();
+      install(read, "the key file");
     }
   }
 

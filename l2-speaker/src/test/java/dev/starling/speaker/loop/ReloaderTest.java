@@ -138,6 +138,36 @@ class ReloaderTest {
   }
 
   @Test
+  void aFileThatLagsTwoRotationsBehindTheSecretLeadsNowhereBack() throws IOException {
+    reloader.takeSecret(KeyFile.single(NEXT_KEY));
+    reloader.takeSecret(KeyFile.single(NEW_KEY));
+    for (String late : List.of(NEXT_KEY, NEW_KEY)) {
+      showInFile(late);
+      assertThat(membership.installed()).hasSize(2);
+      assertThat(reloader.followsSecret()).isTrue();
+    }
+  }
+
+  @Test
+  void aFileThatGoesBackIsFollowedWhileTheSecretIsNotHeard() throws IOException {
+    reloader.takeSecret(KeyFile.single(KEY));
+    reloader.takeSecret(KeyFile.single(NEXT_KEY));
+    showInFile(NEXT_KEY);
+    showInFile(KEY);
+    assertThat(membership.installed()).hasSize(2);
+    assertThat(reloader.followsSecret()).isFalse();
+
+    showInFile(NEXT_KEY);
+    assertThat(membership.installed()).hasSize(3);
+    assertThat(reloader.followsSecret()).isTrue();
+  }
+
+  private void showInFile(String key) throws IOException {
+    Files.writeString(folder.resolve("key"), key);
+    reloader.poll(true);
+  }
+
+  @Test
   void aBadSecretIsCountedAndChangesNothing() {
     reloader.takeSecret(KeyFile.single("password"));
     assertThat(refused).isEqualTo(1);
