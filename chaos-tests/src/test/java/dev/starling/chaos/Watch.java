@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
 public final class Watch {
   private static final long INTERVAL_NANOS = Asker.INTERVAL_MILLIS * 1_000_000L;
 
+  /** By these words {@code .ci/run} knows a failure that no second try makes good. */
+  private static final String TWO_OWNERS = "TWO OWNERS: ";
+
   private final Lab lab;
   private final long since;
 
@@ -45,17 +48,21 @@ public final class Watch {
 
   /** At no time did two nodes answer. */
   public Watch oneOwner() {
-    return overlapAtMost(0);
+    return overlapAtMost(0, TWO_OWNERS);
   }
 
   /** At no time did two nodes answer for a service IP for longer than {@code millis}. */
   public Watch overlapAtMost(long millis) {
+    return overlapAtMost(millis, "");
+  }
+
+  private Watch overlapAtMost(long millis, String mark) {
     List<Question> all = questions();
     assertThat(all).as("questions answered").anyMatch(each -> !each.answers().isEmpty());
     for (String ip : lab.plan().serviceIps()) {
       List<Question> contested = Contests.of(ip, all);
       assertThat(longestMillis(contested))
-          .as("ms in which two nodes answered for %s: %s", ip, contested)
+          .as("%sms in which two nodes answered for %s: %s", mark, ip, contested)
           .isLessThanOrEqualTo(millis);
     }
     return this;
