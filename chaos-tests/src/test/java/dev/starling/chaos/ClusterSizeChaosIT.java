@@ -9,12 +9,14 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.NodeStatus;
+import dev.starling.chaos.nodes.SpeakerSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +37,21 @@ class ClusterSizeChaosIT {
 
   @Test
   void theSurvivorOfTwoTakesOverWhenItsWitnessAnswers() {
-    try (Lab lab = joined(LabSetup.of(2, Needs.lab()).withObserver())) {
+    oneOfTwoTakesOver(UnaryOperator.identity());
+  }
+
+  @Test
+  void theSurvivorOfTwoTakesOverWhereThereIsNoWitnessToAsk() {
+    oneOfTwoTakesOver(settings -> settings.without("witness"));
+  }
+
+  @Test
+  void speakersMayTalkOverIpv6() {
+    oneOfTwoTakesOver(SpeakerSettings::overIpv6);
+  }
+
+  private static void oneOfTwoTakesOver(UnaryOperator<SpeakerSettings> change) {
+    try (Lab lab = joined(LabSetup.of(2, Needs.lab()).withObserver().with(change))) {
       String owner = lab.plan().firstOwner();
       String other = lab.plan().nextOwner();
 

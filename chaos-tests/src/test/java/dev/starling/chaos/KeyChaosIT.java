@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The key is replaced, at any pace and beside any failure. */
 class KeyChaosIT extends ChaosCase {
-  /** How long a failure lasts once everybody who can has the new key. */
+  /** How long a failure that moves no IP lasts once everybody who can has the new key. */
   private static final int FAILURE_MILLIS = 1_000;
 
   /** Between two nodes' new key files. */
@@ -156,7 +156,13 @@ class KeyChaosIT extends ChaosCase {
       lab.files().giveKeys(owner, List.of(next));
     }
     giveKey(late, next);
-    Patience.pause(FAILURE_MILLIS);
+    switch (failure) {
+      case KILL, POWER_OFF, RESTART, FREEZE, CUT, LINK_DOWN, MUTE, DEAF, SPLIT -> {
+        Steadiness.await(lab, Expected.of(others(strike.nodes().toArray(String[]::new))));
+        watch.clientEndsAt(heir);
+      }
+      default -> Patience.pause(FAILURE_MILLIS);
+    }
     deed.undo(strike);
     Steadiness.await(lab);
     awaitOneKey();

@@ -1,10 +1,14 @@
 package dev.starling.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.chaos.Steadiness.Expected;
+import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.nodes.SpeakerFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens to the card that a speaker both talks and answers on. */
@@ -72,6 +77,23 @@ class LinkChaosIT extends ChaosCase {
   }
 
   @Test
+  @Tag("long")
+  void theKeyMayChangeWhileACardIsGone() {
+    String key = SpeakerFiles.newKey();
+    Watch watch = Watch.start(lab);
+    giveKey(List.of(heir), key);
+    lab.network().node(owner).ip("link del eth0\n");
+    giveKey(others(heir), key);
+    Steadiness.await(lab, Expected.of(others(owner)));
+    watch.oneOwner().clientEndsAt(heir);
+
+    lab.network().plug(owner, Plan.macOf(owner));
+    lab.network().address(owner, Plan.number(owner));
+    Steadiness.await(lab);
+    watch.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+  }
+
+  @Test
   void aNewHardwareAddressIsAnnouncedAtOnce() {
     lab.network().node(owner).call(LinkChaosIT::announceOwnAddresses);
     Watch watch = Watch.start(lab);
@@ -96,6 +118,7 @@ class LinkChaosIT extends ChaosCase {
       // Two rounds of queries: from then on the switch knows who has joined, and prunes the rest.
       Patience.pause(3_000);
       forgetAndAsk(owner);
+      assertThat(portsOfGroup()).contains(owner, heir).doesNotContain("client");
       Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
       Steadiness.await(lab, Expected.of(others(owner)));
       watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
@@ -104,6 +127,17 @@ class LinkChaosIT extends ChaosCase {
     } finally {
       lab.network().snoopNoMore();
     }
+  }
+
+  /** The ports to which the switch forwards questions for the IPv6 service IP. */
+  private List<String> portsOfGroup() {
+    String ip = lab.plan().ipv6();
+    String group = "ff02::1:ff00:" + ip.substring(ip.lastIndexOf(':') + 1);
+    return Command.run(lab.network().switchNamespace().command(List.of("bridge", "mdb", "show")))
+        .lines()
+        .filter(line -> line.contains(" grp " + group + " "))
+        .map(line -> line.replaceAll(".* port (\\S+) .*", "$1"))
+        .toList();
   }
 
   /** The client has to find the IPs by itself: by a question to the IPv6 address's group. */

@@ -3,10 +3,13 @@ package dev.starling.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Steadiness.Expected;
+import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.nodes.SpeakerFiles;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What happens to the network between five nodes. */
 class NetworkChaosIT extends ChaosCase {
   private static final int PROBES_A_SECOND = 200;
+  private static final int FLAP_MILLIS = 300;
+  private static final int FLAPS_A_MINUTE = 60_000 / (2 * FLAP_MILLIS);
 
   @Override
   protected LabSetup setup() {
@@ -110,6 +115,7 @@ class NetworkChaosIT extends ChaosCase {
   @Test
   void duplicatedDatagramsChangeNothing() {
     Watch watch = Watch.start(lab);
+    long before = Ledger.of(lab, owner).datagrams("replay");
     lab.network().duplicate();
     try {
       Patience.pause(2_000);
@@ -117,6 +123,7 @@ class NetworkChaosIT extends ChaosCase {
       lab.network().duplicateNoMore();
     }
     watch.noViewChange().oneOwner().onlyFrom(owner).nothingLost();
+    assertThat(Ledger.of(lab, owner).datagrams("replay")).as("duplicates").isGreaterThan(before);
   }
 
   @Test
@@ -153,6 +160,27 @@ class NetworkChaosIT extends ChaosCase {
     flapFor(60);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("long")
+  void theLinkOfTheOwnerOrAllAtOnceMayFlapForAMinuteWhileTheKeyChanges(boolean all) {
+    List<String> some = all ? nodes : List.of(owner);
+    String key = SpeakerFiles.newKey();
+    Watch watch = Watch.start(lab);
+    for (int turn = 0; turn < FLAPS_A_MINUTE; turn++) {
+      lab.network().onSwitch(some.stream().map(Network::cut).collect(Collectors.joining()));
+      Patience.pause(FLAP_MILLIS);
+      lab.network().onSwitch(some.stream().map(Network::join).collect(Collectors.joining()));
+      Patience.pause(FLAP_MILLIS);
+      if (turn % (FLAPS_A_MINUTE / nodes.size()) == 0) {
+        giveKey(List.of(nodes.get(turn * nodes.size() / FLAPS_A_MINUTE)), key);
+      }
+    }
+    Steadiness.await(lab);
+
+    watch.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+  }
+
   private void loseAFifthFor(int seconds) {
     Watch watch = Watch.start(lab);
     lab.network().rule(Network.lose(nodes));
@@ -174,7 +202,7 @@ class NetworkChaosIT extends ChaosCase {
     for (int turn = 0; System.nanoTime() - end < 0; turn++) {
       String node = nodes.get(turn % nodes.size());
       lab.network().onSwitch(Network.cut(node));
-      Patience.pause(300);
+      Patience.pause(FLAP_MILLIS);
       lab.network().onSwitch(Network.join(node));
     }
     Steadiness.await(lab);

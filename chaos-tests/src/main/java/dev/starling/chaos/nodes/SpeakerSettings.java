@@ -5,18 +5,18 @@ import dev.starling.chaos.netns.Plan;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
  * What a speaker of a lab is told, apart from its name, the addresses and the key.
  *
  * @param services the YAML of {@code services}, a list in flow or block form with its indentation
- * @param overBackNetwork whether the speakers talk on the network behind, and not on the one of the
- *     service IPs
+ * @param addressOf the address at which the speaker of a node talks to the others
  * @param others further settings of the top level, by name, as YAML
  */
 public record SpeakerSettings(
-    String services, boolean overBackNetwork, SequencedMap<String, String> others) {
+    String services, UnaryOperator<String> addressOf, SequencedMap<String, String> others) {
   private static final String WITNESS = "witness";
   private static final String DRAIN = "drain";
   private static final String KUBERNETES = "kubernetes";
@@ -29,7 +29,7 @@ public record SpeakerSettings(
 
   /** One service with both service IPs of {@code plan} on {@link Network#CARD}. */
   public static SpeakerSettings standard(Plan plan) {
-    return new SpeakerSettings("", false, new TreeMap<>())
+    return new SpeakerSettings("", Plan::ipv4Of, new TreeMap<>())
         .withService("web", plan.serviceIps(), "interfaces: [" + Network.CARD + "]")
         .with(PORT, "7946")
         .with(WITNESS, "[\"" + Plan.CLIENT_IPV4 + "\"]")
@@ -41,13 +41,13 @@ public record SpeakerSettings(
     String quoted = ips.stream().map("\"%s\""::formatted).collect(Collectors.joining(", "));
     return new SpeakerSettings(
         services + "  - {name: %s, ips: [%s], %s}%n".formatted(name, quoted, more),
-        overBackNetwork,
+        addressOf,
         others);
   }
 
   /** The same without any service. */
   public SpeakerSettings withoutServices() {
-    return new SpeakerSettings("", overBackNetwork, others);
+    return new SpeakerSettings("", addressOf, others);
   }
 
   /**
@@ -61,21 +61,26 @@ public record SpeakerSettings(
 
   /** The same with the speakers' talk on the network behind. */
   public SpeakerSettings onBackNetwork() {
-    return new SpeakerSettings(services, true, others);
+    return new SpeakerSettings(services, Plan::backIpv4Of, others);
+  }
+
+  /** The same with the speakers' talk over IPv6. */
+  public SpeakerSettings overIpv6() {
+    return new SpeakerSettings(services, Plan::ipv6Of, others);
   }
 
   /** The same with a setting of the top level changed. */
   public SpeakerSettings with(String name, String yaml) {
     TreeMap<String, String> changed = new TreeMap<>(others);
     changed.put(name, yaml);
-    return new SpeakerSettings(services, overBackNetwork, changed);
+    return new SpeakerSettings(services, addressOf, changed);
   }
 
   /** The same without a setting of the top level. */
   public SpeakerSettings without(String name) {
     TreeMap<String, String> changed = new TreeMap<>(others);
     changed.remove(name);
-    return new SpeakerSettings(services, overBackNetwork, changed);
+    return new SpeakerSettings(services, addressOf, changed);
   }
 
   /** The same, told to hand over every IP, or not. */
@@ -97,7 +102,7 @@ public record SpeakerSettings(
         %s%s"""
         .formatted(
             node,
-            addressOf(node),
+            addressOf.apply(node),
             keyFile,
             others.containsKey(KUBERNETES) ? "" : peersAndServices(plan, node),
             more);
@@ -107,13 +112,9 @@ public record SpeakerSettings(
     String peers =
         plan.nodes().stream()
             .filter(peer -> !peer.equals(node))
-            .map(peer -> "  - {name: %s, address: %s}%n".formatted(peer, addressOf(peer)))
+            .map(peer -> "  - {name: %s, address: %s}%n".formatted(peer, addressOf.apply(peer)))
             .collect(Collectors.joining());
     return "peers:%n%sservices:%s%n"
         .formatted(peers, services.isEmpty() ? " []" : "\n" + services.stripTrailing());
-  }
-
-  private String addressOf(String node) {
-    return overBackNetwork ? Plan.backIpv4Of(node) : Plan.ipv4Of(node);
   }
 }

@@ -61,6 +61,9 @@ public final class Soak {
         Outcome outcome = run(round);
         outcomes.add(outcome);
         say.accept(line(outcome));
+        if (outcome.lostInCalm() > 0 && !outcome.starved()) {
+          throw new Violation(outcome.lostInCalm() + " probes were lost while all was well");
+        }
       } catch (LabException e) {
         throw new Violation(e.getMessage() == null ? "the lab failed" : e.getMessage());
       }

@@ -34,6 +34,9 @@ abstract class AttackCase extends ChaosCase {
   /** How much longer a failover may take under an attack: the attack itself may take a core. */
   static final double RATIO_MAX = 3;
 
+  /** Of the rate that is asked of a flood, the least that makes it one; it shares the cores. */
+  static final double REACHED_MIN = 0.15;
+
   private static final long ON_ITS_WAY_MILLIS = 50;
 
   Stranger stranger;

@@ -25,8 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Floods of datagrams at the speakers' port while the owner fails, five speakers. What a flooded
- * run takes is compared with quiet runs of the same lab; the bound is three times as long, for
- * machines where the flood itself takes a core.
+ * run takes is compared with quiet runs of the same lab.
  */
 class FloodAttackIT extends AttackCase {
   private static final int FLOOD_PER_SECOND = 20_000;
@@ -36,6 +35,9 @@ class FloodAttackIT extends AttackCase {
   private static final long GROWTH_KIB_MAX = 24 * 1024;
 
   private static final long LINES_MAX = 80;
+
+  /** Of the medians; measured 0.9. */
+  private static final double MEDIANS_RATIO_MAX = 1.5;
 
   private List<Datagram> overheard;
 
@@ -60,7 +62,7 @@ class FloodAttackIT extends AttackCase {
     Runs atAll = run("flood at all", () -> flood(overheard));
 
     for (Runs flooded : List.of(atOne, atAll)) {
-      assertThat(flooded.median()).as("%s", flooded).isLessThan(RATIO_MAX * quiet.median());
+      assertThat(flooded.median()).as("%s", flooded).isLessThan(MEDIANS_RATIO_MAX * quiet.median());
       assertThat(flooded.views).as("views of bystanders, %s", flooded).isEqualTo(quiet.views);
     }
   }
@@ -92,6 +94,7 @@ class FloodAttackIT extends AttackCase {
         "flood of %.0f a second at five: memory +%d KiB, log +%d lines +%d bytes, %s",
         rate, after.grownKib(before), after.lines(before), after.bytes(before), refused);
 
+    assertThat(rate).isGreaterThan(FLOOD_PER_SECOND * REACHED_MIN);
     assertThat(refused).containsKeys("bad_tag", "replay", "too_many_sessions", "bad_version");
     assertThat(after.grownKib(before)).isLessThan(GROWTH_KIB_MAX);
     assertThat(after.lines(before)).isLessThan(LINES_MAX);
@@ -157,13 +160,17 @@ class FloodAttackIT extends AttackCase {
           millis.add(Objects.requireNonNull(failover.millis().firstFrame()));
         }
       }
-      rate = flood == null ? 0 : flood.perSecond();
+      if (flood != null) {
+        rate = flood.perSecond();
+        assertThat(rate).as(name).isGreaterThan(FLOOD_PER_SECOND * REACHED_MIN);
+      }
     }
     Load after = Load.of(lab);
     Runs runs = new Runs(name, List.copyOf(millis), views(watch));
     Figures.tell(
         "%s, %.0f a second; views %d, memory +%d KiB, log +%d lines +%d bytes",
         runs, rate, runs.views, after.grownKib(before), after.lines(before), after.bytes(before));
+    assertThat(after.grownKib(before)).as(name).isLessThan(GROWTH_KIB_MAX);
     return runs;
   }
 

@@ -114,6 +114,7 @@ class NeighbourFloodIT extends AttackCase {
         after.cpuPercent(before, owner),
         after.grownKib(before),
         after.lines(before));
+    assertThat(rate).isGreaterThan(FLOOD_PER_SECOND * REACHED_MIN);
     assertThat(asked).hasSizeGreaterThan(100);
     assertThat(after.lines(before)).as("lines of log").isLessThan(10);
     assertThat(watch.events(owner)).isEmpty();

@@ -1,7 +1,6 @@
 package dev.starling.chaos.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
@@ -12,18 +11,21 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Twenty speakers, and a thousand service IPs: the bounds are three times the goals. */
+/** Many speakers, and a thousand service IPs: the bounds are three times the goals. */
 class ScaleIT {
   private static final double FIRST_FRAME_MILLIS = 3 * 250;
   private static final double ANSWER_RATIO = 3 * 3;
   private static final double ALL_ANNOUNCED_MILLIS = 3 * 150;
 
-  /** Needs more than two cores: twenty starting JVMs starve one another there, and suspect so. */
+  /** The pace of a link lets 250 frames out at once and 800 in 100 ms; a quarter for queues. */
+  private static final int PEAK_PER_SECOND = 10 * (250 + 800) * 5 / 4;
+
+  /** Twenty; nine on two cores, where more starve one another as they start. */
   @Test
   @Tag("long")
-  void twentySpeakersFailOverLikeFive() {
-    assumeTrue(Runtime.getRuntime().availableProcessors() > 2, "twenty JVMs need over two cores");
-    try (Crowd crowd = new Crowd(LabSetup.of(20, Needs.lab()), Duration.ofSeconds(60))) {
+  void manySpeakersFailOverLikeFive() {
+    int many = Runtime.getRuntime().availableProcessors() > 2 ? 20 : 9;
+    try (Crowd crowd = new Crowd(LabSetup.of(many, Needs.lab()), Duration.ofSeconds(60))) {
       Quiet quiet = Quiet.watch(crowd.lab(), 5);
       Millis millis = crowd.powerOff();
 
@@ -57,6 +59,7 @@ class ScaleIT {
 
   private static void allMoveInTime(List<Burst> bursts) {
     assertThat(bursts).allSatisfy(each -> assertThat(each.moved()).isEqualTo(1_000));
+    assertThat(bursts).allSatisfy(each -> assertThat(each.peak()).isLessThan(PEAK_PER_SECOND));
     double median = Distribution.of(bursts.stream().map(Burst::spread).toList()).median();
     assertThat(median).as("%s", bursts).isLessThan(ALL_ANNOUNCED_MILLIS);
   }

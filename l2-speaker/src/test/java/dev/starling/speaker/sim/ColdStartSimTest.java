@@ -23,7 +23,7 @@ class ColdStartSimTest {
     var random = new SplittableRandom(seed);
     AtomicReference<Cluster> made = new AtomicReference<>();
     Cluster cluster =
-        new Cluster(2 + random.nextInt(6), random.nextLong(), () -> check(made.get()));
+        new Cluster(2 + random.nextInt(8), random.nextLong(), () -> check(made.get()));
     made.set(cluster);
     cluster.timing = SimNode.Timing.standard().withSettle(MINUTE_NANOS);
     cluster.delayMaxNanos = random.nextLong(MS, 60 * MS);

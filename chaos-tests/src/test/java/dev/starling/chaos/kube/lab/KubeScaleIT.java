@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +60,8 @@ class KubeScaleIT extends SpeakersCase {
 
   private static final Duration FILL_LIMIT = Duration.ofMinutes(3);
   private static final Duration QUIET = Duration.ofSeconds(15);
-  private static final Duration QUIET_LIMIT = Duration.ofMinutes(3);
+  private static final Duration LONG_QUIET = Duration.ofSeconds(61);
+  private static final Duration QUIET_LIMIT = Duration.ofMinutes(5);
 
   /** The goal, 120 MB; measured 101 to 107 MiB. */
   private static final long RESIDENT_KIB = 120_000_000 / 1024;
@@ -149,8 +151,9 @@ class KubeScaleIT extends SpeakersCase {
   void whileNothingChangesNothingIsAsked() {
     // What the starts before have left to be written is written at a bounded rate.
     long began = System.nanoTime();
-    long requests = awaitQuiet(lab.plan().nodes(), QUIET);
+    long requests = awaitQuiet(lab.plan().nodes(), LONG_QUIET);
     tell("quiet after %.0f s, with %d requests of all", seconds(began), requests);
+    assertThat(requests).as("those until now, if they are counted at all").isPositive();
   }
 
   /** Returns how many requests the speakers of {@code nodes} have made in all. */
@@ -214,6 +217,7 @@ class KubeScaleIT extends SpeakersCase {
 
     assertThat(found.median()).isLessThan(CHANGE_MILLIS);
     assertThat(falseAlarms).as("views").isZero();
+    assertThat(Files.readString(lab.files().log(owner))).contains("the heap was nearly full");
     assertThat(resident()).allMatch(kib -> kib < MANY_RESIDENT_KIB);
   }
 
