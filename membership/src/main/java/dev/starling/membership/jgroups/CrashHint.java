@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
@@ -94,7 +95,9 @@ final class CrashHint {
         .entrySet()
         .removeIf(
             entry -> {
-              boolean gone = !members.containsKey(entry.getKey());
+              SocketAddress knockedAt = entry.getValue().socket().getRemoteSocketAddress();
+              InetSocketAddress address = members.get(entry.getKey());
+              boolean gone = address == null || !address.equals(knockedAt);
               if (gone) {
                 close(entry.getValue());
               }

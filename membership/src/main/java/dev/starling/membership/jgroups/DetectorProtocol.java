@@ -270,7 +270,7 @@ final class DetectorProtocol extends Protocol {
   }
 
   /** Points the crash hints at the members to be observed, without those that are leaving. */
-  private void watch() {
+  void watch() {
     SortedMap<MemberId, InetSocketAddress> targets = new TreeMap<>();
     lock.lock();
     try {

@@ -316,6 +316,7 @@ public final class JGroupsMembership implements Membership {
       }
       dropWatch.look(gate.drops(), System.nanoTime());
       tellOfStrain();
+      Optional.ofNullable(stack).ifPresent(ProtocolStack::correctAddresses);
     } catch (RuntimeException e) {
       LOG.error("keeping the membership in order has failed", e);
     }

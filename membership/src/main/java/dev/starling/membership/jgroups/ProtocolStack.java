@@ -28,7 +28,7 @@ record ProtocolStack(
   /** All protocols, bottom first. */
   List<Protocol> protocols(Config config) {
     configureTransport(config);
-    Retransmission reliable = new Retransmission(detector::pace);
+    Retransmission reliable = new Retransmission(detector::pace, transport::isHeard);
     return List.of(
         transport,
         detector,
@@ -40,6 +40,13 @@ record ProtocolStack(
         // Below GMS: the view of a large cluster is longer than a datagram should be.
         new FRAG4().setFragSize(FRAGMENT_BYTES),
         views());
+  }
+
+  /** Sends to each member where it is, if that has turned out to be elsewhere. */
+  void correctAddresses() {
+    if (transport.correctAddresses()) {
+      detector.watch();
+    }
   }
 
   private void configureTransport(Config config) {

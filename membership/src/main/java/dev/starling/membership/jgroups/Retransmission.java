@@ -1,7 +1,9 @@
 package dev.starling.membership.jgroups;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jgroups.Address;
 import org.jgroups.Message;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.UNICAST3;
@@ -9,6 +11,7 @@ import org.jgroups.protocols.UnicastHeader3;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.pbcast.NakAckHeader2;
 import org.jgroups.stack.Protocol;
+import org.jgroups.util.SeqnoList;
 
 /**
  * JGroups' reliable multicasts and unicasts, on one timer that follows the round-trip time. Their
@@ -21,12 +24,15 @@ final class Retransmission {
   private static final short UNICASTS = ClassConfigurator.getProtocolId(UNICAST3.class);
 
   private final Supplier<Pace> pace;
+  private final Predicate<Address> heard;
   private final NAKACK2 multicasts = new Multicasts();
   private final UNICAST3 unicasts = new Unicasts();
   private long waitedMillis;
 
-  Retransmission(Supplier<Pace> pace) {
+  /** {@code heard} tells whether anything has lately come from where a speaker is. */
+  Retransmission(Supplier<Pace> pace, Predicate<Address> heard) {
     this.pace = pace;
+    this.heard = heard;
   }
 
   /** Whether {@code message} only tells how far its sender has come, and delivers nothing. */
@@ -76,6 +82,28 @@ final class Retransmission {
     Unicasts() {
       setId(UNICASTS);
       logNotFoundMsgs(false);
+    }
+
+    @Override
+    protected void retransmit(Message message) {
+      if (mayBeThere(message.getDest())) {
+        super.retransmit(message);
+      }
+    }
+
+    @Override
+    protected void retransmit(SeqnoList missing, Address sender, Address destination) {
+      if (mayBeThere(sender)) {
+        super.retransmit(missing, sender, destination);
+      }
+    }
+
+    /*
+     * JGroups would go on for four minutes. What is sent to a host without power waits in the
+     * kernel, and that for ten of them blocks the socket (decision 8).
+     */
+    private boolean mayBeThere(Address other) {
+      return members.contains(other) || heard.test(other);
     }
 
     @Override

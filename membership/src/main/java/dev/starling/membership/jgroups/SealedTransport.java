@@ -15,12 +15,16 @@ import org.jgroups.View;
 import org.jgroups.protocols.UDP;
 import org.jgroups.stack.DiagnosticsHandler;
 import org.jgroups.stack.IpAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * UDP whose every datagram is sealed on its way out, and opened on its way in before JGroups parses
  * a byte of it. Sends to each member apart; never by IP multicast.
  */
 class SealedTransport extends UDP {
+  /** Ten times the longest time between two hellos. */
+  private static final long HEARD_NANOS = 2_000_000_000L;
+
   private final Gate gate;
   private final Hosts hosts;
   private final LongAdder sendFailures = new LongAdder();
@@ -110,12 +114,12 @@ class SealedTransport extends UDP {
     }
     Object result = super.down(event);
     if (changesView) {
-      admitMembers(event.getArg());
+      gate.members(addressesOf(event.getArg()));
     }
     return result;
   }
 
-  private void admitMembers(View view) {
+  private List<PhysicalAddress> addressesOf(View view) {
     List<PhysicalAddress> addresses = new ArrayList<>();
     for (Address member : view.getMembers()) {
       PhysicalAddress address = getPhysicalAddressFromCache(member);
@@ -123,7 +127,45 @@ class SealedTransport extends UDP {
         addresses.add(address);
       }
     }
-    gate.members(addresses);
+    return addresses;
+  }
+
+  /** Whether an authentic datagram has lately come from the address of {@code member}. */
+  boolean isHeard(Address member) {
+    return isHeardAt(getPhysicalAddressFromCache(member));
+  }
+
+  private boolean isHeardAt(@Nullable PhysicalAddress address) {
+    return Optional.ofNullable(address)
+        .flatMap(gate::source)
+        .filter(source -> System.nanoTime() - source.lastNanos() < HEARD_NANOS)
+        .isPresent();
+  }
+
+  /**
+   * A member that joined while the list of hosts still had its old address is kept with that one.
+   * The list alone does not correct it, for it may as well be ahead of the member: the new address
+   * must be heard, and the old one not.
+   *
+   * @return whether any has another address now
+   */
+  boolean correctAddresses() {
+    View current = view;
+    if (current == null) {
+      return false;
+    }
+    boolean corrected = false;
+    for (Address member : current.getMembers()) {
+      PhysicalAddress listed = hostOf(member);
+      if (isHeardAt(listed) && !isHeard(member) && !addressesOf(current).contains(listed)) {
+        addPhysicalAddressToCache(member, listed, true);
+        corrected = true;
+      }
+    }
+    if (corrected) {
+      gate.members(addressesOf(current));
+    }
+    return corrected;
   }
 
   /** Frames that the kernel did not take. */

@@ -13,6 +13,7 @@ final class Faults {
   private volatile Set<Address> lostFrom = Set.of();
   private volatile boolean dead;
   private volatile Consumer<byte[]> recorder = frame -> {};
+  private volatile Consumer<byte[]> sentRecorder = frame -> {};
 
   /** Loses both ways between this speaker and these. */
   void part(Collection<Speaker> others) {
@@ -41,6 +42,11 @@ final class Faults {
     recorder = frames;
   }
 
+  /** Every frame that is to go out goes to {@code frames} as well. */
+  void recordSent(Consumer<byte[]> frames) {
+    sentRecorder = frames;
+  }
+
   private static Set<Address> addresses(Collection<Speaker> speakers) {
     return speakers.stream().map(Speaker::physical).collect(Collectors.toUnmodifiableSet());
   }
@@ -59,6 +65,7 @@ final class Faults {
 
     @Override
     void transmit(PhysicalAddress destination, byte[] frame) {
+      sentRecorder.accept(frame);
       if (!dead && !lostTo.contains(destination)) {
         super.transmit(destination, frame);
       }
