@@ -74,7 +74,7 @@ final class OwnDescription {
     return unconfirmed.contains(member);
   }
 
-  /** How many of those who were awaited had not confirmed when it took effect. */
+  /** How many of those who were awaited had not confirmed when it took effect; until all have. */
   int missing() {
     return missing;
   }
@@ -175,7 +175,10 @@ final class OwnDescription {
   void confirmed(MemberId member, long number) {
     if (number == sequence) {
       unconfirmed.remove(member);
-      repeatNanos = unconfirmed.isEmpty() ? NEVER : repeatNanos;
+      if (unconfirmed.isEmpty()) {
+        repeatNanos = NEVER;
+        missing = 0;
+      }
     }
   }
 

@@ -32,6 +32,19 @@ class OwnDescriptionTest {
   }
 
   @Test
+  void whoeverWasLateOnceIsNotMissedInEveryLaterView() {
+    own.describe(ON_A, OTHERS, 0);
+    own.confirmed(member("b"), 1);
+    own.takeEffect(OTHERS, OwnDescription.GAIN_NANOS);
+    own.tell(OTHERS, 2 * OwnDescription.GAIN_NANOS);
+    assertThat(own.isUnheard()).as("while it has never confirmed").isTrue();
+
+    OTHERS.forEach(other -> own.confirmed(other, 2));
+    own.tell(OTHERS, 3 * OwnDescription.GAIN_NANOS);
+    assertThat(own.isUnheard()).isFalse();
+  }
+
+  @Test
   void gainWaitsUntilAllHaveConfirmed() {
     own.describe(ON_A, OTHERS, 0);
     assertThat(own.takeEffect(OTHERS, 0)).isFalse();
