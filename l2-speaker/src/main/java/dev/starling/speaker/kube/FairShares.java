@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ final class FairShares<V> {
    * @param bytesMax beyond which it may not make all together grow
    * @param displaced hears of those that have given way
    */
-  boolean put(ObjectName name, V object, long bytesMax, Consumer<ObjectName> displaced) {
+  boolean put(ObjectName name, V object, long bytesMax, BiConsumer<ObjectName, V> displaced) {
     long limit = Math.max(bytesMax, bytes);
     remove(name);
     long needed = weight.applyAsLong(object);
@@ -78,7 +78,7 @@ final class FairShares<V> {
       yielding.put(next, Objects.requireNonNull(objects.get(next)));
       remove(next);
     }
-    yielding.keySet().forEach(displaced);
+    yielding.forEach(displaced);
     add(name, object);
     return true;
   }

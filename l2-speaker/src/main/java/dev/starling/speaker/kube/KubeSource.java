@@ -66,7 +66,7 @@ public final class KubeSource implements AutoCloseable {
   private final Condition changed = lock.newCondition();
   private final ObjectStore<KubeService> services = store("services", SERVICES_BYTES);
   private final ObjectStore<KubeEndpoints> slices =
-      new ObjectStore<>("endpointslices", SLICES_BYTES, this::isInUse, lock, changed);
+      new ObjectStore<>("endpointslices", SLICES_BYTES, this::lackingService, lock, changed);
   private final ObjectStore<KubeNode> nodes = store("nodes", NODES_BYTES);
   private final ObjectStore<SpeakerPod> pods = store("pods", OTHERS_BYTES);
   private final ObjectStore<AddressPool> pools = store("ipaddresspools", OTHERS_BYTES);
@@ -96,6 +96,7 @@ public final class KubeSource implements AutoCloseable {
     this.listener = listener;
     this.broken = broken;
     times = settings.times();
+    services.onArrival(slices::userArrived);
     ApiHealth health = new ApiHealth(this::meanwhile);
     String path = "/apis/discovery.k8s.io/v1/endpointslices";
     sliceReflector =
@@ -136,12 +137,12 @@ public final class KubeSource implements AutoCloseable {
   }
 
   private <T> ObjectStore<T> store(String kind, long bytesMax) {
-    return new ObjectStore<>(kind, bytesMax, _ -> true, lock, changed);
+    return new ObjectStore<>(kind, bytesMax, _ -> null, lock, changed);
   }
 
   /** Most slices are of Services that are no LoadBalancers, and no watch can leave them out. */
-  private boolean isInUse(KubeEndpoints slice) {
-    return services.has(slice.service());
+  private @Nullable ObjectName lackingService(KubeEndpoints slice) {
+    return services.has(slice.service()) ? null : slice.service();
   }
 
   private <T> Reflector<T> reflector(
@@ -181,7 +182,7 @@ public final class KubeSource implements AutoCloseable {
       awaitServices();
       sliceReflector.start();
       while (!closed) {
-        Snapshot next = next(last);
+        Snapshot next = next();
         long beginNanos = System.nanoTime();
         if (!next.equals(last)) {
           last = next;
@@ -221,17 +222,13 @@ public final class KubeSource implements AutoCloseable {
   }
 
   /** Waits for a change. */
-  private Snapshot next(@Nullable Snapshot last) throws InterruptedException {
+  private Snapshot next() throws InterruptedException {
     lock.lockInterruptibly();
     try {
       while (!isDue()) {
         changed.await();
       }
-      Snapshot next = snapshot();
-      if (last == null || !last.services().keySet().containsAll(next.services().keySet())) {
-        slices.moreInUse();
-      }
-      return next;
+      return snapshot();
     } finally {
       lock.unlock();
     }
@@ -254,7 +251,7 @@ public final class KubeSource implements AutoCloseable {
     List<KubeEndpoints> endpoints = new ArrayList<>();
     slices.forEach(
         (_, slice) -> {
-          if (isInUse(slice)) {
+          if (allServices.containsKey(slice.service())) {
             endpoints.add(slice);
           }
         });

@@ -12,7 +12,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,56 +31,50 @@ final class ObjectStore<T> implements ObjectSink<T> {
   private final long bytesMax;
   private final ReentrantLock lock;
   private final Condition changed;
-  private final Predicate<T> inUse;
+  private final Function<T, @Nullable ObjectName> lackingUser;
   private FairShares<Held<T>> objects;
   private boolean listed;
   private boolean absent;
   private boolean fresh;
   private final LeftOut leftOut;
-
-  /** Whether one has found no room since the last whole list began. */
-  private boolean cramped;
-
-  /** The same since the last list began, whole or not. */
-  private boolean listCramped;
-
-  /** Whether one has gone or shrunk after that. */
-  private boolean relieved;
-
-  /** How often more have come into use: until now, until the last list, and the last whole one. */
-  private long uses;
-
-  private long usesAtList;
-  private long usesListed;
+  private final Shortage shortage = new Shortage();
+  private Consumer<ObjectName> arrived = _ -> {};
 
   /** The place of the newest that was heard of. */
   private long newest = ApiObject.NO_PLACE;
 
-  private record Held<T>(long place, T object, long bytes) {}
+  private interface Kept<T> {
+    T object();
 
-  /** Takes the objects of a store in turn. */
-  @FunctionalInterface
-  interface Each<T> {
-    void take(ObjectName name, T object);
+    long bytes();
   }
+
+  private record Held<T>(long place, T object, long bytes) implements Kept<T> {}
+
+  private record Read<T>(ApiObject<T> told, T object, long bytes) implements Kept<T> {}
 
   /**
    * A store that knows nothing yet, of objects that take {@code bytesMax} together.
    *
-   * @param inUse whether anything depends on an object now; asked with the lock held
+   * @param lackingUser without which other object this one is of no use, if that is not there; null
+   *     if it is in use. Asked with the lock held
    */
   ObjectStore(
-      String kind, long bytesMax, Predicate<T> inUse, ReentrantLock lock, Condition changed) {
+      String kind,
+      long bytesMax,
+      Function<T, @Nullable ObjectName> lackingUser,
+      ReentrantLock lock,
+      Condition changed) {
     this.bytesMax = bytesMax;
-    this.inUse = inUse;
+    this.lackingUser = lackingUser;
     objects = emptyRoom();
     leftOut = new LeftOut(kind);
     this.lock = lock;
     this.changed = changed;
   }
 
-  private FairShares<Held<T>> emptyRoom() {
-    return new FairShares<>(Held::bytes, held -> inUse.test(held.object));
+  private <V extends Kept<T>> FairShares<V> emptyRoom() {
+    return new FairShares<>(Kept::bytes, kept -> lackingUser.apply(kept.object()) == null);
   }
 
   /** Whether it is known which objects there are, or that there can be none. */
@@ -99,9 +95,14 @@ final class ObjectStore<T> implements ObjectSink<T> {
     return objects.all().containsKey(name);
   }
 
-  /** Some that were of no use may be now, and may have been left out. */
-  void moreInUse() {
-    uses++;
+  /** {@code listener} hears of each name that is held and was not, with the lock held. */
+  void onArrival(Consumer<ObjectName> listener) {
+    arrived = listener;
+  }
+
+  /** What has lacked {@code user} is in use from now on. */
+  void userArrived(ObjectName user) {
+    shortage.arrived(user);
   }
 
   /** Whether anything has changed since the last call. */
@@ -111,8 +112,8 @@ final class ObjectStore<T> implements ObjectSink<T> {
     return was;
   }
 
-  void forEach(Each<T> each) {
-    objects.all().forEach((name, held) -> each.take(name, held.object));
+  void forEach(BiConsumer<ObjectName, T> each) {
+    objects.all().forEach((name, held) -> each.accept(name, held.object));
   }
 
   @Override
@@ -141,14 +142,17 @@ final class ObjectStore<T> implements ObjectSink<T> {
 
   @Override
   public boolean wantsList() {
-    return relieved || wantsListSoon();
+    return locked(() -> shortage.isNeeded() || shortage.isRelieved());
   }
 
   /* Not for each that goes: in a large cluster some always do, and all would list all the time. */
   @Override
   public boolean wantsListSoon() {
-    return locked(
-        () -> (cramped && uses != usesListed) || (relieved && objects.bytes() < bytesMax / 2));
+    return locked(() -> shortage.isNeeded() || (shortage.isRelieved() && isHalfEmpty()));
+  }
+
+  private boolean isHalfEmpty() {
+    return objects.bytes() < bytesMax / 2 && objects.all().size() < FairShares.OBJECTS_MAX / 2;
   }
 
   @Override
@@ -156,8 +160,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
     lock.lock();
     try {
       leftOut.begin();
-      listCramped = false;
-      usesAtList = uses;
+      shortage.listBegins();
       Gathered gathered = new Gathered();
       return new Draft<>(gathered::add, gathered::kept);
     } finally {
@@ -168,9 +171,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
   /** Only what differs from what is held takes memory of its own, and needs room. */
   private final class Gathered {
     private final Map<ObjectName, ApiObject<T>> same = new TreeMap<>();
-    private final FairShares<ApiObject<T>> other =
-        new FairShares<>(
-            ApiObject::bytes, object -> inUse.test(Objects.requireNonNull(object.kept())));
+    private final FairShares<Read<T>> other = emptyRoom();
 
     private void add(ApiObject<T> object) {
       lock.lock();
@@ -179,7 +180,9 @@ final class ObjectStore<T> implements ObjectSink<T> {
         if (old != null && old.object.equals(object.kept())) {
           same.put(object.name(), object.sharing(old.object));
         } else {
-          admit(other, object, object.kept() == null ? null : object, old);
+          T value = object.kept();
+          admit(
+              other, object, value == null ? null : new Read<>(object, value, object.bytes()), old);
         }
       } finally {
         lock.unlock();
@@ -187,7 +190,8 @@ final class ObjectStore<T> implements ObjectSink<T> {
     }
 
     private List<ApiObject<T>> kept() {
-      return Stream.concat(same.values().stream(), other.all().values().stream()).toList();
+      return Stream.concat(same.values().stream(), other.all().values().stream().map(Read::told))
+          .toList();
     }
   }
 
@@ -228,10 +232,9 @@ final class ObjectStore<T> implements ObjectSink<T> {
               && before.entrySet().stream()
                   .allMatch(old -> isSame(old.getValue(), after.all().get(old.getKey())));
       leftOut.end();
+      shortage.listEnds();
       objects = after;
-      cramped = listCramped;
-      usesListed = usesAtList;
-      relieved = false;
+      after.all().keySet().stream().filter(name -> !before.containsKey(name)).forEach(arrived);
       newest = ApiObject.placeOf(version);
       listed = true;
       absent = false;
@@ -249,12 +252,12 @@ final class ObjectStore<T> implements ObjectSink<T> {
     try {
       if (!listed || !absent) {
         objects = emptyRoom();
-        cramped = false;
         leftOut.begin();
         leftOut.end();
         listed = true;
         absent = true;
-        relieved = false;
+        shortage.listBegins();
+        shortage.listEnds();
         newest = ApiObject.NO_PLACE;
         signal();
       }
@@ -276,7 +279,12 @@ final class ObjectStore<T> implements ObjectSink<T> {
       int count = objects.all().size();
       long bytes = objects.bytes();
       admit(objects, object, held(object, old), old);
-      relieved |= cramped && objects.bytes() < bytes;
+      if (objects.bytes() < bytes) {
+        shortage.shrunk();
+      }
+      if (old == null && has(object.name())) {
+        arrived.accept(object.name());
+      }
       if (!isSame(old, objects.all().get(object.name())) || objects.all().size() != count) {
         signal();
       }
@@ -297,7 +305,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
       leftOut.forget(object.name());
       if (objects.all().containsKey(object.name())) {
         objects.remove(object.name());
-        relieved |= cramped;
+        shortage.shrunk();
         signal();
       }
     } finally {
@@ -350,7 +358,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
   }
 
   /** Puts what is {@code kept} of an object into {@code room}, or counts why it is left out. */
-  private <V> void admit(
+  private <V extends Kept<T>> void admit(
       FairShares<V> room, ApiObject<T> object, @Nullable V kept, @Nullable Held<T> old) {
     leftOut.forget(object.name());
     ReadFault fault = object.fault();
@@ -360,7 +368,7 @@ final class ObjectStore<T> implements ObjectSink<T> {
     if (kept == null) {
       room.remove(object.name());
     } else if (!room.put(object.name(), kept, limit(object, old), this::crowdOut)) {
-      crowdOut(object.name());
+      crowdOut(object.name(), kept);
     }
   }
 
@@ -371,10 +379,15 @@ final class ObjectStore<T> implements ObjectSink<T> {
     return object.bytes() <= old.bytes ? Long.MAX_VALUE : bytesMax;
   }
 
-  private void crowdOut(ObjectName name) {
-    cramped = true;
-    listCramped = true;
-    leftOut.add(name, ReadFault.NO_ROOM);
+  /** One that nobody uses is not missed, and not told of. */
+  private void crowdOut(ObjectName name, Kept<T> kept) {
+    ObjectName user = lackingUser.apply(kept.object());
+    if (user == null) {
+      shortage.leftOut();
+      leftOut.add(name, ReadFault.NO_ROOM);
+    } else {
+      shortage.leftOutUntil(user);
+    }
   }
 
   private void signal() {

@@ -206,6 +206,9 @@ final class Reflector<T> implements Runnable {
 
   private long hear(InputStream in) throws IOException {
     long beginNanos = System.nanoTime();
+    // By chance, or all speakers would list at the same event.
+    long leastNanos = times.doubt() * NANOS_PER_MILLI;
+    leastNanos += ThreadLocalRandom.current().nextLong(leastNanos + 1);
     boolean heard = false;
     boolean lasted;
     // A new parser waits for the first bytes, which may be long in coming.
@@ -218,7 +221,8 @@ final class Reflector<T> implements Runnable {
         failures = 0;
         backoff.reset();
         become(State.WATCHING);
-        event = isListDue(beginNanos) ? null : WatchEvent.read(json, reader);
+        boolean listIsDue = System.nanoTime() - beginNanos >= leastNanos && sink.wantsListSoon();
+        event = listIsDue ? null : WatchEvent.read(json, reader);
       }
     } finally {
       lasted = System.nanoTime() - beginNanos >= times.retryMax() * NANOS_PER_MILLI;
@@ -228,12 +232,6 @@ final class Reflector<T> implements Runnable {
     }
     // One that ends at once without a word would otherwise be begun again without a pause.
     return heard || lasted ? 0 : backoff.nextMillis();
-  }
-
-  /** Speakers that find room at different times disagree until the last one has listed. */
-  private boolean isListDue(long watchBeginNanos) {
-    return System.nanoTime() - watchBeginNanos >= times.doubt() * NANOS_PER_MILLI
-        && sink.wantsListSoon();
   }
 
   private void take(WatchEvent<T> event) throws IOException {

@@ -8,6 +8,7 @@ import dev.starling.membership.Membership;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.http.ConfigStatus;
+import dev.starling.speaker.kube.writes.KeyRotation;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -40,10 +41,12 @@ final class Reloader implements AutoCloseable {
   private List<KeyText> secretKeys = List.of();
 
   /** What the Secret has said and the key file not yet, oldest first. */
-  private final List<List<KeyText>> ahead = new ArrayList<>();
+  private final List<Ahead> ahead = new ArrayList<>();
 
   private volatile ConfigStatus status;
   private volatile boolean followsSecret;
+
+  private record Ahead(List<KeyText> keys, Instant since) {}
 
   /**
    * Whom a change concerns.
@@ -156,7 +159,7 @@ final class Reloader implements AutoCloseable {
     if (secret.faults().isEmpty()) {
       secretKeys = secret.keys();
       if (!ahead.isEmpty() || !secretKeys.equals(fileKeys)) {
-        ahead.add(secretKeys);
+        ahead.add(new Ahead(secretKeys, clock.instant()));
       }
       if (ahead.size() > AHEAD_MAX) {
         ahead.removeFirst();
@@ -197,7 +200,10 @@ final class Reloader implements AutoCloseable {
       return;
     }
     fileKeys = read;
-    int caughtUp = ahead.indexOf(read);
+    // No file lags so far: the Secret has come back to that key, and has not been heard.
+    Instant oldest = clock.instant().minus(KeyRotation.PERIOD_MIN);
+    ahead.removeIf(each -> each.since.isBefore(oldest));
+    int caughtUp = ahead.stream().map(Ahead::keys).toList().indexOf(read);
     if (caughtUp >= 0) {
       ahead.subList(0, caughtUp + 1).clear();
     } else {

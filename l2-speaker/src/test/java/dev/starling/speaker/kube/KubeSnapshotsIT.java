@@ -44,11 +44,15 @@ class KubeSnapshotsIT {
   }
 
   private void start(Consumer<Snapshot> listener) {
+    start(listener, 4);
+  }
+
+  private void start(Consumer<Snapshot> listener, int watches) {
     var settings = new KubeSettings("here", "there", "a=b", Rules.DEFAULTS.annotations(), TIMES);
     KubeSource made = new KubeSource(api, settings, listener, broken::add);
     source = made;
     made.start();
-    await().until(() -> server.watched().size() >= 4);
+    await().until(() -> server.watched().size() >= watches);
   }
 
   @AfterEach
@@ -133,6 +137,17 @@ class KubeSnapshotsIT {
               server.event(SLICES, "BOOKMARK", "{'metadata':{'resourceVersion':'10'}}");
               return served(snapshots.getLast()).equals(List.of("turned", "web"));
             });
+  }
+
+  @Test
+  void slicesAreNotAskedForUntilTheServicesAreKnown() {
+    server.answer(SERVICES, FakeApi.refusal(500, 0));
+    start(snapshots::add, 2);
+    await().until(() -> server.requests(SERVICES).size() > 3);
+    assertThat(server.requests(SLICES)).isEmpty();
+
+    server.answer(SERVICES, null);
+    await().until(() -> !snapshots.isEmpty());
   }
 
   private static List<String> served(Snapshot snapshot) {

@@ -21,6 +21,7 @@ final class Names implements ObjectSink<String>, ObjectReader<String> {
 
   private final ConcurrentSkipListSet<String> held = new ConcurrentSkipListSet<>();
   private volatile boolean wantsList;
+  private volatile boolean urgent;
   private volatile long newest = ApiObject.NO_PLACE;
 
   /** An object as {@link FakeApi} sends it. */
@@ -40,7 +41,11 @@ final class Names implements ObjectSink<String>, ObjectReader<String> {
 
   @Override
   public boolean wantsListSoon() {
-    return wantsList;
+    return urgent;
+  }
+
+  void urge() {
+    urgent = true;
   }
 
   List<String> held() {

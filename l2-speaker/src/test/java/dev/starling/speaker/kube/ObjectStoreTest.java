@@ -20,10 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ObjectStoreTest {
+  private static final ObjectName USER = new ObjectName("", "user");
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Set<String> unused = new TreeSet<>(List.of("spare"));
   private final ObjectStore<String> store =
-      new ObjectStore<>("things", 1_000, it -> !unused.contains(it), lock, lock.newCondition());
+      new ObjectStore<>(
+          "things", 1_000, it -> unused.contains(it) ? USER : null, lock, lock.newCondition());
 
   @Test
   void aListReplacesEverythingAndIsNewsOnlyIfItDiffers() {
@@ -252,6 +255,9 @@ class ObjectStoreTest {
     replace("5", List.of(of("large", "a", 1, 400), of("large", "b", 1, 300)));
     store.changed(new ApiObject<>(new ObjectName("small", "c"), "6", "spare", 100, null));
     assertThat(contents()).isEqualTo("{a=1, b=1}");
+    store.deleted(of("large", "a", 7, 400));
+    assertThat(store.leftOut()).as("nor is it missed").isZero();
+    assertThat(store.wantsList()).isFalse();
   }
 
   @Test
@@ -291,18 +297,31 @@ class ObjectStoreTest {
   }
 
   @Test
-  void aListIsUrgentUntilOneHasBegunAndEndedSinceMoreCameIntoUse() {
-    List<ApiObject<String>> all = List.of(sized("a", 1, "spare", 700), sized("b", 1, "spare", 99));
-    store.moreInUse();
-    assertThat(store.wantsListSoon()).as("while nothing is left out").isFalse();
+  void aListIsUrgentFromTheArrivalOfAUserOfWhatWasLeftOutUntilOneHasEnded() {
+    List<ApiObject<String>> all = List.of(sized("a", 1, "x", 700), sized("b", 1, "spare", 99));
     List<ApiObject<String>> begunBefore = gathered(all);
-    store.moreInUse();
+    store.userArrived(new ObjectName("", "another"));
+    assertThat(store.wantsList()).isFalse();
+    store.userArrived(USER);
     replace("5", begunBefore);
     assertThat(store.wantsListSoon()).isTrue();
     gathered(List.of());
     assertThat(store.wantsList()).as("after one that broke off").isTrue();
     replace("6", gathered(all));
     assertThat(store.wantsList()).isFalse();
+  }
+
+  @Test
+  void eachNameThatIsNewIsTold() {
+    List<String> told = new ArrayList<>();
+    store.onArrival(name -> told.add(name.name()));
+    replace("5", List.of(object("a", 1, "x")));
+    replace("6", List.of(object("a", 1, "x"), object("b", 6, "x")));
+    store.changed(object("a", 7, "y"));
+    store.changed(object("unread", 8, null));
+    store.deleted(object("a", 9, "y"));
+    store.changed(object("a", 10, "y"));
+    assertThat(told).containsExactly("a", "b", "a");
   }
 
   private List<ApiObject<String>> gathered(List<ApiObject<String>> list) {

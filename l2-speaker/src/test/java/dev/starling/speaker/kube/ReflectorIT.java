@@ -191,15 +191,24 @@ class ReflectorIT {
     long before = System.nanoTime();
     begin();
     names.wishForLists();
+    names.urge();
     server.list(PATH, 120, Names.object("b", 110));
-    await()
-        .until(
-            () -> {
-              server.event(PATH, "MODIFIED", Names.object("a", 101));
-              return names.held().contains("b");
-            });
+    await().until(this::hasListedAfterAnEvent);
     assertThat(Duration.ofNanos(System.nanoTime() - before).toMillis())
         .isGreaterThanOrEqualTo(DOUBT);
+  }
+
+  @Test
+  void noWatchIsEndedForAMereWish() {
+    begin();
+    names.wishForLists();
+    server.list(PATH, 120, Names.object("b", 110));
+    await().during(Duration.ofMillis(3 * DOUBT)).until(() -> !hasListedAfterAnEvent());
+  }
+
+  private boolean hasListedAfterAnEvent() {
+    server.event(PATH, "MODIFIED", Names.object("a", 101));
+    return names.held().contains("b");
   }
 
   /** Ends the watch with an error, and waits for the next. */

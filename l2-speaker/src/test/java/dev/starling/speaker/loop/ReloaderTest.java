@@ -26,7 +26,8 @@ class ReloaderTest {
   private static final String NEW_KEY = "p4VxR8mWk2Qz6LdYt0HsJn5cBfGa9uEo-TiXvKy3_w7\n";
 
   @TempDir Path folder;
-  private final InstantSource clock = () -> Instant.parse("2026-01-01T00:00:00Z");
+  private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+  private final InstantSource clock = () -> now;
   private final List<Throwable> broken = new ArrayList<>();
   private final List<SpeakerConfig> configured = new ArrayList<>();
   private final EventQueue queue = new EventQueue(() -> 0, broken::add);
@@ -160,6 +161,15 @@ class ReloaderTest {
     showInFile(NEXT_KEY);
     assertThat(membership.installed()).hasSize(3);
     assertThat(reloader.followsSecret()).isTrue();
+  }
+
+  @Test
+  void aKeyThatTheSecretHadLongAgoIsTakenFromTheFile() throws IOException {
+    reloader.takeSecret(KeyFile.single(NEXT_KEY));
+    reloader.takeSecret(KeyFile.single(KEY));
+    now = now.plusSeconds(3_600);
+    showInFile(NEXT_KEY);
+    assertThat(membership.installed()).hasSize(3);
   }
 
   private void showInFile(String key) throws IOException {

@@ -1,0 +1,79 @@
+package dev.starling.speaker.kube;
+
+import dev.starling.speaker.kube.model.ObjectName;
+import java.util.BitSet;
+
+/**
+ * What a store has had no room for, and whether a list might bring it back: no watch tells of it
+ * again. Of one thread at a time.
+ */
+final class Shortage {
+  /** 32 KB. Where 10,000 are left out, one new user in 25 is taken for theirs: a list too many. */
+  private static final int USER_BITS = 1 << 18;
+
+  private Missing missing = new Missing();
+
+  /** The same since the last list began, whole or not. */
+  private Missing sinceListBegan = missing;
+
+  private boolean relieved;
+
+  private static final class Missing {
+    /** The hashes of those who would use what was left out, and were not there. */
+    private final BitSet users = new BitSet();
+
+    /** Whether one that was in use is left out. */
+    private boolean cramped;
+
+    /** Whether one of those users has come. */
+    private boolean needed;
+  }
+
+  /** A list begins, which tells anew of all that there are. */
+  void listBegins() {
+    sinceListBegan = new Missing();
+  }
+
+  /** The list has come to its end. */
+  void listEnds() {
+    missing = sinceListBegan;
+    relieved = false;
+  }
+
+  /** An object that is in use has found no room. */
+  void leftOut() {
+    missing.cramped = true;
+    sinceListBegan.cramped = true;
+  }
+
+  /** An object has found no room that is of no use without {@code user}. */
+  void leftOutUntil(ObjectName user) {
+    missing.users.set(bit(user));
+    sinceListBegan.users.set(bit(user));
+  }
+
+  /** {@code user} is there from now on. */
+  void arrived(ObjectName user) {
+    missing.needed |= missing.users.get(bit(user));
+    sinceListBegan.needed |= sinceListBegan.users.get(bit(user));
+  }
+
+  /** An object has gone, or shrunk. */
+  void shrunk() {
+    relieved |= missing.cramped;
+  }
+
+  /** Whether there may be room now for one that is in use. */
+  boolean isRelieved() {
+    return relieved;
+  }
+
+  /** Whether one that was left out may have come into use. */
+  boolean isNeeded() {
+    return missing.needed;
+  }
+
+  private static int bit(ObjectName user) {
+    return Math.floorMod(user.hashCode(), USER_BITS);
+  }
+}
