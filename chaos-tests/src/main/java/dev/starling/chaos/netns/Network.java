@@ -215,9 +215,11 @@ public final class Network {
    * snooping, RFC 4541), as many a switch does once it hears a querier; this one asks every second.
    */
   public void snoop() {
+    // The times first: a querier counts after the response interval that it began with, or 10 s.
     onSwitch(
-        "link set br0 type bridge mcast_snooping 1 mcast_querier 1 mcast_query_interval 100"
-            + " mcast_query_response_interval 50 mcast_startup_query_interval 50\n");
+        "link set br0 type bridge mcast_query_interval 100 mcast_query_response_interval 50"
+            + " mcast_startup_query_interval 50\n"
+            + "link set br0 type bridge mcast_snooping 1 mcast_querier 1\n");
   }
 
   /** Ends {@link #snoop}. */

@@ -45,13 +45,13 @@ class ScaleIT {
   }
 
   /**
-   * The median of three power cuts: the first time much of it runs for the first time, on two
-   * processors.
+   * All to one node. The median of three power cuts: the first time much of it runs for the first
+   * time, on two processors.
    */
   @Test
   void aThousandServiceIpsMoveAtOnce() {
     LabSetup five = LabSetup.of(5, Needs.lab());
-    try (ManyIps many = new ManyIps(five, plan -> Ips.ofFirstOwner(plan, 1_000))) {
+    try (ManyIps many = new ManyIps(five, plan -> Ips.ofBothOwners(plan, 1_000))) {
       allMoveInTime(List.of(many.powerOff(), many.powerOff(), many.powerOff()));
       allMoveInTime(List.of(many.drain()));
     }
