@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.MulticastSocket;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.jgroups.Address;
 import org.jgroups.Event;
@@ -28,6 +30,9 @@ class SealedTransport extends UDP {
   private final Gate gate;
   private final Hosts hosts;
   private final LongAdder sendFailures = new LongAdder();
+
+  /** Members that were heard at their address; every member tells of itself in every view. */
+  private final Set<Address> heardOnce = new HashSet<>();
 
   @SuppressWarnings("NullAway")
   SealedTransport(Gate gate, Hosts hosts) {
@@ -145,7 +150,7 @@ class SealedTransport extends UDP {
   /**
    * A member that joined while the list of hosts still had its old address is kept with that one.
    * The list alone does not correct it, for it may as well be ahead of the member: the new address
-   * must be heard, and the old one not.
+   * must be heard, and the old one not once since it joined. For one thread, once a second.
    *
    * @return whether any has another address now
    */
@@ -154,10 +159,16 @@ class SealedTransport extends UDP {
     if (current == null) {
       return false;
     }
+    heardOnce.removeIf(member -> !current.containsMember(member));
     boolean corrected = false;
     for (Address member : current.getMembers()) {
+      if (heardOnce.contains(member)) {
+        continue;
+      }
       PhysicalAddress listed = hostOf(member);
-      if (isHeardAt(listed) && !isHeard(member) && !addressesOf(current).contains(listed)) {
+      if (isHeard(member)) {
+        heardOnce.add(member);
+      } else if (isHeardAt(listed) && !addressesOf(current).contains(listed)) {
         addPhysicalAddressToCache(member, listed, true);
         corrected = true;
       }
