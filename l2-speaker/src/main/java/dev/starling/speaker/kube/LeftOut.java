@@ -53,6 +53,14 @@ final class LeftOut {
     coming.remove(name);
   }
 
+  /** What was left out without a word, since nobody used it, may be of use to {@code user}. */
+  void tellMissedBy(ObjectName user) {
+    LOG.warn(
+        "{} may need {} for which there was no room: they are read again",
+        ApiStatus.oneLine(user.toString()),
+        kind);
+  }
+
   void add(ObjectName name, ReadFault why) {
     count++;
     if (why != ReadFault.UNREADABLE && coming.size() < NAMES_MAX) {

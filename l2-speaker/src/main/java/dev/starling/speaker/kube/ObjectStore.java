@@ -102,7 +102,9 @@ final class ObjectStore<T> implements ObjectSink<T> {
 
   /** What has lacked {@code user} is in use from now on. */
   void userArrived(ObjectName user) {
-    shortage.arrived(user);
+    if (shortage.arrived(user)) {
+      leftOut.tellMissedBy(user);
+    }
   }
 
   /** Whether anything has changed since the last call. */

@@ -206,9 +206,10 @@ final class Reflector<T> implements Runnable {
 
   private long hear(InputStream in) throws IOException {
     long beginNanos = System.nanoTime();
-    // By chance, or all speakers would list at the same event.
     long leastNanos = times.doubt() * NANOS_PER_MILLI;
-    leastNanos += ThreadLocalRandom.current().nextLong(leastNanos + 1);
+    // By chance, or all speakers would list at the same event.
+    long patienceNanos = ThreadLocalRandom.current().nextLong(leastNanos / 2 + 1);
+    long contentNanos = beginNanos;
     boolean heard = false;
     boolean lasted;
     // A new parser waits for the first bytes, which may be long in coming.
@@ -221,7 +222,9 @@ final class Reflector<T> implements Runnable {
         failures = 0;
         backoff.reset();
         become(State.WATCHING);
-        boolean listIsDue = System.nanoTime() - beginNanos >= leastNanos && sink.wantsListSoon();
+        long now = System.nanoTime();
+        contentNanos = sink.wantsListSoon() ? contentNanos : now;
+        boolean listIsDue = now - beginNanos >= leastNanos && now - contentNanos > patienceNanos;
         event = listIsDue ? null : WatchEvent.read(json, reader);
       }
     } finally {

@@ -52,10 +52,12 @@ final class Shortage {
     sinceListBegan.users.set(bit(user));
   }
 
-  /** {@code user} is there from now on. */
-  void arrived(ObjectName user) {
+  /** {@code user} is there from now on; true if that is what makes a list needed. */
+  boolean arrived(ObjectName user) {
+    boolean before = missing.needed;
     missing.needed |= missing.users.get(bit(user));
     sinceListBegan.needed |= sinceListBegan.users.get(bit(user));
+    return missing.needed && !before;
   }
 
   /** An object has gone, or shrunk. */
