@@ -18,6 +18,7 @@ class PauseChaosIT extends ChaosCase {
   private static final int PART_SECONDS = 120;
 
   private static final int START_MILLIS = 5_000;
+  private static final int STRAIN_PARTS_MAX = 8;
 
   @Override
   protected LabSetup setup() {
@@ -54,10 +55,14 @@ class PauseChaosIT extends ChaosCase {
   @Test
   @Tag("long")
   void whereOthersTakeNearlyAllOfTheProcessorsNothingMoves() {
-    keepBusyFor(20, false, -10);
-
-    // Otherwise the loops had no larger share than anybody, and this was no test of it.
-    assertThat(nodes).anyMatch(node -> lab.status(node).filter(NodeStatus::strained).isPresent());
+    // A strain comes and goes. Without any the loops had no larger share, and this was no test.
+    boolean strained = false;
+    for (int part = 0; part < STRAIN_PARTS_MAX && !strained; part++) {
+      keepBusyFor(20, false, -10);
+      strained =
+          nodes.stream().flatMap(node -> lab.status(node).stream()).anyMatch(NodeStatus::strained);
+    }
+    assertThat(strained).isTrue();
   }
 
   private void pauseOwnerFor(int millis) {

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whether a dead member is out as soon among fifty as among five: in one JVM, since fifty would
- * starve one another on two processors, but each with its own sockets, keys and threads. More than
- * fifty do so even then; {@code DetectorCrowdTest} has a hundred, on virtual time.
+ * Whether a dead member is out as soon among a hundred as among five: in one JVM, since so many
+ * would starve one another on two processors, but each with its own sockets, keys and threads.
  */
 @Tag("long")
 final class CrowdIT {
@@ -25,19 +25,19 @@ final class CrowdIT {
   private static final double RATIO_MAX = 2;
 
   /** Medians of what was measured, in milliseconds after the cut but for the datagrams. */
-  private record Figures(int members, double datagramsPerSecond, double first, double last) {}
+  private record Figures(int members, double datagramsPerSecond, double suspected, double last) {}
 
   @Test
-  void fiftyLoseADeadMemberAsFastAsFive() {
+  void aHundredLoseADeadMemberAsFastAsFive() {
     List<Figures> all = new ArrayList<>();
-    for (int members : new int[] {5, 20, 50}) {
+    for (int members : new int[] {5, 20, 50, 100}) {
       Figures figures = measure(members);
       System.out.printf(
           Locale.ROOT,
-          "MEASURED %d members: %.0f datagrams a second each; cut to view %.1f ms, of all %.1f%n",
+          "MEASURED %d members: %.0f datagrams a second each; suspected %.1f ms, view of all %.1f%n",
           figures.members(),
           figures.datagramsPerSecond(),
-          figures.first(),
+          figures.suspected(),
           figures.last());
       all.add(figures);
     }
@@ -54,32 +54,38 @@ final class CrowdIT {
       long sealed = sealed(cluster);
       await().pollDelay(Duration.ofSeconds(QUIET_SECONDS)).until(() -> true);
       double datagrams = (sealed(cluster) - sealed) / (double) QUIET_SECONDS / members;
-      List<Double> first = new ArrayList<>();
+      List<Double> suspected = new ArrayList<>();
       List<Double> last = new ArrayList<>();
       for (int run = 0; run < RUNS; run++) {
-        List<Double> views = cut(cluster, cluster.speakers.get(run * members / RUNS));
-        first.add(views.getFirst());
-        last.add(views.getLast());
+        List<Double> times = cut(cluster, cluster.speakers.get(run * members / RUNS));
+        suspected.add(times.getFirst());
+        last.add(times.getLast());
       }
-      return new Figures(members, datagrams, Measured.median(first), Measured.median(last));
+      return new Figures(members, datagrams, Measured.median(suspected), Measured.median(last));
     }
   }
 
-  /** When each of the others had a view without {@code victim}, in ms after the cut, in order. */
+  /**
+   * When the others suspected {@code victim}, and had a view without it: ms after the cut, in
+   * order.
+   */
   private static List<Double> cut(Cluster cluster, Speaker victim) {
     List<Speaker> others = cluster.without(victim);
     awaitPermits(cluster);
     long start = System.nanoTime();
     victim.faults.part(others);
     awaitViews(others, others.size());
-    List<Double> views =
-        others.stream()
-            .map(speaker -> Measured.millis(speaker.views.getLast().nanos() - start))
+    List<Double> times =
+        Stream.concat(
+                others.stream().flatMap(speaker -> speaker.suspectedNanos.stream()),
+                others.stream().map(speaker -> speaker.views.getLast().nanos()))
+            .map(nanos -> Measured.millis(nanos - start))
+            .filter(millis -> millis > 0)
             .sorted()
             .toList();
     victim.faults.heal();
     awaitViews(cluster.speakers, cluster.speakers.size());
-    return views;
+    return times;
   }
 
   private static void awaitPermits(Cluster cluster) {

@@ -24,6 +24,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
   final List<Seen> views = new CopyOnWriteArrayList<>();
   final List<Said> messages = new CopyOnWriteArrayList<>();
   final List<MemberId> suspects = new CopyOnWriteArrayList<>();
+  final List<Long> suspectedNanos = new CopyOnWriteArrayList<>();
   final List<Membership.Outsider> outsiders = new CopyOnWriteArrayList<>();
   final List<InetAddress> sought = new CopyOnWriteArrayList<>();
   final AtomicInteger permitsShortened = new AtomicInteger();
@@ -123,6 +124,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
   @Override
   public void suspected(MemberId member, long lastHeardNanos, boolean silent, long nanos) {
     suspects.add(member);
+    suspectedNanos.add(nanos);
   }
 
   @Override
