@@ -147,8 +147,9 @@ class KubeWritesIT {
     return get(admin, STATUSES).contains('"' + content.name() + '"');
   }
 
+  /** Ours only: the server's repair of allocations may tell of a Service that is new. */
   private static long eventsOf(String uid) {
-    String events = get(admin, EVENTS);
+    String events = get(admin, EVENTS + "?fieldSelector=source%3Dstarling-speaker");
     return Pattern.compile("\"involvedObject\":\\{[^}]*" + uid).matcher(events).results().count();
   }
 
