@@ -75,12 +75,12 @@ final class WarmUps {
   }
 
   private static void load() {
-    // By name, since each belongs to a module that keeps it to itself. The first is in a signed
-    // archive, whose check takes as long as all the rest.
+    // By name, since each belongs to a module that keeps it to itself.
     load("org.bouncycastle.crypto.generators.Argon2BytesGenerator");
     load("org.bouncycastle.crypto.digests.Blake2bDigest");
-    load("org.jgroups.conf.ClassConfigurator");
     load("dev.starling.membership.jgroups.JGroupsMembership");
+    // Only now: the one before says which lists it is to read.
+    load("org.jgroups.conf.ClassConfigurator");
     PcapLink.warmUp();
   }
 

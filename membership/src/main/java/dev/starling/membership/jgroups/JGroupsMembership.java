@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
-import org.jgroups.Global;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
@@ -39,6 +38,10 @@ public final class JGroupsMembership implements Membership {
   private static final long RETRY_MILLIS = 1000;
   private static final long LONG_PAST_NANOS = 1_000_000_000L;
   private static final long JOIN_ENDS_MILLIS = 300;
+
+  static {
+    WireIds.chooseLists();
+  }
 
   private final Config config;
   private final SerialListener listener;
@@ -159,8 +162,6 @@ public final class JGroupsMembership implements Membership {
   /** A new stack, as JGroups reuses none that has failed. */
   private JChannel open() throws Exception {
     WireIds.register();
-    // No class of ours or of the JDK's is ever read by name from the wire.
-    System.setProperty(Global.DESERIALIZATION_FILTER, "!*");
     var detector = new DetectorProtocol(new Detector(self, config.detector()), listener);
     ProtocolStack fresh =
         new ProtocolStack(

@@ -1,5 +1,6 @@
 package dev.starling.membership.jgroups;
 
+import org.jgroups.Global;
 import org.jgroups.conf.ClassConfigurator;
 
 /**
@@ -18,7 +19,24 @@ final class WireIds {
   static final short SIGNAL_HEADER = 1711;
   static final short HELLO_HEADER = 1712;
 
+  /** The classes that a message may name by a number; a resource. */
+  static final String MAGIC_NUMBERS = "dev/starling/membership/jgroups/magic-numbers.xml";
+
+  /** The numbers of those of JGroups' protocols that are in the stack; a resource. */
+  static final String PROTOCOL_IDS = "dev/starling/membership/jgroups/protocol-ids.xml";
+
   private WireIds() {}
+
+  /**
+   * Has JGroups read our lists of numbers. To be called before any use of JGroups, which else reads
+   * its own and loads every protocol that it has, 3 MB of them. Loads nothing of JGroups itself.
+   */
+  static void chooseLists() {
+    System.setProperty(Global.MAGIC_NUMBER_FILE, MAGIC_NUMBERS);
+    System.setProperty(Global.PROTOCOL_ID_FILE, PROTOCOL_IDS);
+    // Java's serialization reads no object from the wire.
+    System.setProperty(Global.DESERIALIZATION_FILTER, "!*");
+  }
 
   /** Tells JGroups the headers' classes; a second call does nothing. */
   static void register() {

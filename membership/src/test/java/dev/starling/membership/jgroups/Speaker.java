@@ -83,6 +83,10 @@ final class Speaker implements Membership.Listener, AutoCloseable {
     protocol(Healing.class).down(new Event(Event.TMP_VIEW, protocol(GMS.class).view()));
   }
 
+  List<Protocol> protocols() {
+    return Objects.requireNonNull(transport, "not started").getProtocolStack().getProtocols();
+  }
+
   private <T extends Protocol> T protocol(Class<T> type) {
     return Objects.requireNonNull(transport, "not started").getProtocolStack().findProtocol(type);
   }
