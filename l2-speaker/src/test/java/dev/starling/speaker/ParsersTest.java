@@ -93,6 +93,7 @@ class ParsersTest {
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
           Map.entry(ARP_NDP + "link.InterfaceFiles", "one number of the kernel's in each file"),
+          Map.entry(ARP_NDP + "link.OpenFiles", "hands over to InterfaceFiles"),
           Map.entry(ARP_NDP + "link.SolicitedNodeGroups", "reads configured addresses"),
           Map.entry(ARP_NDP + "pcap.CaptureFilter", "reads configured addresses"),
           Map.entry(ARP_NDP + "pcap.PcapWarmUp", "reads what it has written"),

@@ -100,7 +100,9 @@ final class InterfaceFiles {
    */
   String portOf(Path files) {
     Path master = files.resolve("master");
-    if (!Files.isSymbolicLink(master)) {
+    // Not isSymbolicLink: within the JDK each "no" of that one is an exception with its stack
+    // trace.
+    if (!Files.exists(master)) {
       return "";
     }
     int flags = number(master, "flags", 16);

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 /**
  * Looks at the configured interfaces ten times a second and reports each one at first and whenever
  * it has changed: gone, new, up, down, carrier, MAC address. One daemon thread; a change is told
- * within 100 ms and the time of a poll, one of the MTU or of its own IP addresses within a second.
+ * within 100 ms and the time of a poll; one of the MTU, of its own IP addresses or of its name
+ * within a second.
  */
 public final class LinkWatcher implements AutoCloseable {
   /** How many interfaces are watched at most. */
@@ -29,6 +30,8 @@ public final class LinkWatcher implements AutoCloseable {
   private static final Path SYSFS = Path.of("/sys/class/net");
 
   private final InterfaceFiles files;
+  private final OpenFiles open = new OpenFiles();
+  private final InterfaceFiles polled;
   private final Consumer<LinkInfo> linkChanged;
   private final Thread thread;
   private final AtomicLong faults = new AtomicLong();
@@ -51,6 +54,7 @@ public final class LinkWatcher implements AutoCloseable {
   /** Watches the interfaces below {@code sysfs}, which may be another namespace's. */
   LinkWatcher(Path sysfs, Consumer<LinkInfo> linkChanged) {
     this.files = new InterfaceFiles(sysfs);
+    this.polled = new InterfaceFiles(sysfs, open::read);
     this.linkChanged = linkChanged;
     this.thread = Thread.ofPlatform().daemon().name("link-watcher").start(this::run);
   }
@@ -97,14 +101,19 @@ public final class LinkWatcher implements AutoCloseable {
       lastPollNanos = System.nanoTime();
       LockSupport.parkNanos(this, INTERVAL.toNanos());
     }
+    open.closeAll();
   }
 
   private void poll(boolean full) {
     List<String> watched = names;
     last.keySet().retainAll(watched);
+    if (full) {
+      // An open file follows its interface, and the name may be another one's by now.
+      open.closeAll();
+    }
     for (String name : watched) {
       LinkInfo before = last.get(name);
-      if (!full && before != null && files.looksLike(before)) {
+      if (!full && before != null && polled.looksLike(before)) {
         continue;
       }
       LinkInfo now = files.read(name, InterfaceFiles.addresses(name));

@@ -119,6 +119,20 @@ class LinkWatcherIT {
   }
 
   @Test
+  void followsTheNameToAnotherInterface() {
+    LinkInfo before = waitFor(LinkInfo::usable);
+    await().during(LinkWatcher.INTERVAL.multipliedBy(3)).until(changes::isEmpty);
+    near.ip("link", "set", WATCHED, "down");
+    near.ip("link", "set", WATCHED, "name", "former");
+    near.connect(WATCHED, far, "next");
+    waitFor(link -> link.usable() && link.index() != before.index());
+
+    far.ip("link", "set", "next", "down");
+
+    waitFor(link -> link.up() && !link.carrier());
+  }
+
+  @Test
   void tellsOfABridgePort() {
     waitFor(LinkInfo::usable);
     near.ip("link", "add", "bridge", "type", "bridge");
