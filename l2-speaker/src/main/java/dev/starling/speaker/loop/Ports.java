@@ -57,6 +57,9 @@ final class Ports {
   private long interfacesNanos;
   private boolean fresh = true;
 
+  /** Whether gateways or own addresses may be others than some port was configured with. */
+  private boolean neighboursChanged;
+
   /**
    * The world of the ports.
    *
@@ -122,6 +125,7 @@ final class Ports {
   /** Takes up what is to be done, and hands its plan to the core. */
   void configure(Intent next) {
     intent = next;
+    neighboursChanged = true;
     look(next);
     apply(next);
   }
@@ -132,6 +136,7 @@ final class Ports {
     SortedSet<String> found = general(current);
     boolean changed = !found.equals(general);
     general = found;
+    neighboursChanged |= changed;
     return changed;
   }
 
@@ -289,6 +294,7 @@ final class Ports {
     }
     readRoutes(now);
     port.seen(info, now);
+    neighboursChanged = true;
     lookForBarred();
     configure(port);
     outside.groups.keep(info, solicited.of(port), back);
@@ -324,13 +330,16 @@ final class Ports {
     }
     if (wanted != null) {
       readRoutes(now);
-      lookForBarred();
+      if (neighboursChanged) {
+        lookForBarred();
+        table.all().forEach(this::configure);
+        barred.tell(names());
+        neighboursChanged = false;
+      }
       for (Port port : table.all()) {
-        configure(port);
         port.open(now);
         tell(port);
       }
-      barred.tell(names());
     }
   }
 
@@ -363,6 +372,7 @@ final class Ports {
       fresh = false;
       routesNanos = now;
       gateways = outside.routes.read();
+      neighboursChanged = true;
     }
   }
 
