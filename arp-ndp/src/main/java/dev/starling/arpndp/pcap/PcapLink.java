@@ -39,8 +39,8 @@ public final class PcapLink implements Link {
   /** Answers need 86 bytes; solicitations may carry a nonce (RFC 7527) or signatures. */
   private static final int SNAPSHOT_BYTES = 256;
 
-  /** What the kernel keeps while the capture thread is not scheduled: some 8,000 frames. */
-  private static final int RING_BYTES = 2 << 20;
+  /** What the kernel keeps while the capture thread is not scheduled: some 3,000 frames. */
+  private static final int RING_BYTES = 1 << 20;
 
   /**
    * How long a capture sleeps while no frame comes. libpcap before 1.10 sees only then that its
