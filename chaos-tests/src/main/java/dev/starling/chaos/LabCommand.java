@@ -176,7 +176,7 @@ public final class LabCommand implements Callable<Integer> {
       screen.say(
           String.format(
               Locale.ROOT,
-              "  %-5s %17s ms %8d MB",
+              "  %-5s %17s ms %7d MiB",
               start.node(),
               start.joinedMillis(),
               start.residentKib() / 1024));

@@ -58,7 +58,7 @@ public final class Crowd implements AutoCloseable {
     return joinedSeconds;
   }
 
-  /** The median of the memory of all speakers, in MB. */
+  /** The median of the memory of all speakers, in MiB. */
   public double residentMegabytes() {
     return Distribution.of(
             lab.plan().nodes().stream()

@@ -141,7 +141,7 @@ public final class ManyIps implements AutoCloseable {
         .orElse(null);
   }
 
-  /** The median of the memory of all speakers, in MB. */
+  /** The median of the memory of all speakers, in MiB. */
   public double residentMegabytes() {
     return Distribution.of(
             lab.plan().nodes().stream()

@@ -95,7 +95,7 @@ final class ScaleReport {
         lines.add(
             String.format(
                 Locale.ROOT,
-                "  %6d %18.1f MB %19.0f ms",
+                "  %6d %17.1f MiB %19.0f ms",
                 load.ips(),
                 load.residentMegabytes(),
                 load.joinedMillis()));
@@ -131,7 +131,7 @@ final class ScaleReport {
   private static String line(Speakers each) {
     return String.format(
         Locale.ROOT,
-        "  %5d %5.1f s %5.1f MB %7.2f %% %6.0f %% %14.0f %11d %17s %17s %17s",
+        "  %5d %5.1f s %4.1f MiB %7.2f %% %6.0f %% %14.0f %11d %17s %17s %17s",
         each.nodes(),
         each.joinedSeconds(),
         each.residentMegabytes(),
@@ -178,7 +178,7 @@ final class ScaleReport {
     return figure == null ? 0 : figure;
   }
 
-  /** The JSON text: times in milliseconds, memory in MB of 1,048,576 bytes. */
+  /** The JSON text: times in milliseconds, memory in MiB. */
   String toJson() {
     ObjectMapper mapper = new ObjectMapper();
     ObjectNode root = mapper.createObjectNode();

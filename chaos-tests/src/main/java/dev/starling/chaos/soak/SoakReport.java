@@ -114,7 +114,7 @@ public record SoakReport(
   private static String line(Life life) {
     return String.format(
         Locale.ROOT,
-        "  %-4s %8.1f %9.1f/%.1f/%.1f MB %13.1f %5d/%3d %5d/%3d %5d/%3d",
+        "  %-4s %8.1f %8.1f/%.1f/%.1f MiB %13.1f %5d/%3d %5d/%3d %5d/%3d",
         life.node(),
         life.minutes(),
         life.first().residentKib() / 1024.0,
