@@ -6,8 +6,6 @@ import dev.starling.chaos.nodes.Speaker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,10 +23,12 @@ public abstract class ChaosCase {
   protected static final Duration EXIT_LIMIT = Duration.ofSeconds(8);
 
   private static final long RELOAD_MILLIS = 100;
-  private static final Duration KEY_LIMIT = Duration.ofSeconds(10);
 
   /** The lab, with a speaker on each node. */
   protected Lab lab;
+
+  /** The keys of its speakers. */
+  protected Keys keys;
 
   /** The names of all nodes. */
   protected List<String> nodes;
@@ -45,6 +45,7 @@ public abstract class ChaosCase {
   @BeforeAll
   final void startSpeakers() {
     lab = new Lab(setup());
+    keys = new Keys(lab);
     lab.startSpeakers();
     lab.awaitJoined();
     nodes = lab.plan().nodes();
@@ -103,35 +104,6 @@ public abstract class ChaosCase {
     lab.files().configure(node, lab.files().settings(node).withDrain(drain));
     speaker(node).signal(Posix.SIGHUP);
     Patience.pause(RELOAD_MILLIS);
-  }
-
-  /** Replaces the key of these nodes, and waits until each speaker has taken up the new one. */
-  protected final void giveKey(List<String> some, String next) {
-    SortedMap<String, String> before = new TreeMap<>();
-    some.forEach(node -> before.put(node, newestKey(node)));
-    for (String node : some) {
-      lab.files().giveKeys(node, List.of(next));
-      speaker(node).signal(Posix.SIGHUP);
-    }
-    Patience.await(
-        "a new key at " + some,
-        KEY_LIMIT,
-        () -> some.stream().noneMatch(node -> newestKey(node).equals(before.get(node))),
-        () -> String.valueOf(before));
-  }
-
-  /** The name of the newest key that the speaker of {@code node} holds. */
-  protected final String newestKey(String node) {
-    String[] id = {""};
-    Patience.await(
-        node + " to name its newest key",
-        KEY_LIMIT,
-        () -> {
-          id[0] = lab.status(node).map(status -> status.newestKey().id()).orElse("");
-          return !id[0].isEmpty();
-        },
-        () -> Steadiness.describe(lab));
-    return id[0];
   }
 
   /** All nodes but these, in their order. */

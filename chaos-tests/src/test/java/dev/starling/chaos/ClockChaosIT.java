@@ -83,7 +83,7 @@ class ClockChaosIT extends ChaosCase {
     Watch watch = Watch.start(lab);
     setClock(owner, seconds);
     // Whoever is heard for the first time is refused with such a clock, and a new key is new, too.
-    giveKey(nodes, SpeakerFiles.newKey());
+    keys.give(nodes, SpeakerFiles.newKey());
     Patience.pause(1_000);
     setClock(owner, 0);
     Patience.pause(1_000);

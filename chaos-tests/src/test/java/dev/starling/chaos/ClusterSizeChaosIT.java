@@ -9,6 +9,7 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.NodeStatus;
+import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Small clusters, clusters that shrink to one, and cold starts: each test with a lab of its own.
@@ -114,6 +116,34 @@ class ClusterSizeChaosIT {
 
       Watch healed = Watch.since(lab, lab.network().heal());
       Steadiness.await(lab);
+      healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    }
+  }
+
+  /** Neither half is a majority, and while they are apart each gets a key that the other lacks. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4})
+  @Tag("long")
+  void twoHalvesFindEachOtherThoughEachGotAnotherKeyMeanwhile(int nodes) {
+    try (Lab lab = joined(LabSetup.of(nodes, Needs.lab()).withObserver())) {
+      Keys keys = new Keys(lab);
+      String owner = lab.plan().firstOwner();
+      String heir = lab.plan().nextOwner();
+      List<String> order = Plan.order(lab.plan().nodes(), lab.plan().ipv4());
+      List<String> there = nodes == 2 ? List.of(owner) : List.of(owner, order.getLast());
+      List<String> here = order.stream().filter(node -> !there.contains(node)).toList();
+      String last = SpeakerFiles.newKey();
+
+      Watch split = Watch.since(lab, lab.network().rule(Network.island(there)));
+      keys.give(there, SpeakerFiles.newKey());
+      keys.give(here, last);
+      Steadiness.await(lab, Expected.of(here));
+      split.oneOwner().clientEndsAt(heir);
+
+      Watch healed = Watch.since(lab, lab.network().heal());
+      Steadiness.await(lab);
+      keys.give(there, last);
+      keys.awaitOne();
       healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
     }
   }

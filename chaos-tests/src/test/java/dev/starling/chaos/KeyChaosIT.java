@@ -6,15 +6,12 @@ import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
-import dev.starling.chaos.nodes.NodeStatus;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.soak.Deed;
 import dev.starling.chaos.soak.Strike;
 import dev.starling.chaos.soak.Trouble;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,8 +25,6 @@ class KeyChaosIT extends ChaosCase {
   /** Between two nodes' new key files. */
   private static final long PACE_MILLIS = 300;
 
-  private static final Duration KEY_LIMIT = Duration.ofSeconds(10);
-
   @Override
   protected LabSetup setup() {
     return LabSetup.of(5, Needs.lab()).withObserver();
@@ -40,9 +35,9 @@ class KeyChaosIT extends ChaosCase {
     Watch watch = Watch.start(lab);
     String next = SpeakerFiles.newKey();
     for (String node : nodes) {
-      giveKey(List.of(node), next);
+      keys.give(List.of(node), next);
     }
-    awaitOneKey();
+    keys.awaitOne();
     Steadiness.await(lab);
     watch.noViewChange().nothingLost().onlyFrom(owner);
 
@@ -55,11 +50,11 @@ class KeyChaosIT extends ChaosCase {
   void aSecondRotationMayBeginBeforeTheFirstIsDone() {
     Watch watch = Watch.start(lab);
     String second = SpeakerFiles.newKey();
-    giveKey(nodes.subList(0, 2), SpeakerFiles.newKey());
-    giveKey(nodes.subList(2, 4), second);
-    assertThat(nodes.stream().map(this::newestKey).distinct()).hasSize(3);
-    giveKey(others(nodes.get(2), nodes.get(3)), second);
-    awaitOneKey();
+    keys.give(nodes.subList(0, 2), SpeakerFiles.newKey());
+    keys.give(nodes.subList(2, 4), second);
+    assertThat(nodes.stream().map(keys::newest).distinct()).hasSize(3);
+    keys.give(others(nodes.get(2), nodes.get(3)), second);
+    keys.awaitOne();
     Steadiness.await(lab);
 
     watch.noViewChange().nothingLost().onlyFrom(owner);
@@ -70,7 +65,7 @@ class KeyChaosIT extends ChaosCase {
     String late = others(owner, heir).getFirst();
     Watch watch = Watch.start(lab);
     String next = SpeakerFiles.newKey();
-    giveKey(others(late), next);
+    keys.give(others(late), next);
     Patience.pause(1_000);
     watch.noViewChange();
 
@@ -78,8 +73,8 @@ class KeyChaosIT extends ChaosCase {
     Steadiness.await(lab);
     watch.oneOwner().nothingLost().onlyFrom(owner);
 
-    giveKey(List.of(late), next);
-    awaitOneKey();
+    keys.give(List.of(late), next);
+    keys.awaitOne();
   }
 
   @Test
@@ -107,7 +102,7 @@ class KeyChaosIT extends ChaosCase {
     Patience.pause(3_000);
     assertThat(lab.status(owner).orElseThrow().members()).doesNotContain(early);
 
-    giveKey(others(early), next);
+    keys.give(others(early), next);
     Steadiness.await(lab);
     watch.oneOwner().nothingLost().onlyFrom(owner);
   }
@@ -124,7 +119,7 @@ class KeyChaosIT extends ChaosCase {
       lab.files().giveKeys(node, List.of(next));
     }
     Steadiness.await(lab);
-    awaitOneKey();
+    keys.awaitOne();
     watch.overlapAtMost(Bounds.CLAIM_MILLIS).clientEndsAt(owner);
   }
 
@@ -147,7 +142,7 @@ class KeyChaosIT extends ChaosCase {
     Strike strike = new Strike(failure, struckBy(failure), 0, FAILURE_MILLIS);
     String next = SpeakerFiles.newKey();
     Watch watch = Watch.start(lab);
-    giveKey(nodes.subList(0, 2), next);
+    keys.give(nodes.subList(0, 2), next);
     deed.strike(strike);
     List<String> late = new ArrayList<>(nodes.subList(2, 5));
     if (failure.endsProcess() || failure == Trouble.FREEZE) {
@@ -155,7 +150,7 @@ class KeyChaosIT extends ChaosCase {
       late.remove(owner);
       lab.files().giveKeys(owner, List.of(next));
     }
-    giveKey(late, next);
+    keys.give(late, next);
     switch (failure) {
       case KILL, POWER_OFF, RESTART, FREEZE, CUT, LINK_DOWN, MUTE, DEAF, SPLIT -> {
         Steadiness.await(lab, Expected.of(others(strike.nodes().toArray(String[]::new))));
@@ -165,7 +160,7 @@ class KeyChaosIT extends ChaosCase {
     }
     deed.undo(strike);
     Steadiness.await(lab);
-    awaitOneKey();
+    keys.awaitOne();
 
     watch
         .overlapAtMost(failure == Trouble.LOSS ? Bounds.LOSS_MILLIS : failure.togetherMillis())
@@ -181,23 +176,10 @@ class KeyChaosIT extends ChaosCase {
     };
   }
 
-  /** Waits until every speaker has the same newest key, and knows that all have it. */
-  private void awaitOneKey() {
-    NodeStatus.Key held = new NodeStatus.Key(newestKey(owner), true);
-    Patience.await(
-        "every speaker to know that all hold " + held.id(),
-        KEY_LIMIT,
-        () ->
-            nodes.stream()
-                .allMatch(
-                    node -> lab.status(node).map(NodeStatus::newestKey).equals(Optional.of(held))),
-        () -> nodes.stream().map(this::newestKey).toList().toString());
-  }
-
-  private void restartWith(String node, List<String> keys) {
+  private void restartWith(String node, List<String> texts) {
     speaker(node).end(Posix.SIGTERM);
     speaker(node).awaitEnd(EXIT_LIMIT);
-    lab.files().giveKeys(node, keys);
+    lab.files().giveKeys(node, texts);
     speaker(node).startAgain();
   }
 }

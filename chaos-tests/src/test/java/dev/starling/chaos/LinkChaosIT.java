@@ -79,9 +79,9 @@ class LinkChaosIT extends ChaosCase {
   void theKeyMayChangeWhileACardIsGone() {
     String key = SpeakerFiles.newKey();
     Watch watch = Watch.start(lab);
-    giveKey(List.of(heir), key);
+    keys.give(List.of(heir), key);
     lab.network().node(owner).ip("link del eth0\n");
-    giveKey(others(heir), key);
+    keys.give(others(heir), key);
     Steadiness.await(lab, Expected.of(others(owner)));
     watch.oneOwner().clientEndsAt(heir);
 
@@ -93,6 +93,10 @@ class LinkChaosIT extends ChaosCase {
 
   @Test
   void aNewHardwareAddressIsAnnouncedAtOnce() {
+    changeHardwareAddress();
+  }
+
+  private void changeHardwareAddress() {
     lab.network().node(owner).call(LinkChaosIT::announceOwnAddresses);
     Watch watch = Watch.start(lab);
     lab.network().node(owner).ip("link set eth0 address " + OTHER_MAC + "\n");
@@ -111,6 +115,10 @@ class LinkChaosIT extends ChaosCase {
 
   @Test
   void ipv6WorksThroughASwitchThatSnoops() {
+    failOverWhileTheSwitchSnoops();
+  }
+
+  private void failOverWhileTheSwitchSnoops() {
     lab.network().snoop();
     try {
       // While the switch still floods, the report of one node keeps the others from theirs.
@@ -128,6 +136,23 @@ class LinkChaosIT extends ChaosCase {
     } finally {
       lab.network().snoopNoMore();
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aHardwareAddressMayChangeDuringARotation() {
+    keys.rotateAround(this::changeHardwareAddress);
+  }
+
+  @Test
+  @Tag("long")
+  void aSwitchMaySnoopDuringARotation() {
+    keys.rotateAround(
+        () -> {
+          failOverWhileTheSwitchSnoops();
+          lab.network().heal();
+          Steadiness.await(lab);
+        });
   }
 
   /** The ports to which the switch forwards questions for the IPv6 service IP. */

@@ -173,7 +173,7 @@ class NetworkChaosIT extends ChaosCase {
       lab.network().onSwitch(some.stream().map(Network::join).collect(Collectors.joining()));
       Patience.pause(FLAP_MILLIS);
       if (turn % (FLAPS_A_MINUTE / nodes.size()) == 0) {
-        giveKey(List.of(nodes.get(turn * nodes.size() / FLAPS_A_MINUTE)), key);
+        keys.give(List.of(nodes.get(turn * nodes.size() / FLAPS_A_MINUTE)), key);
       }
     }
     Steadiness.await(lab);

@@ -74,15 +74,15 @@ class PauseChaosIT extends ChaosCase {
     watch.oneOwner().nothingLost().clientEndsAt(owner);
   }
 
-  /** With {@code keys}, a new key in each part: a tenth of a second of work for each speaker. */
-  private void keepBusyFor(int seconds, boolean keys, int nice) {
+  /** If {@code rotating}, a new key in each part: a tenth of a second of work for each speaker. */
+  private void keepBusyFor(int seconds, boolean rotating, int nice) {
     // The lab may be new, and five new JVMs on two processors have work of their own for a while.
     Patience.pause(START_MILLIS);
     try (BusyLoops _ = new BusyLoops(lab.network().client(), nice)) {
       long since = System.nanoTime();
       for (int left = seconds; left > 0; left -= PART_SECONDS) {
-        if (keys) {
-          giveKey(nodes, SpeakerFiles.newKey());
+        if (rotating) {
+          keys.give(nodes, SpeakerFiles.newKey());
         }
         Patience.pause(Math.min(left, PART_SECONDS) * 1_000L);
         Watch part = Watch.since(lab, since);

@@ -3,6 +3,7 @@ package dev.starling.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Steadiness.Expected;
+import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +36,8 @@ class TwoLinksChaosIT extends ChaosCase {
           .findFirst()
           .orElseThrow();
 
+  private Namespace behind;
+
   @Override
   protected LabSetup setup() {
     return LabSetup.of(5, Needs.lab())
@@ -45,9 +50,23 @@ class TwoLinksChaosIT extends ChaosCase {
                     "behind", List.of(IP_BEHIND), "interfaces: [" + Network.BACK_CARD + "]"));
   }
 
+  @BeforeAll
+  void plugObserverBehind() {
+    behind = lab.network().attachBehind("behind", Plan.OBSERVER);
+  }
+
+  @Test
+  @Tag("long")
+  void aLinkMayLoseItsCarrierDuringARotation() {
+    keys.rotateAround(this::cutAndMendTheFirstLink);
+  }
+
   @Test
   void theIpsOfALinkWithoutCarrierMoveAndNoOthers() {
-    var behind = lab.network().attachBehind("behind", Plan.OBSERVER);
+    cutAndMendTheFirstLink();
+  }
+
+  private void cutAndMendTheFirstLink() {
     long plugged = System.nanoTime();
     try (Asker asker = new Asker(behind, Plan.macOf(Plan.OBSERVER), List.of(IP_BEHIND))) {
       // The observer's own port has just been plugged in.

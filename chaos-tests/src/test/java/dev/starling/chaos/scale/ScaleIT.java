@@ -2,6 +2,7 @@ package dev.starling.chaos.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.Keys;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.measure.Distribution;
@@ -56,6 +57,17 @@ class ScaleIT {
       allMoveInTime(cuts);
       assertThat(cuts).anySatisfy(each -> assertThat(each.peak()).isLessThan(PEAK_PER_SECOND));
       allMoveInTime(List.of(many.drain()));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aThousandServiceIpsMoveDuringARotation() {
+    LabSetup five = LabSetup.of(5, Needs.lab());
+    try (ManyIps many = new ManyIps(five, plan -> Ips.ofBothOwners(plan, 1_000))) {
+      new Keys(many.lab())
+          .rotateAround(
+              () -> allMoveInTime(List.of(many.powerOff(), many.powerOff(), many.powerOff())));
     }
   }
 
