@@ -99,15 +99,25 @@ public final class Bench implements AutoCloseable {
     }
   }
 
-  /** What each product takes when idle; then, with some minutes, what it does at full load. */
-  public void quietThenFullLoad(double loadMinutes) {
+  /**
+   * What each product takes when idle; then, with some minutes, what it does at full load.
+   *
+   * @param restMinutes from the start until the idle time: a JVM compiles for its first minutes
+   */
+  public void quietThenFullLoad(double restMinutes, double loadMinutes) {
     List<Bed> all = new ArrayList<>();
     try {
       for (Product product : products) {
         all.add(start(product));
       }
       all.forEach(Bed::hush);
-      say.accept(String.format(Locale.ROOT, "Idle: all products side by side, %d s", IDLE_SECONDS));
+      say.accept(
+          String.format(
+              Locale.ROOT,
+              "Idle: all products side by side, %d s after %.1f minutes of rest",
+              IDLE_SECONDS,
+              restMinutes));
+      Patience.pause(Math.round(restMinutes * 60_000));
       List<CostMeter> meters =
           IntStream.range(0, all.size())
               .mapToObj(i -> new CostMeter(all.get(i), products.get(i).name()))

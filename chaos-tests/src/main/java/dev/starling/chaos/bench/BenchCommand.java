@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     },
     footer = {"", "Exit code: 0 all measured, 1 the bench failed, 2 wrong options."})
 public final class BenchCommand implements Callable<Integer> {
-  private static final double LONGEST_LOAD_MINUTES = 60;
+  private static final double MINUTES_MAX = 60;
 
   @Option(
       names = "--runs",
@@ -57,6 +57,15 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "3..9",
       description = "On how many nodes (default: ${DEFAULT-VALUE}).")
   private int nodes;
+
+  @Option(
+      names = "--rest-minutes",
+      defaultValue = "2",
+      paramLabel = "M",
+      description =
+          "How long after their start the products count as idle, 60 at most"
+              + " (default: ${DEFAULT-VALUE}).")
+  private double restMinutes;
 
   @Option(
       names = "--load-minutes",
@@ -98,8 +107,10 @@ public final class BenchCommand implements Callable<Integer> {
       System.err.println("--nodes is from 3 to 9 and --runs at least 0; see bin/bench --help");
       return 2;
     }
-    if (loadMinutes < 0 || loadMinutes > LONGEST_LOAD_MINUTES) {
-      System.err.println("--load-minutes is from 0 to 60; see bin/bench --help");
+    if (Math.min(restMinutes, loadMinutes) < 0
+        || Math.max(restMinutes, loadMinutes) > MINUTES_MAX) {
+      System.err.println(
+          "--rest-minutes and --load-minutes are from 0 to 60; see bin/bench --help");
       return 2;
     }
     try {
@@ -133,7 +144,7 @@ public final class BenchCommand implements Callable<Integer> {
           save(bench.results());
           tellTime(round, (System.nanoTime() - start) / 1e9);
         }
-        bench.quietThenFullLoad(loadMinutes);
+        bench.quietThenFullLoad(restMinutes, loadMinutes);
       } finally {
         remove(hook);
         if (!interrupted) {

@@ -44,6 +44,8 @@ class BenchCommandTest {
         "--nodes=10",
         "--runs=-1",
         "--fault=flood",
+        "--rest-minutes=61",
+        "--rest-minutes=-1",
         "--load-minutes=61",
         "--load-minutes=-1",
         "--colour"
