@@ -114,7 +114,22 @@ final class EventQueue {
     return Collections.unmodifiableSortedMap(counts);
   }
 
+  /** The {@code kind} label of {@code starling_lost_total}: released, so not a class name. */
   private static String kind(Event event) {
-    return event.getClass().getSimpleName();
+    return switch (event) {
+      case Event.Configured _ -> "Configured";
+      case Event.ViewInstalled _ -> "ViewInstalled";
+      case Event.Suspected _ -> "Suspected";
+      case Event.Unsuspected _ -> "Unsuspected";
+      case Event.MessageReceived _ -> "MessageReceived";
+      case Event.OutsiderHeard _ -> "OutsiderHeard";
+      case Event.PermitChanged _ -> "PermitChanged";
+      case Event.LinkSeen _ -> "LinkSeen";
+      case Event.WitnessHeard _ -> "WitnessHeard";
+      case Event.ForeignClaim _ -> "ForeignClaim";
+      case Event.Announced _ -> "Announced";
+      case Event.DrainRequested _ -> "DrainRequested";
+      case Event.TimePassed _ -> "TimePassed";
+    };
   }
 }

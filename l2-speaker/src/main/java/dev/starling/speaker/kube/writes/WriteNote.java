@@ -1,7 +1,6 @@
 package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.kube.model.ObjectName;
-import java.util.Locale;
 
 /** Something about the writes that a person may want to read: told once, not for each attempt. */
 public sealed interface WriteNote {
@@ -44,10 +43,19 @@ public sealed interface WriteNote {
 
   /** The word for machines, as {@code writes-failing}. */
   default String event() {
-    return getClass()
-        .getSimpleName()
-        .replaceAll("(?<=[a-z])(?=[A-Z])", "-")
-        .toLowerCase(Locale.ROOT);
+    return switch (this) {
+      case WritesFailing _ -> "writes-failing";
+      case WritesWorking _ -> "writes-working";
+      case WritesForbidden _ -> "writes-forbidden";
+      case KindNotServed _ -> "kind-not-served";
+      case WritesAllowed _ -> "writes-allowed";
+      case WriteRefused _ -> "write-refused";
+      case OrphansSwept _ -> "orphans-swept";
+      case StatusDisturbed _ -> "status-disturbed";
+      case KeyRotated _ -> "key-rotated";
+      case KeyRotationOvertaken _ -> "key-rotation-overtaken";
+      case WriterEnded _ -> "writer-ended";
+    };
   }
 
   /** Whether a person ought to look. */
