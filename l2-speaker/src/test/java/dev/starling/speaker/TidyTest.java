@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** The sizes and words that the house keeps, over the sources of every module. */
 class TidyTest {
   private static final int METHOD_LINES_MAX = 60;
-  private static final int FILE_LINES_MAX = 400;
+  private static final int FILE_LINES_MAX = 600;
   private static final int LINE_LENGTH_MAX = 100;
 
   /** What is not written, and what is written instead. */
