@@ -20,6 +20,8 @@
     <module>election</module>
     <module>arp-ndp</module>
     <module>membership</module>
+    <module>speaker-core</module>
+    <module>kube</module>
     <module>l2-speaker</module>
     <module>chaos-tests</module>
   </modules>
@@ -56,6 +58,22 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>membership</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>speaker-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>speaker-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>kube</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
