@@ -88,7 +88,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.writer.KeySecretReader", "WriterFuzzTest"),
           Map.entry(SPEAKER + "kube.writer.Replies", "WriterFuzzTest"),
           Map.entry(SPEAKER + "kube.writes.KeyRotation", "WriterFuzzTest"),
-          Map.entry(SPEAKER + "loop.Gateways", "GatewaysFuzzTest"));
+          Map.entry(SPEAKER + "link.Gateways", "GatewaysFuzzTest"));
 
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
@@ -113,7 +113,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.Listing", "hands over to the readers of each kind"),
           Map.entry(SPEAKER + "kube.Reflector", "hands over to the readers of each kind"),
           Map.entry(SPEAKER + "kube.inputs.ApiObject", "holds what the readers have read"),
-          Map.entry(SPEAKER + "loop.ProcessStart", "the kernel's numbers of this process"),
+          Map.entry(SPEAKER + "jvm.ProcessStart", "the kernel's numbers of this process"),
           Map.entry(SPEAKER + "realtime.RealTime", "the kernel's numbers of threads"));
 
   /** A seed is read in each build, by people as well. */

@@ -5,6 +5,7 @@ import dev.starling.speaker.kube.inputs.CacheContent;
 import dev.starling.speaker.kube.inputs.CacheFault;
 import dev.starling.speaker.kube.inputs.SnapshotCodec;
 import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.store.HeapShare;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

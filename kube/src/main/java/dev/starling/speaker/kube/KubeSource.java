@@ -14,6 +14,8 @@ import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.SpeakerPod;
+import dev.starling.speaker.kube.store.HeapShare;
+import dev.starling.speaker.kube.store.ObjectStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,6 +26,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,13 +48,13 @@ public final class KubeSource implements AutoCloseable {
    * How much memory the objects of a kind may take. All kinds together have 36 of 64 parts of the
    * heap: 16 may be the nursery's (bin/starling), and the rest is for what is made of them.
    */
-  static final long SERVICES_BYTES = HeapShare.of64(12);
+  @Internal public static final long SERVICES_BYTES = HeapShare.of64(12);
 
-  static final long SLICES_BYTES = HeapShare.of64(6);
-  static final long NODES_BYTES = HeapShare.of64(9);
+  @Internal public static final long SLICES_BYTES = HeapShare.of64(6);
+  @Internal public static final long NODES_BYTES = HeapShare.of64(9);
 
   /** Each of the other three. */
-  static final long OTHERS_BYTES = HeapShare.of64(3);
+  @Internal public static final long OTHERS_BYTES = HeapShare.of64(3);
 
   /** After a snapshot was taken in, that often the time that it took passes before the next. */
   private static final int REST = 10;
@@ -240,7 +243,7 @@ public final class KubeSource implements AutoCloseable {
     }
     boolean due = false;
     for (ObjectStore<?> store : stores) {
-      due |= store.takeFresh();
+      due |= store.pollFresh();
     }
     return due;
   }

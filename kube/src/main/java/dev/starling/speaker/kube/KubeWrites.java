@@ -1,5 +1,7 @@
 package dev.starling.speaker.kube;
 
+import dev.starling.speaker.kube.store.KeySecretSink;
+import dev.starling.speaker.kube.store.StatusSink;
 import dev.starling.speaker.kube.writer.KeySecretReader;
 import dev.starling.speaker.kube.writer.KubeWriter;
 import dev.starling.speaker.kube.writer.RandomKey;

@@ -4,6 +4,7 @@ import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.SecretReader;
 import dev.starling.speaker.kube.inputs.SecretReader.KeyValue;
+import dev.starling.speaker.kube.store.ObjectSink;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

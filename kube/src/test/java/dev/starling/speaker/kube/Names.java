@@ -6,6 +6,7 @@ import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.store.ObjectSink;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * full, and counted otherwise, so that a storm of frames leaves room for what must not be lost. An
  * event of the latter kind that finds the queue full breaks an invariant.
  */
-final class EventQueue {
+@Internal
+public final class EventQueue {
   /** How many items wait at most. */
   static final int CAPACITY = 10_000;
 
@@ -31,13 +33,13 @@ final class EventQueue {
   private final Consumer<Throwable> broken;
 
   /** What waits: an event for the core, or a question about it. */
-  sealed interface Waiting {
+  public sealed interface Waiting {
     /** When it was put in. */
     long sinceNanos();
   }
 
   /** An event. */
-  record Happened(Event event, long sinceNanos) implements Waiting {}
+  public record Happened(Event event, long sinceNanos) implements Waiting {}
 
   /** A question; answered on the loop's thread. */
   record Asked(Runnable answer, long sinceNanos) implements Waiting {}
@@ -47,7 +49,7 @@ final class EventQueue {
    *
    * @param broken hears of an event that must not be lost and was
    */
-  EventQueue(LongSupplier clock, Consumer<Throwable> broken) {
+  public EventQueue(LongSupplier clock, Consumer<Throwable> broken) {
     this.clock = clock;
     this.broken = broken;
   }
@@ -56,7 +58,7 @@ final class EventQueue {
    * Adds an event that must not be lost. Of configurations only the last one waits, in the place of
    * the first: however often they change, they never fill the queue.
    */
-  void post(Event event) {
+  public void post(Event event) {
     if (event instanceof Event.Configured next
         && configured.getAndAccumulate(next, EventQueue::both) != null) {
       return;
@@ -75,12 +77,12 @@ final class EventQueue {
   }
 
   /** Adds an event that may be lost; says whether it was taken. */
-  boolean offer(Event event) {
+  public boolean offer(Event event) {
     return offer(new Happened(event, clock.getAsLong()), kind(event));
   }
 
   /** Adds a question; says whether it was taken. */
-  boolean ask(Runnable answer) {
+  public boolean ask(Runnable answer) {
     return offer(new Asked(answer, clock.getAsLong()), "Question");
   }
 
@@ -93,7 +95,7 @@ final class EventQueue {
   }
 
   /** Takes the next item; null if none has come within {@code waitNanos}. */
-  @Nullable Waiting poll(long waitNanos) throws InterruptedException {
+  public @Nullable Waiting poll(long waitNanos) throws InterruptedException {
     Waiting next = queue.poll(waitNanos, TimeUnit.NANOSECONDS);
     if (next instanceof Happened(Event.Configured first, long sinceNanos)) {
       Event.Configured latest = configured.getAndSet(null);
@@ -103,12 +105,12 @@ final class EventQueue {
   }
 
   /** How many items wait. */
-  int depth() {
+  public int depth() {
     return queue.size();
   }
 
   /** How many items of which kind were lost. */
-  SortedMap<String, Long> lost() {
+  public SortedMap<String, Long> lost() {
     SortedMap<String, Long> counts = new TreeMap<>();
     lost.forEach((kind, count) -> counts.put(kind, count.sum()));
     return Collections.unmodifiableSortedMap(counts);

@@ -1,6 +1,7 @@
 package dev.starling.speaker.loop;
 
 import java.util.function.LongSupplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Until when frames may be sent. Whoever is alone has a permit without an end, for there is nobody
@@ -8,7 +9,8 @@ import java.util.function.LongSupplier;
  * its capture answers what has piled up before the loop has looked. So that permit ends unless the
  * loop goes on turning.
  */
-final class FramePermit implements LongSupplier {
+@Internal
+public final class FramePermit implements LongSupplier {
   /** How long the loop may stand still: twice its longest rest. */
   static final long LONE_NANOS = 500_000_000L;
 
@@ -20,7 +22,7 @@ final class FramePermit implements LongSupplier {
    *
    * @param ofGroup until when the group permits it; {@link Long#MAX_VALUE} for always
    */
-  FramePermit(LongSupplier ofGroup, long nowNanos) {
+  public FramePermit(LongSupplier ofGroup, long nowNanos) {
     this.ofGroup = ofGroup;
     this.turnedNanos = nowNanos;
   }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * performs the effects in their order. Looks at the permit before each step, when it runs out
  * unless it is renewed, and every {@link #REST_NANOS} while it is not held.
  */
-final class Loop {
+@Internal
+public final class Loop {
   /** How long the loop rests without a permit: bounds how late a new one is noticed. */
   static final long REST_NANOS = 25_000_000;
 
@@ -31,7 +33,7 @@ final class Loop {
 
   private final EventQueue queue;
   private final Speaker core;
-  private final Performer performer;
+  private final EffectExecutor executor;
   private final LongSupplier clock;
   private final FramePermit permit;
   private final Consumer<Throwable> broken;
@@ -50,16 +52,16 @@ final class Loop {
    * @param permit the group's; it is told of each turn
    * @param broken hears of whatever is thrown in here, after which the loop has ended
    */
-  Loop(
+  public Loop(
       EventQueue queue,
       Speaker core,
-      Performer performer,
+      EffectExecutor executor,
       LongSupplier clock,
       FramePermit permit,
       Consumer<Throwable> broken) {
     this.queue = queue;
     this.core = core;
-    this.performer = performer;
+    this.executor = executor;
     this.clock = clock;
     this.permit = permit;
     this.broken = broken;
@@ -68,32 +70,32 @@ final class Loop {
     thread = Thread.ofPlatform().daemon().name("loop").unstarted(this::run);
   }
 
-  void start() {
+  public void start() {
     thread.start();
   }
 
   /** Ends the loop; no step begins after the one that may be under way. */
-  void stop() {
+  public void stop() {
     stopped = true;
   }
 
   /** Whether the speaker had settled at the last step. */
-  boolean isSettled() {
+  public boolean isSettled() {
     return settled;
   }
 
   /** Whether the speaker has settled, is confirmed by the others, and nothing waits for it. */
-  boolean isCalm() {
+  public boolean isCalm() {
     return settled && permitHeld && queue.depth() == 0;
   }
 
   /** How long the last item had waited. */
-  long lagNanos() {
+  public long lagNanos() {
     return lagNanos;
   }
 
   /** When the loop was last seen at work. */
-  long turnNanos() {
+  public long turnNanos() {
     return turnNanos;
   }
 
@@ -101,7 +103,7 @@ final class Loop {
    * The state between two steps. Where the loop does not answer within {@code patience} it is the
    * state that was asked for last: {@link SpeakerStatus#atNanos} tells.
    */
-  SpeakerStatus status(Duration patience) {
+  public SpeakerStatus status(Duration patience) {
     CompletableFuture<Supplier<SpeakerStatus>> answer = new CompletableFuture<>();
     if (queue.ask(() -> answerTo(answer))) {
       try {
@@ -118,12 +120,12 @@ final class Loop {
   }
 
   /** The state as it was asked for last. */
-  SpeakerStatus lastStatus() {
+  public SpeakerStatus lastStatus() {
     return lastStatus.get();
   }
 
   /** The state now, to be put into words later; for the loop's thread. */
-  Supplier<SpeakerStatus> captureNow() {
+  public Supplier<SpeakerStatus> captureNow() {
     Supplier<SpeakerStatus> captured = core.status(permit.ofGroupNanos(), clock.getAsLong());
     lastStatus = captured;
     return captured;
@@ -149,10 +151,10 @@ final class Loop {
   }
 
   /** Waits for one item, or for the next deadline, and deals with it. */
-  void turn() throws InterruptedException {
-    if (performer.hasAnnounced()) {
+  public void turn() throws InterruptedException {
+    if (executor.hasAnnounced()) {
       long began = clock.getAsLong();
-      step(new Event.Announced(), performer.takeAnnouncedNanos());
+      step(new Event.Announced(), executor.pollAnnouncedNanos());
       core.worked(clock.getAsLong() - began);
     }
     EventQueue.Waiting item = queue.poll(restNanos(clock.getAsLong()));
@@ -173,7 +175,7 @@ final class Loop {
       case EventQueue.Happened happened -> {
         step(happened.event(), now);
         if (happened.event() instanceof Event.ViewInstalled(View view)) {
-          performer.viewTaken(view);
+          executor.viewTaken(view);
           lookAtPermit(now);
         }
       }
@@ -196,8 +198,8 @@ final class Loop {
   }
 
   private void step(Event event, long now) {
-    performer.perform(core.step(event, now), now);
-    performer.owners(core.owners());
+    executor.execute(core.step(event, now), now);
+    executor.owners(core.owners());
     settled = core.isSettled();
   }
 

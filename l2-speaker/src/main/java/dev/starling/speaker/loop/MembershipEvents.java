@@ -5,12 +5,14 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.PeerMessage;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** What the membership tells, as events. An outsider repeats itself, so that may be lost. */
-final class MembershipEvents implements Membership.Listener {
+@Internal
+public final class MembershipEvents implements Membership.Listener {
   private final EventQueue queue;
 
-  MembershipEvents(EventQueue queue) {
+  public MembershipEvents(EventQueue queue) {
     this.queue = queue;
   }
 

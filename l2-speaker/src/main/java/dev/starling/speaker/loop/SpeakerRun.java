@@ -1,12 +1,19 @@
 package dev.starling.speaker.loop;
 
 import dev.starling.arpndp.link.Interfaces;
+import dev.starling.speaker.app.FatalErrorHandler;
+import dev.starling.speaker.app.RunningSpeaker;
+import dev.starling.speaker.app.Signals;
 import dev.starling.speaker.cli.ConfigText;
 import dev.starling.speaker.cli.SpeakerOptions;
 import dev.starling.speaker.cli.SpeakerProcess;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.jvm.ProcessStart;
+import dev.starling.speaker.jvm.WarmUps;
 import dev.starling.speaker.log.Logging;
+import dev.starling.speaker.source.ClusterConnection;
+import dev.starling.speaker.status.NoteReporter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -83,7 +90,7 @@ public final class SpeakerRun implements SpeakerProcess {
 
   private static boolean isReachable(FileSource.Outcome.Applied first) {
     KubernetesConfig kubernetes = first.config().kubernetes();
-    if (kubernetes == null || KubeEdge.access(kubernetes, System.getenv()) != null) {
+    if (kubernetes == null || ClusterConnection.access(kubernetes, System.getenv()) != null) {
       return true;
     }
     System.err.println(
@@ -105,18 +112,18 @@ public final class SpeakerRun implements SpeakerProcess {
         "starling {} of node {} started {} ms ago, reading {}",
         version,
         first.config().node(),
-        Narrator.millisSince(executed),
+        NoteReporter.millisSince(executed),
         source.name());
     handleSignals();
-    LastResort lastResort = new LastResort(Runtime.getRuntime()::halt);
+    FatalErrorHandler fatalErrors = new FatalErrorHandler(Runtime.getRuntime()::halt);
     // A thread that dies is a broken invariant: without its detector a speaker would look healthy.
-    Thread.setDefaultUncaughtExceptionHandler((_, cause) -> lastResort.accept(cause));
+    Thread.setDefaultUncaughtExceptionHandler((_, cause) -> fatalErrors.accept(cause));
     RunningSpeaker running =
         RunningSpeaker.start(
             source,
             first,
             new RunningSpeaker.Identity(version, executed),
-            lastResort,
+            fatalErrors,
             this::endForRestart);
     speaker = running;
     toEnd.await();

@@ -3,12 +3,14 @@ package dev.starling.speaker.loop;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Ends a speaker whose loop stands still, such as on a card that takes no frame any more. Its
  * membership goes on answering the others, who take it for well, and nobody has its IPs.
  */
-final class Watchdog implements AutoCloseable {
+@Internal
+public final class Watchdog implements AutoCloseable {
   /** As often it looks in vain, once a second. */
   static final int LOOKS = 10;
 
@@ -26,13 +28,13 @@ final class Watchdog implements AutoCloseable {
    * @param turnNanos when the loop has last turned
    * @param broken called once it has stood still for too long
    */
-  Watchdog(LongSupplier turnNanos, Consumer<Throwable> broken) {
+  public Watchdog(LongSupplier turnNanos, Consumer<Throwable> broken) {
     this.turnNanos = turnNanos;
     this.broken = broken;
   }
 
   /** Looks from now on, on a thread of its own. */
-  void start() {
+  public void start() {
     Thread.ofPlatform().daemon().name("watchdog").start(this::run);
   }
 

@@ -6,9 +6,9 @@ import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
 
 /** Configurations for tests. */
-final class Configs {
+public final class Configs {
   /** Node n1 of three, and one service of both families on eth0. */
-  static final String THREE =
+  public static final String THREE =
       """
       node: n1
       bind: 192.0.2.1
@@ -24,7 +24,7 @@ final class Configs {
 
   private Configs() {}
 
-  static SpeakerConfig of(String text) {
+  public static SpeakerConfig of(String text) {
     return switch (ConfigFile.parse(text, Surroundings.named("host"))) {
       case ConfigResult.Good(SpeakerConfig config) -> config;
       case ConfigResult.Bad bad -> throw new IllegalArgumentException(bad.toString());

@@ -16,6 +16,10 @@ import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.link.FakeOpener;
+import dev.starling.speaker.link.Intent;
+import dev.starling.speaker.link.PortTable;
+import dev.starling.speaker.link.Ports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,16 +45,16 @@ class LoopTest {
       new ScriptedMembership(self, new MembershipEvents(queue));
   private final FramePermit permit = new FramePermit(membership::permitUntilNanos, 0);
   private final PortTable table = new PortTable(this::now, permit);
-  private final Teller teller =
-      new Teller(
-          new Teller.Audience() {
+  private final NotificationDispatcher notifications =
+      new NotificationDispatcher(
+          new NotificationDispatcher.Listener() {
             @Override
-            public void hear(Note note, long nanos) {
+            public void onNote(Note note, long nanos) {
               notes.add(note);
             }
 
             @Override
-            public void quiet(long nanos) {}
+            public void onIdle(long nanos) {}
           });
   private boolean left;
   private long now;
@@ -59,7 +63,8 @@ class LoopTest {
       new Loop(
           queue,
           new Speaker(self, "n1", new Speaker.Patience(SETTLE_NANOS, 0), 1, 0),
-          new Performer(table, membership, teller, () -> left = true, owners::add, this::now),
+          new EffectExecutor(
+              table, membership, notifications, () -> left = true, owners::add, this::now),
           this::now,
           permit,
           broken::add);
@@ -67,7 +72,7 @@ class LoopTest {
       new Ports(
           table,
           queue,
-          new Ports.Outside(
+          new Ports.Host(
               this::now,
               opener,
               (link, ips, anew) -> {},
@@ -95,7 +100,7 @@ class LoopTest {
 
   @AfterEach
   void end() {
-    teller.close();
+    notifications.close();
     assertThat(broken).isEmpty();
   }
 
@@ -119,7 +124,7 @@ class LoopTest {
     turns(1);
     assertThat(link.takeSent()).isNotEmpty();
     turns(1);
-    teller.close();
+    notifications.close();
     assertThat(notes).filteredOn(Note.Failover.class::isInstance).isNotEmpty();
     FlightRecord flight =
         notes.stream()
@@ -207,7 +212,7 @@ class LoopTest {
     joinTwo();
     membership.receive(other, new byte[] {1, 2, 3}, now);
     turns(1);
-    teller.close();
+    notifications.close();
 
     assertThat(notes).contains(new Note.BadMessage("n2", "unreadable"));
   }

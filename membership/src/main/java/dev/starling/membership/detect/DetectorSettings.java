@@ -57,6 +57,6 @@ public record DetectorSettings(
 
   /** How long a silence is borne where processors are short; see {@link Detector#isStrained}. */
   public Duration strainedTimeout() {
-    return Duration.ofNanos(Strain.TIMEOUTS * timeoutNanos);
+    return Duration.ofNanos(StarvationDetector.TIMEOUTS * timeoutNanos);
   }
 }

@@ -27,7 +27,7 @@ final class Subjects {
 
   private final DetectorSettings settings;
   private final long timeoutNanos;
-  private final Strain strain;
+  private final StarvationDetector strain;
   private boolean pauseAhead;
   private final SortedMap<MemberId, Subject> probed = new TreeMap<>();
   private long highestProbe;
@@ -47,7 +47,7 @@ final class Subjects {
   Subjects(DetectorSettings settings) {
     this.settings = settings;
     timeoutNanos = settings.timeoutNanos();
-    strain = new Strain(settings);
+    strain = new StarvationDetector(settings);
   }
 
   /**
@@ -185,7 +185,7 @@ final class Subjects {
   long timeoutNanos(MemberId member) {
     Subject subject = probed.get(member);
     if (subject != null && !subject.roundTrips.isPrompt()) {
-      return Strain.TIMEOUTS * timeoutNanos;
+      return StarvationDetector.TIMEOUTS * timeoutNanos;
     }
     return strain.timeouts(member, subject != null && subject.isInterrupted()) * timeoutNanos;
   }

@@ -5,6 +5,7 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.detect.Effect;
 import dev.starling.membership.detect.Signal;
+import dev.starling.membership.jgroups.peers.Addresses;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Iterator;

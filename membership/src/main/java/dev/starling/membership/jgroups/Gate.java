@@ -6,6 +6,8 @@ import dev.starling.membership.MasterKey;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Rotation;
 import dev.starling.membership.Rotation.Heard;
+import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.Hosts;
 import dev.starling.membership.seal.Opened;
 import dev.starling.membership.seal.Opener;
 import dev.starling.membership.seal.Route;

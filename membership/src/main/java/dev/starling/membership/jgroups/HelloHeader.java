@@ -4,6 +4,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jgroups.Address;
 import org.jgroups.Header;
 import org.jgroups.PhysicalAddress;
@@ -35,7 +36,8 @@ public final class HelloHeader extends Header {
    * @param echoes whether {@code echo} means something
    * @param echo the number of the last hello that the sender has had from the receiver
    */
-  record Hello(
+  @Internal
+  public record Hello(
       ViewId view, int viewSize, PhysicalAddress address, long number, boolean echoes, long echo) {}
 
   /** What was said. */

@@ -1,5 +1,7 @@
 package dev.starling.membership.jgroups;
 
+import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.Hosts;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -6,6 +6,8 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Peer;
 import dev.starling.membership.detect.Detector;
+import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.Hosts;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.NavigableMap;
@@ -168,7 +170,7 @@ public final class JGroupsMembership implements Membership {
             transports.apply(gate, hosts),
             detector,
             new HostDiscovery(hosts),
-            new Healing(hosts, listener, seeker, detector::pace));
+            new PartitionMerger(hosts, listener, seeker, detector::pace));
     JChannel created = new JChannel(fresh.protocols(config));
     created.setName(config.node());
     created.setDiscardOwnMessages(true);
@@ -251,7 +253,7 @@ public final class JGroupsMembership implements Membership {
   public void hail() {
     ProtocolStack current = stack;
     if (current != null) {
-      current.healing().hail();
+      current.merger().hail();
     }
   }
 
@@ -281,7 +283,7 @@ public final class JGroupsMembership implements Membership {
             current == null ? 0 : current.detector().portsUnreachable(),
             current == null ? 0 : current.detector().suspicions(),
             current == null ? 0 : current.detector().suspicionsTakenBack(),
-            current == null ? 0 : current.healing().getNumMergeEvents()),
+            current == null ? 0 : current.merger().getNumMergeEvents()),
         gate.drops());
   }
 

@@ -14,7 +14,7 @@ record ProtocolStack(
     SealedTransport transport,
     DetectorProtocol detector,
     HostDiscovery discovery,
-    Healing healing) {
+    PartitionMerger merger) {
   private static final int SOCKET_BUFFER_BYTES = 200_000;
   private static final int THREADS_MAX = 100;
   private static final int STABLE_GOSSIP_MILLIS = 5000;
@@ -33,7 +33,7 @@ record ProtocolStack(
         transport,
         detector,
         discovery,
-        healing,
+        merger,
         reliable.multicasts(),
         reliable.unicasts(),
         new STABLE().setDesiredAverageGossip(STABLE_GOSSIP_MILLIS).setMaxBytes(STABLE_BYTES_MAX),

@@ -1,6 +1,8 @@
 package dev.starling.membership.jgroups;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.Hosts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.MulticastSocket;

@@ -5,6 +5,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.MembershipStatus.PeerState;
 import dev.starling.membership.Rotation;
+import dev.starling.membership.jgroups.peers.Hosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

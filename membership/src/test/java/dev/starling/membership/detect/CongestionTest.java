@@ -97,6 +97,6 @@ class CongestionTest {
   }
 
   private long millisUntilSuspected(MemberId dead) {
-    return StrainTest.millisUntilSuspected(net, dead);
+    return StarvationDetectorTest.millisUntilSuspected(net, dead);
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.membership.jgroups;
 
+import dev.starling.membership.jgroups.peers.Hosts;
 import java.util.Collection;
 import java.util.Set;
 import java.util.function.Consumer;

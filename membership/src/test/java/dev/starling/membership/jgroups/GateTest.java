@@ -8,6 +8,7 @@ import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Peer;
 import dev.starling.membership.detect.DetectorSettings;
+import dev.starling.membership.jgroups.peers.Hosts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

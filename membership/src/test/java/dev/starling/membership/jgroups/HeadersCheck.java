@@ -1,5 +1,6 @@
 package dev.starling.membership.jgroups;
 
+import dev.starling.membership.jgroups.peers.Addresses;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

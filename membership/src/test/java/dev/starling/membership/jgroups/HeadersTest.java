@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.detect.Signal;
+import dev.starling.membership.jgroups.peers.Addresses;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

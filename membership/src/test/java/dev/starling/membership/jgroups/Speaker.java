@@ -6,6 +6,8 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Peer;
 import dev.starling.membership.View;
+import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.Hosts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -80,7 +82,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
 
   /** As JGroups does with a view that it discards afterwards. */
   void announceViewThatNeverComes() {
-    protocol(Healing.class).down(new Event(Event.TMP_VIEW, protocol(GMS.class).view()));
+    protocol(PartitionMerger.class).down(new Event(Event.TMP_VIEW, protocol(GMS.class).view()));
   }
 
   List<Protocol> protocols() {

@@ -4,6 +4,7 @@ import dev.starling.election.Subnet;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * What a speaker tells the others of itself, and what they elect by.
@@ -19,7 +20,8 @@ public record Description(
     SortedSet<String> usableLinks,
     SortedSet<Subnet> lostSubnets) {
   /** A speaker of which nothing is known. */
-  static final Description UNKNOWN = new Description(false, false, new TreeSet<>());
+  @Internal
+  public static final Description UNKNOWN = new Description(false, false, new TreeSet<>());
 
   /** Copies the sets. */
   public Description {

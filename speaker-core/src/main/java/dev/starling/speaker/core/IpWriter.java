@@ -4,6 +4,8 @@ import dev.starling.election.Exclusion;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Ranking;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.ownership.OwnerTable;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -15,11 +17,11 @@ import java.util.TreeMap;
  */
 record IpWriter(
     String node,
-    Ownership.Outcome outcome,
+    OwnerTable.Outcome outcome,
     SortedMap<String, NodeFacts> facts,
     SortedMap<String, SortedSet<ServiceIp>> answers,
     SortedMap<ServiceIp, Silence> others,
-    Standing standing) {
+    QuorumStatus quorum) {
 
   /**
    * Each IP with its candidates and the reason of each exclusion, made when it is read: all at once
@@ -30,7 +32,8 @@ record IpWriter(
         List.copyOf(outcome.wanted().values()), wanted -> write(wanted, permitHeld, nowNanos));
   }
 
-  private SpeakerStatus.IpStatus write(Ownership.Wanted wanted, boolean permitHeld, long nowNanos) {
+  private SpeakerStatus.IpStatus write(
+      OwnerTable.Wanted wanted, boolean permitHeld, long nowNanos) {
     ServiceIp ip = wanted.ip();
     Ranking ranking = wanted.ranking(facts);
     SortedMap<String, String> excluded = new TreeMap<>();
@@ -50,7 +53,7 @@ record IpWriter(
         outcome.sinceMillis(ip, nowNanos));
   }
 
-  private static String word(Exclusion reason, String name, Ownership.Wanted wanted) {
+  private static String word(Exclusion reason, String name, OwnerTable.Wanted wanted) {
     return reason == Exclusion.NODE_NOT_LISTED
         ? wanted.service().why().getOrDefault(name, reason.name())
         : reason.name();
@@ -61,10 +64,10 @@ record IpWriter(
   }
 
   private Silence silence(
-      ServiceIp ip, Ownership.Wanted wanted, Ranking ranking, boolean permitHeld) {
-    Silence ofStanding = standing.silence(wanted.service().unique());
-    if (ofStanding != null) {
-      return ofStanding;
+      ServiceIp ip, OwnerTable.Wanted wanted, Ranking ranking, boolean permitHeld) {
+    Silence ofQuorum = quorum.silence(wanted.service().unique());
+    if (ofQuorum != null) {
+      return ofQuorum;
     }
     if (ranking.candidates().isEmpty()) {
       return ranking.excluded().containsValue(Exclusion.SETTLING)

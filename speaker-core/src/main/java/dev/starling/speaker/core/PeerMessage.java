@@ -40,7 +40,7 @@ public sealed interface PeerMessage {
   /**
    * This is what I am, from {@code sequence} on, said in {@code view}.
    *
-   * @param established whether the group has come into being already: see {@link Forming}
+   * @param established whether the group has finished forming
    * @param macs the hardware addresses that its claims come from
    */
   record Described(

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * What the configuration wants, as a whole.
@@ -41,7 +42,8 @@ public record Plan(SortedSet<String> expected, List<ServicePlan> services, Strin
   }
 
   /** The IPs that are elected by each key. Services that share an IP have one key. */
-  SortedMap<ServiceIp, SortedSet<ServiceIp>> ipsByKey() {
+  @Internal
+  public SortedMap<ServiceIp, SortedSet<ServiceIp>> ipsByKey() {
     SortedMap<ServiceIp, SortedSet<ServiceIp>> ips = new TreeMap<>();
     for (ServicePlan service : services) {
       if (service.key() != null) {

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,12 +49,14 @@ public record ServicePlan(
   }
 
   /** The IP that {@code ip} is elected by. */
-  ServiceIp keyOf(ServiceIp ip) {
+  @Internal
+  public ServiceIp keyOf(ServiceIp ip) {
     return key == null ? ip : key;
   }
 
   /** The names of the links that it is wanted on at {@code node}; empty if not at all. */
-  SortedSet<String> linksOf(String node) {
+  @Internal
+  public SortedSet<String> linksOf(String node) {
     Terms terms = eligibility.of(node);
     return terms == null ? Collections.emptySortedSet() : terms.links();
   }

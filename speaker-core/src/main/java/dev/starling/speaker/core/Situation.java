@@ -1,5 +1,8 @@
 package dev.starling.speaker.core;
 
+import dev.starling.speaker.core.cluster.DrainState;
+import dev.starling.speaker.core.cluster.QuorumStatus;
+
 /**
  * What the speaker as a whole is doing, in a word and in a few.
  *
@@ -12,8 +15,8 @@ package dev.starling.speaker.core;
  * @param doubts whether it is alone, and silent on the links that have a witness
  */
 record Situation(
-    Standing standing,
-    Departure departure,
+    QuorumStatus quorum,
+    DrainState drainState,
     boolean settled,
     boolean confirming,
     int unconfirmed,
@@ -23,7 +26,7 @@ record Situation(
     boolean replaced,
     int elsewhere) {
   SpeakerState state() {
-    if (departure.isDraining()) {
+    if (drainState.isDraining()) {
       return SpeakerState.DRAINING;
     }
     if (!settled || hailing || replaced) {
@@ -32,12 +35,10 @@ record Situation(
     if (!permitHeld) {
       return SpeakerState.LOCAL_STALL;
     }
-    if (standing.yields()) {
+    if (quorum.yields()) {
       return SpeakerState.YIELDING;
     }
-    return standing.isAlone() && !standing.witnessed()
-        ? SpeakerState.ISOLATED
-        : SpeakerState.ACTIVE;
+    return quorum.isAlone() && !quorum.witnessed() ? SpeakerState.ISOLATED : SpeakerState.ACTIVE;
   }
 
   String why() {
@@ -50,11 +51,11 @@ record Situation(
                   : confirming
                       ? "waiting for " + unconfirmed + " members to confirm"
                       : "waiting for the other expected speakers";
-      case ACTIVE -> standing.majority() ? "majority" : whyWithoutMajority();
+      case ACTIVE -> quorum.majority() ? "majority" : whyWithoutMajority();
       case YIELDING -> "a larger group was heard and is being joined";
       case ISOLATED -> "alone, and the witness does not answer";
       case LOCAL_STALL -> "not confirmed by enough observers lately";
-      case DRAINING -> departure.words();
+      case DRAINING -> drainState.describe();
     };
   }
 

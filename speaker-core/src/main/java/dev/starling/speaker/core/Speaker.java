@@ -4,6 +4,18 @@ import dev.starling.election.NodeFacts;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.cluster.DescriptionExchange;
+import dev.starling.speaker.core.cluster.DrainState;
+import dev.starling.speaker.core.cluster.IsolationDetector;
+import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.cluster.MergeHoldDown;
+import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.cluster.Settling;
+import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.ownership.OwnershipReconciler;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.ListeningClock;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,18 +58,18 @@ public final class Speaker {
   public record Patience(long settleNanos, long leaseNanos) {}
 
   private final String node;
-  private final Roster roster;
+  private final MemberTable memberTable;
   private final long keepNanos;
-  private final OwnDescription own = new OwnDescription();
-  private final Exchange exchange;
+  private final LocalMemberState own = new LocalMemberState();
+  private final DescriptionExchange exchange;
   private final Settling settling;
-  private final Yielding yielding = new Yielding();
-  private final Assurance assurance = new Assurance();
-  private final Departure departure = new Departure();
-  private final Holdings holdings;
+  private final MergeHoldDown holdDown = new MergeHoldDown();
+  private final IsolationDetector isolation = new IsolationDetector();
+  private final DrainState drainState = new DrainState();
+  private final OwnershipReconciler holdings;
   private final StateClock clock;
   private final ListeningClock listening = new ListeningClock();
-  private final Links links = new Links();
+  private final LinkTable links = new LinkTable();
 
   private @Nullable Plan plan;
   private @Nullable Owners owners;
@@ -76,10 +88,12 @@ public final class Speaker {
    */
   public Speaker(MemberId self, String node, Patience patience, long seed, long nowNanos) {
     this.node = node;
-    roster = new Roster(self, node);
-    exchange = new Exchange(self, roster, own);
+    memberTable = new MemberTable(self, node);
+    exchange = new DescriptionExchange(self, memberTable, own);
     settling = new Settling(patience.settleNanos());
-    holdings = new Holdings(node, seed, patience.leaseNanos(), roster::ownerOf, listening);
+    holdings =
+        new OwnershipReconciler(
+            node, seed, patience.leaseNanos(), memberTable::nodeWithMac, listening);
     // Half of a lease: whoever else comes to a majority waits for a whole one.
     keepNanos = Math.min(SPEAK_NANOS, patience.leaseNanos() / 2);
     clock = new StateClock(nowNanos);
@@ -100,14 +114,14 @@ public final class Speaker {
 
   /** When to step with {@link Event.TimePassed} at the latest; {@link Long#MAX_VALUE} for never. */
   public long nextDeadlineNanos() {
-    if (plan == null || roster.view() == null || departure.hasLeft()) {
+    if (plan == null || memberTable.view() == null || drainState.hasLeft()) {
       return Instants.NEVER;
     }
     long next = settling.deadlineNanos();
     next = Instants.earlier(next, own.deadlineNanos());
-    next = Instants.earlier(next, yielding.deadlineNanos());
-    next = Instants.earlier(next, listening.when(assurance.deadlineNanos()));
-    next = Instants.earlier(next, departure.deadlineNanos());
+    next = Instants.earlier(next, holdDown.deadlineNanos());
+    next = Instants.earlier(next, listening.when(isolation.deadlineNanos()));
+    next = Instants.earlier(next, drainState.deadlineNanos());
     if (holdings.waitsForDescriptions()) {
       next = Instants.earlier(next, viewNanos + DESCRIBE_NANOS);
     }
@@ -117,12 +131,12 @@ public final class Speaker {
     if (holdings.mustAskSoon()) {
       next = Instants.earlier(next, viewNanos + SPEAK_NANOS);
     }
-    return Instants.earlier(next, holdings.deadlineNanos(assurance.permitHeld()));
+    return Instants.earlier(next, holdings.deadlineNanos(isolation.permitHeld()));
   }
 
   /** Whether this speaker has settled: the readiness that a person or a probe asks for. */
   public boolean isSettled() {
-    return own.effective().settled() && !roster.isReplaced();
+    return own.effective().settled() && !memberTable.isReplaced();
   }
 
   /** Who owns what; another object after each step that changed it. Null before there is a plan. */
@@ -132,8 +146,8 @@ public final class Speaker {
 
   /** The whole state of this moment; put into words when it is asked for, on any thread. */
   public Supplier<SpeakerStatus> status(long permitUntilNanos, long nowNanos) {
-    var inputs = new StatusWriter.Inputs(standing(nowNanos), links, viewNanos, permitUntilNanos);
-    return new StatusWriter(node, roster, own, holdings).capture(clock, inputs, nowNanos);
+    var inputs = new StatusWriter.Inputs(quorum(nowNanos), links, viewNanos, permitUntilNanos);
+    return new StatusWriter(node, memberTable, own, holdings).capture(clock, inputs, nowNanos);
   }
 
   private void take(Event event, long nowNanos, StepEffects out) {
@@ -142,95 +156,95 @@ public final class Speaker {
       case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos, out);
       case Event.Suspected suspected -> suspected(suspected, nowNanos, out);
       case Event.Unsuspected(MemberId member) ->
-          holdings.succession().unsuspected(roster.nameOf(member));
+          holdings.fencing().unsuspected(memberTable.nameOf(member));
       case Event.MessageReceived(MemberId from, PeerMessage message) ->
           exchange.received(from, message, out);
       case Event.OutsiderHeard heard -> outsiderHeard(heard, nowNanos);
       case Event.PermitChanged(boolean held) -> permitChanged(held, nowNanos);
       case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos, out);
-      case Event.WitnessHeard _ -> assurance.witnessHeard(listening.at(nowNanos));
+      case Event.WitnessHeard _ -> isolation.witnessHeard(listening.at(nowNanos));
       case Event.ForeignClaim claim -> foreignClaim(claim, nowNanos, out);
       case Event.Announced _ -> holdings.announced(nowNanos, out);
-      case Event.DrainRequested _ -> departure.leave();
+      case Event.DrainRequested _ -> drainState.leave();
       case Event.TimePassed _ -> {}
     }
   }
 
   private void configured(Plan next, boolean asked, StepEffects out) {
     plan = next.equals(plan) ? plan : next;
-    roster.expect(next.expected());
+    memberTable.expect(next.expected());
     links.plan(next);
-    holdings.plan(next, roster.knownNodes(), links);
+    holdings.plan(next, memberTable.knownNodes(), links);
     var applied =
         new Note.ConfigurationApplied(
             next.services().size(), holdings.ownership().wanted().size(), next.expected());
     // A large cluster changes every second, and little of that is news to a person.
     if (asked || !applied.equals(lastApplied)) {
       lastApplied = applied;
-      out.tell(applied);
+      out.note(applied);
     }
   }
 
   private void viewInstalled(View view, long nowNanos, StepEffects out) {
-    List<MemberId> before = roster.members();
+    List<MemberId> before = memberTable.members();
     SortedMap<String, Description> leavers = new TreeMap<>();
     for (MemberId member : before) {
       if (!view.members().contains(member)) {
-        leavers.put(roster.nameOf(member), roster.descriptionOf(member));
+        leavers.put(memberTable.nameOf(member), memberTable.descriptionOf(member));
       }
     }
-    viewHadMajority = assurance.permitHeld() && standing(nowNanos).majority();
-    boolean mustSettle = roster.install(view);
+    viewHadMajority = isolation.permitHeld() && quorum(nowNanos).majority();
+    boolean mustSettle = memberTable.install(view);
     viewNanos = nowNanos;
-    assurance.viewInstalled(leavers.values().stream().allMatch(Description::draining));
-    yielding.viewInstalled();
+    isolation.viewInstalled(leavers.values().stream().allMatch(Description::draining));
+    holdDown.viewInstalled();
     settling.viewInstalled(nowNanos);
-    viewIsTrusted = assurance.permitHeld() && !view.isMerge();
+    viewIsTrusted = isolation.permitHeld() && !view.isMerge();
     if (mustSettle) {
       settling.begin(nowNanos);
       own.startOver();
-    } else if (!view.isMerge() && !assurance.permitHeld()) {
+    } else if (!view.isMerge() && !isolation.permitHeld()) {
       settling.doubt(nowNanos);
     }
-    boolean complete = plan != null && roster.covers(plan.expected());
-    holdings.viewInstalled(view, leavers, complete, roster.names(view.members()), nowNanos);
-    roster.notesOf(view, before, leavers.keySet()).forEach(out::tell);
+    boolean complete = plan != null && memberTable.covers(plan.expected());
+    holdings.viewInstalled(view, leavers, complete, memberTable.names(view.members()), nowNanos);
+    memberTable.notesOf(view, before, leavers.keySet()).forEach(out::note);
     viewIsNew = true;
   }
 
   private void permitChanged(boolean held, long nowNanos) {
-    if (held && !assurance.permitHeld()) {
+    if (held && !isolation.permitHeld()) {
       // Somebody who asked in the meantime was not answered, and may have claimed.
       holdings.announcer().announceAgain(nowNanos);
     }
-    assurance.permitChanged(held);
+    isolation.permitChanged(held);
   }
 
   private void suspected(Event.Suspected suspected, long nowNanos, StepEffects out) {
-    String name = roster.nameOf(suspected.member());
+    String name = memberTable.nameOf(suspected.member());
     long lastHeardNanos = suspected.lastHeardNanos();
-    assurance.suspected(listening.at(nowNanos));
-    holdings.flights().suspected(name, lastHeardNanos, nowNanos);
-    holdings.succession().suspected(name, suspected);
+    isolation.suspected(listening.at(nowNanos));
+    holdings.failovers().suspected(name, lastHeardNanos, nowNanos);
+    holdings.fencing().suspected(name, suspected);
     long silent = lastHeardNanos == 0 ? -1 : Instants.millisBetween(lastHeardNanos, nowNanos);
-    out.tell(new Note.Suspected(name, silent));
+    out.note(new Note.Suspected(name, silent));
   }
 
   private void outsiderHeard(Event.OutsiderHeard heard, long nowNanos) {
-    View view = roster.view();
+    View view = memberTable.view();
     if (view == null
-        || roster.nodeOf(heard.outsider().member()) == null
-        || roster.isPast(heard.outsider().view())) {
+        || memberTable.nodeOf(heard.outsider().member()) == null
+        || memberTable.isPast(heard.outsider().view())) {
       return;
     }
     settling.outsiderHeard();
-    boolean majority = standing(nowNanos).majority();
-    yielding.outsiderHeard(heard.outsider(), view, majority, nowNanos);
+    boolean majority = quorum(nowNanos).majority();
+    holdDown.outsiderHeard(heard.outsider(), view, majority, nowNanos);
   }
 
   private void linkSeen(LinkState link, long nowNanos, StepEffects out) {
     LinkState before = links.put(link);
-    boolean unnamed = !link.present() && plan != null && !links.areNamed(link.name());
+    boolean unnamed = !link.present() && plan != null && !links.isNamed(link.name());
     if (unnamed) {
       links.remove(link.name());
     }
@@ -239,21 +253,21 @@ public final class Speaker {
       return;
     }
     boolean hadNone = before != null && links.usable() == 1 && !before.usable();
-    if (link.usable() && hadNone && roster.view() != null) {
+    if (link.usable() && hadNone && memberTable.view() != null) {
       settling.begin(nowNanos);
     }
     if (link.usable() && before != null && before.usable() && link.isOtherWireThan(before)) {
       holdings.announcer().announceAgain(link.name(), nowNanos);
     }
-    out.tell(new Note.LinkChanged(link.name(), link.changeFrom(before), link.usable()));
+    out.note(new Note.LinkChanged(link.name(), link.changeFrom(before), link.usable()));
   }
 
   private void foreignClaim(Event.ForeignClaim claim, long nowNanos, StepEffects out) {
     LinkState link = links.get(claim.link());
-    if (link == null || links.have(claim.mac())) {
+    if (link == null || links.hasMac(claim.mac())) {
       return;
     }
-    MemberId member = roster.claimant(claim.mac());
+    MemberId member = memberTable.claimant(claim.mac());
     // Members do not tell the addresses of general links without one of their own.
     boolean members = claim.states() && (member != null || (link.general() && !link.addressed()));
     if (members) {
@@ -265,65 +279,68 @@ public final class Speaker {
     }
     boolean stays = !claim.states() || holdings.heard(claim, link, nowNanos);
     boolean wrong = !members || holdings.moves().isContested(claim.ip());
-    if (stays && wrong && assurance.permitHeld()) {
+    if (stays && wrong && isolation.permitHeld()) {
       holdings.defend(claim, nowNanos, out);
     }
   }
 
   private void advance(long nowNanos, StepEffects out) {
-    View view = roster.view();
-    if (departure.hasLeft()) {
+    View view = memberTable.view();
+    if (drainState.hasLeft()) {
       return;
     }
     if (plan == null || view == null) {
-      if (departure.isLeaving() && departure.leaveAtOnce()) {
+      if (drainState.isLeaving() && drainState.leaveAtOnce()) {
         out.leave();
       }
       return;
     }
-    yielding.update(nowNanos);
+    holdDown.update(nowNanos);
     assure(nowNanos, out);
     describe(plan, view, nowNanos, out);
     hold(plan, nowNanos, out);
-    if (own.tellBeside(holdings.isCutShort(), links.macs(), roster.others(), nowNanos)) {
+    if (own.updateAttributes(holdings.isCutShort(), links.macs(), memberTable.others(), nowNanos)) {
       sendDescription(view.id(), out);
     }
     finishDrain(nowNanos, out);
-    clock.permit(assurance.permitHeld(), own.effective().settled(), nowNanos).forEach(out::tell);
+    clock.permit(isolation.permitHeld(), own.effective().settled(), nowNanos).forEach(out::note);
     Situation now = situation(nowNanos);
-    clock.update(now.state(), now.why(), nowNanos).forEach(out::tell);
+    clock.update(now.state(), now.why(), nowNanos).forEach(out::note);
   }
 
   private void assure(long nowNanos, StepEffects out) {
-    var company =
-        new Assurance.Company(
-            standing(nowNanos).isAlone(),
-            roster.expectedMembers() == 2,
-            roster.isSomeoneDraining());
-    assurance.update(company, links.all(), listening.at(nowNanos)).forEach(out::send);
-    links.doubtWitnessed(assurance.doubtsWitnessedLinks());
+    var group =
+        new IsolationDetector.GroupState(
+            quorum(nowNanos).isAlone(),
+            memberTable.expectedMembers() == 2,
+            memberTable.isAnyPeerDraining());
+    isolation.update(group, links.all(), listening.at(nowNanos)).forEach(out::send);
+    links.doubtWitnessed(isolation.doubtsWitnessedLinks());
   }
 
   private void describe(Plan current, View view, long nowNanos, StepEffects out) {
     boolean complete =
-        knowsAll(nowNanos) && assurance.permitHeld() && roster.covers(current.expected());
-    boolean assured = assurance.witnessAnswers() || standing(nowNanos).majority();
+        knowsAll(nowNanos) && isolation.permitHeld() && memberTable.covers(current.expected());
+    boolean assured = isolation.witnessAnswers() || quorum(nowNanos).majority();
     settling.update(complete, assured, nowNanos);
-    departure.update(current.drain(), nowNanos);
+    drainState.update(current.drain(), nowNanos);
     Description wanted =
         new Description(
-            settling.isSettled(), departure.isDraining(), links.told(), links.lostSubnets());
-    boolean changed = own.describe(wanted, roster.others(), nowNanos);
+            settling.isSettled(),
+            drainState.isDraining(),
+            links.advertisedNames(),
+            links.lostSubnets());
+    boolean changed = own.describe(wanted, memberTable.others(), nowNanos);
     if (viewIsNew && !changed) {
-      own.tell(roster.others(), nowNanos);
+      own.restartConfirmation(memberTable.others(), nowNanos);
     }
     if (viewIsNew || changed) {
       sendDescription(view.id(), out);
-    } else if (own.takeRepetition(nowNanos)) {
-      exchange.sendAround(sendDescription(view.id(), out), out);
+    } else if (own.isRepeatDue(nowNanos)) {
+      exchange.relayToUnconfirmed(sendDescription(view.id(), out), out);
     }
     viewIsNew = false;
-    own.takeEffect(holdings.awaited(roster, own), nowNanos);
+    own.applyIfConfirmed(holdings.awaited(memberTable, own), nowNanos);
   }
 
   private PeerMessage.Described sendDescription(ViewId view, StepEffects out) {
@@ -334,51 +351,51 @@ public final class Speaker {
   }
 
   private boolean knowsAll(long nowNanos) {
-    return roster.knowsAll() || nowNanos - viewNanos >= DESCRIBE_NANOS;
+    return memberTable.knowsAll() || nowNanos - viewNanos >= DESCRIBE_NANOS;
   }
 
   private void hold(Plan current, long nowNanos, StepEffects out) {
-    SortedMap<String, NodeFacts> facts = roster.facts(own.effective());
-    if (roster.isReplaced()) {
+    SortedMap<String, NodeFacts> facts = memberTable.facts(own.effective());
+    if (memberTable.isReplaced()) {
       // What the others elect under our name is the younger speaker, and not us.
       facts.remove(node);
     }
     var moment =
-        new Holdings.Moment(
+        new OwnershipReconciler.Moment(
             facts,
-            roster.isEstablished(),
-            standing(nowNanos),
-            links.behind(own.effective().usableLinks()),
+            memberTable.isEstablished(),
+            quorum(nowNanos),
+            links.resolve(own.effective().usableLinks()),
             knowsAll(nowNanos),
-            assurance.permitHeld(),
+            isolation.permitHeld(),
             own.wanted().draining(),
-            assurance.isHailing());
+            isolation.isHailing());
     // What was claimed on other links meanwhile may be somebody else's on these.
-    List<String> back = links.takeBack(own.effective().usableLinks());
-    back.forEach(link -> holdings.wire().askAnew(holdings.ownership().wantedOn(node, link)));
+    List<String> back = links.pollRestored(own.effective().usableLinks());
+    back.forEach(link -> holdings.wire().probeAgain(holdings.ownership().wantedOn(node, link)));
     holdings.update(moment, nowNanos, out);
-    owners = holdings.owners(owners, current, roster, own.effective().settled());
+    owners = holdings.owners(owners, current, memberTable, own.effective().settled());
   }
 
   private void finishDrain(long nowNanos, StepEffects out) {
-    if (departure.isDraining() && own.effective().draining()) {
+    if (drainState.isDraining() && own.effective().draining()) {
       int unowned = holdings.ownership().unowned();
-      departure.handedOver(own.missing(), unowned, nowNanos).forEach(out::tell);
+      drainState.handedOver(own.missing(), unowned, nowNanos).forEach(out::note);
     }
-    if (departure.takeLeave(roster.others().isEmpty(), nowNanos)) {
+    if (drainState.leaveIfDue(memberTable.others().isEmpty(), nowNanos)) {
       out.leave();
     }
   }
 
-  private Standing standing(long nowNanos) {
+  private QuorumStatus quorum(long nowNanos) {
     int expected = plan == null ? 0 : plan.expected().size();
     long ageNanos = nowNanos - viewNanos;
-    return new Standing(
-        roster.expectedMembers(),
-        roster.confirmedMembers(),
+    return new QuorumStatus(
+        memberTable.expectedMembers(),
+        memberTable.confirmedMembers(),
         expected,
-        assurance.isAssured(),
-        yielding.isSilent(nowNanos),
+        isolation.mayClaimAlone(),
+        holdDown.isSilent(nowNanos),
         viewIsTrusted && ageNanos < keepNanos,
         (viewIsTrusted || viewHadMajority) && ageNanos < SPEAK_NANOS,
         own.isUnheard());
@@ -386,15 +403,15 @@ public final class Speaker {
 
   private Situation situation(long nowNanos) {
     return new Situation(
-        standing(nowNanos),
-        departure,
+        quorum(nowNanos),
+        drainState,
         own.effective().settled(),
         settling.isSettled(),
         own.unconfirmed(),
-        assurance.permitHeld(),
-        assurance.isHailing(),
-        assurance.doubtsWitnessedLinks(),
-        roster.isReplaced(),
+        isolation.permitHeld(),
+        isolation.isHailing(),
+        isolation.doubtsWitnessedLinks(),
+        memberTable.isReplaced(),
         holdings.wire().held());
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.core;
 
+import dev.starling.speaker.core.time.Instants;
 import java.util.List;
 
 /** The speaker's state as one word, and since when; and the same for the permit. */

@@ -2,6 +2,12 @@ package dev.starling.speaker.core;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
+import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.ownership.OwnershipReconciler;
+import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -10,19 +16,20 @@ import org.jspecify.annotations.Nullable;
 /** Puts the speaker's state into the form that people and machines read. */
 final class StatusWriter {
   private final String node;
-  private final Roster roster;
-  private final OwnDescription own;
-  private final Holdings holdings;
+  private final MemberTable memberTable;
+  private final LocalMemberState own;
+  private final OwnershipReconciler holdings;
 
-  StatusWriter(String node, Roster roster, OwnDescription own, Holdings holdings) {
+  StatusWriter(
+      String node, MemberTable memberTable, LocalMemberState own, OwnershipReconciler holdings) {
     this.node = node;
-    this.roster = roster;
+    this.memberTable = memberTable;
     this.own = own;
     this.holdings = holdings;
   }
 
   /** What the parts above do not hold. */
-  record Inputs(Standing standing, Links links, long viewNanos, long permitUntilNanos) {}
+  record Inputs(QuorumStatus quorum, LinkTable links, long viewNanos, long permitUntilNanos) {}
 
   /**
    * The state of this moment. What costs time, the ranking of each IP, is done by whoever asks for
@@ -39,41 +46,41 @@ final class StatusWriter {
             clock.state(),
             clock.ageMillis(nowNanos),
             clock.why(),
-            in.standing().majority(),
-            in.standing().expected(),
-            in.standing().witnessed(),
+            in.quorum().majority(),
+            in.quorum().expected(),
+            in.quorum().witnessed(),
             new SpeakerStatus.PermitStatus(held, endless ? -1 : Math.max(0, left)),
             view(in.viewNanos(), nowNanos),
             links(in.links()),
             List.of(),
-            holdings.flights().last());
+            holdings.failovers().last());
     IpWriter ips =
         new IpWriter(
             node,
             holdings.ownership().outcome(),
-            roster.facts(own.effective()),
+            memberTable.facts(own.effective()),
             holdings.announcer().answers(),
             holdings.silences(),
-            in.standing());
+            in.quorum());
     return () -> head.with(ips.write(held, nowNanos));
   }
 
   private SpeakerStatus.@Nullable ViewStatus view(long viewNanos, long nowNanos) {
-    View view = roster.view();
+    View view = memberTable.view();
     if (view == null) {
       return null;
     }
     List<SpeakerStatus.MemberStatus> members = new ArrayList<>();
     for (MemberId member : view.members()) {
-      String name = roster.nameOf(member);
-      boolean self = roster.isSelf(member);
-      Description of = self ? own.wanted() : roster.descriptionOf(member);
+      String name = memberTable.nameOf(member);
+      boolean self = memberTable.isSelf(member);
+      Description of = self ? own.wanted() : memberTable.descriptionOf(member);
       members.add(
           new SpeakerStatus.MemberStatus(
               name,
               member.toString(),
               self,
-              self || roster.knows(member),
+              self || memberTable.knows(member),
               of.settled(),
               of.draining(),
               of.usableLinks()));
@@ -82,7 +89,7 @@ final class StatusWriter {
         view.id().toString(), Instants.millisBetween(viewNanos, nowNanos), members);
   }
 
-  private static List<SpeakerStatus.LinkStatus> links(Links links) {
+  private static List<SpeakerStatus.LinkStatus> links(LinkTable links) {
     return links.all().stream()
         .map(
             link ->

@@ -2,21 +2,23 @@ package dev.starling.speaker.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The effects of one step in the order in which they go out: first what is answered and announced,
  * then messages, then words. A confirmation is a message, so it follows what it confirms.
  */
-final class StepEffects {
+@Internal
+public final class StepEffects {
   private final List<Effect> frames = new ArrayList<>();
   private final List<Effect> messages = new ArrayList<>();
   private final List<Effect> words = new ArrayList<>();
 
-  void frame(Effect effect) {
+  public void frame(Effect effect) {
     frames.add(effect);
   }
 
-  void send(Effect effect) {
+  public void send(Effect effect) {
     messages.add(effect);
   }
 
@@ -24,7 +26,7 @@ final class StepEffects {
     messages.addFirst(effect);
   }
 
-  void tell(Note note) {
+  public void note(Note note) {
     words.add(new Effect.Tell(note));
   }
 
@@ -32,7 +34,7 @@ final class StepEffects {
     words.add(new Effect.Leave());
   }
 
-  List<Effect> all() {
+  public List<Effect> all() {
     List<Effect> all = new ArrayList<>(frames);
     all.addAll(messages);
     all.addAll(words);

@@ -10,6 +10,7 @@ import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.ownership.OwnerTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,13 +20,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Members, views, links, IPs and services in short. */
-final class Cast {
+public final class Cast {
   /** One millisecond. */
-  static final long MILLI_NANOS = 1_000_000;
+  public static final long MILLI_NANOS = 1_000_000;
 
-  static final String ETH0 = "eth0";
-  static final Subnet LAN = new Subnet(ServiceIp.of("10.0.0.0"), 16);
-  static final Description GOOD = new Description(true, false, setOf(ETH0));
+  public static final String ETH0 = "eth0";
+  public static final Subnet LAN = new Subnet(ServiceIp.of("10.0.0.0"), 16);
+  public static final Description GOOD = new Description(true, false, setOf(ETH0));
 
   /** What frames of the other members come from. */
   static final String MEMBERS_MAC = "02:00:00:00:00:0b";
@@ -34,11 +35,11 @@ final class Cast {
       new TreeSet<>(List.of(MacAddress.parse(MEMBERS_MAC).orElseThrow()));
 
   /** Says yes to everything. */
-  static final Ownership.Gate OPEN = (ip, owner, previous, claimable) -> true;
+  public static final OwnerTable.Gate OPEN = (ip, owner, previous, claimable) -> true;
 
   private Cast() {}
 
-  static SortedSet<String> setOf(String... names) {
+  public static SortedSet<String> setOf(String... names) {
     return new TreeSet<>(Arrays.asList(names));
   }
 
@@ -54,30 +55,30 @@ final class Cast {
   }
 
   /** The first life on that node. */
-  static MemberId member(String node) {
+  public static MemberId member(String node) {
     return MemberId.of(node, 7L << 32);
   }
 
-  static List<MemberId> members(String... nodes) {
+  public static List<MemberId> members(String... nodes) {
     return Arrays.stream(nodes).map(Cast::member).toList();
   }
 
   /** The members of {@code nodes}, made by the first of them. */
-  static View view(long sequence, String... nodes) {
+  public static View view(long sequence, String... nodes) {
     return viewOf(sequence, members(nodes), List.of());
   }
 
-  static View viewOf(long sequence, List<MemberId> members, List<List<MemberId>> subgroups) {
+  public static View viewOf(long sequence, List<MemberId> members, List<List<MemberId>> subgroups) {
     return new View(new ViewId(members.getFirst(), sequence), members, subgroups);
   }
 
-  static LinkState link(String name, boolean usable, boolean witness) {
+  public static LinkState link(String name, boolean usable, boolean witness) {
     return new LinkState(
         name, true, usable, usable, usable, "02:00:00:00:00:01", 2, witness, 0, false, List.of());
   }
 
   /** An IPv4 address for which the election prefers {@code order}, in this order. */
-  static ServiceIp ipOf(String... order) {
+  public static ServiceIp ipOf(String... order) {
     return ipsOf(1, order).first();
   }
 
@@ -93,21 +94,21 @@ final class Cast {
     return ips;
   }
 
-  static ServicePlan service(boolean unique, ServiceIp... ips) {
+  public static ServicePlan service(boolean unique, ServiceIp... ips) {
     return serviceOn(setOf(ETH0), unique, ips);
   }
 
-  static ServicePlan serviceOn(SortedSet<String> links, boolean unique, ServiceIp... ips) {
+  public static ServicePlan serviceOn(SortedSet<String> links, boolean unique, ServiceIp... ips) {
     return ServicePlan.alike(
         unique ? "lock" : "web", new TreeSet<>(Arrays.asList(ips)), links, null, unique);
   }
 
-  static Plan plan(SortedSet<String> expected, ServicePlan... services) {
+  public static Plan plan(SortedSet<String> expected, ServicePlan... services) {
     return new Plan(expected, List.of(services));
   }
 
   /** That all of {@code nodes} are members, settled and usable. */
-  static SortedMap<String, NodeFacts> facts(String... nodes) {
+  public static SortedMap<String, NodeFacts> facts(String... nodes) {
     SortedMap<String, NodeFacts> facts = new TreeMap<>();
     for (String node : nodes) {
       facts.put(node, new NodeFacts(node, true, true, false, setOf(ETH0)));
@@ -115,7 +116,7 @@ final class Cast {
     return facts;
   }
 
-  static PeerMessage.Described said(long sequence, View view, Description description) {
+  public static PeerMessage.Described said(long sequence, View view, Description description) {
     return new PeerMessage.Described(sequence, view.id(), description, true, MACS);
   }
 }

@@ -9,6 +9,7 @@ import static dev.starling.speaker.core.Cast.member;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
+import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /** One speaker, on the node a, moved by hand: each call is one step, {@link #last} its effects. */
-final class Hand {
+public final class Hand {
   static final long SETTLE_NANOS = 1000 * MILLI_NANOS;
   static final long LEASE_NANOS = 200 * MILLI_NANOS;
 
@@ -39,7 +40,7 @@ final class Hand {
   }
 
   /** Settled in a view of {@code nodes}, all of them known, on one link with a witness. */
-  static Hand settled(Plan plan, String... nodes) {
+  public static Hand settled(Plan plan, String... nodes) {
     var hand = new Hand(0);
     hand.step(new Event.Configured(plan));
     hand.step(new Event.LinkSeen(link(ETH0, true, true)));
@@ -52,7 +53,7 @@ final class Hand {
     return hand;
   }
 
-  List<Effect> step(Event event) {
+  public List<Effect> step(Event event) {
     last = speaker.step(event, nowNanos);
     for (Effect effect : last) {
       if (effect instanceof Effect.Publish(var next)) {
@@ -116,14 +117,14 @@ final class Hand {
   }
 
   /** Every other node's member confirms the description that was broadcast last. */
-  void confirmAll() {
+  public void confirmAll() {
     for (String node : List.of("b", "c", "d", "e")) {
       receive(member(node), new PeerMessage.Applied(told));
     }
   }
 
   /** What is answered for on the first link. */
-  SortedSet<ServiceIp> answered() {
+  public SortedSet<ServiceIp> answered() {
     return answers.getOrDefault(ETH0, Collections.emptySortedSet());
   }
 
@@ -143,7 +144,7 @@ final class Hand {
     return last.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  SpeakerStatus status() {
+  public SpeakerStatus status() {
     return speaker.status(Long.MAX_VALUE, nowNanos).get();
   }
 }

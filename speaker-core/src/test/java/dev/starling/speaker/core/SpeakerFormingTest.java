@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
+import dev.starling.speaker.core.ownership.BootstrapBarrier;
 import org.junit.jupiter.api.Test;
 
 /** The speaker on node a settles while b and c are only just starting. */
@@ -34,7 +35,7 @@ class SpeakerFormingTest {
         .extracting(SpeakerStatus.IpStatus::silence)
         .containsExactly(Silence.SETTLING);
 
-    hand.runMillis(Forming.LIMIT_NANOS / MILLI_NANOS);
+    hand.runMillis(BootstrapBarrier.LIMIT_NANOS / MILLI_NANOS);
     assertThat(hand.answered()).containsExactlyInAnyOrder(OURS, THEIRS);
   }
 
@@ -54,7 +55,7 @@ class SpeakerFormingTest {
   void whoeverJoinedMeanwhileIsToldThatTheGroupAnswersNow() {
     Hand hand = settledWith(STARTING, false);
     long before = hand.told();
-    hand.runMillis(Forming.LIMIT_NANOS / MILLI_NANOS);
+    hand.runMillis(BootstrapBarrier.LIMIT_NANOS / MILLI_NANOS);
     assertThat(hand.told()).as("said anew, or it would be passed over").isEqualTo(before + 1);
   }
 

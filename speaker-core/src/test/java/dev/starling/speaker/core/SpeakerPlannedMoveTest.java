@@ -11,6 +11,7 @@ import static dev.starling.speaker.core.Cast.setOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.l2.PlannedMoves;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;

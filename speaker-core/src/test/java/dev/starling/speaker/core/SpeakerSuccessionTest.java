@@ -111,12 +111,12 @@ class SpeakerSuccessionTest {
   @Test
   void whatALivingMemberHandsOverIsNotWaitedFor() {
     ServiceIp of = ipOf("c", "a", "b");
-    Hand heir = Hand.settled(plan(setOf("a", "b", "c"), service(true, of)), "a", "b", "c");
+    Hand successor = Hand.settled(plan(setOf("a", "b", "c"), service(true, of)), "a", "b", "c");
     View without = view(2, "a", "c");
-    heir.step(new Event.ViewInstalled(without));
-    heir.describeAll(without);
-    heir.describe(member("c"), without, new Description(true, true, setOf("eth0")));
-    assertThat(heir.answered()).containsExactly(of);
+    successor.step(new Event.ViewInstalled(without));
+    successor.describeAll(without);
+    successor.describe(member("c"), without, new Description(true, true, setOf("eth0")));
+    assertThat(successor.answered()).containsExactly(of);
   }
 
   @Test

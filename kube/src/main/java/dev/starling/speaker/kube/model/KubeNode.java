@@ -3,6 +3,7 @@ package dev.starling.speaker.kube.model;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * What is kept of a Node.
@@ -44,7 +45,8 @@ public record KubeNode(
    * @param text as the API spells it
    */
   public record Address(String type, String text) {
-    boolean isInternal() {
+    @Internal
+    public boolean isInternal() {
       return type.equals(INTERNAL_IP);
     }
   }

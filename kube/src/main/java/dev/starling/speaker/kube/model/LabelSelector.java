@@ -1,7 +1,9 @@
 package dev.starling.speaker.kube.model;
 
+import dev.starling.speaker.kube.model.rules.LabelSyntax;
 import java.util.List;
 import java.util.SortedMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +102,8 @@ public record LabelSelector(
   }
 
   /** Whether it chooses an object with these labels; it must have no {@link #fault}. */
-  boolean matches(SortedMap<String, String> labels) {
+  @Internal
+  public boolean matches(SortedMap<String, String> labels) {
     for (var label : matchLabels.entrySet()) {
       if (!label.getValue().equals(labels.get(label.getKey()))) {
         return false;

@@ -1,5 +1,7 @@
 package dev.starling.speaker.kube.model;
 
+import org.jetbrains.annotations.ApiStatus.Internal;
+
 /** How much of each is taken. What is beyond is told as a fault or as a reason, and left out. */
 public final class Limits {
   /** Different IPs of all announced Services together; the oldest Services have theirs first. */
@@ -41,10 +43,10 @@ public final class Limits {
   /** Faults that are told. */
   public static final int FAULTS = 1_000;
 
-  static final int NAME_LENGTH = 253;
+  @Internal public static final int NAME_LENGTH = 253;
   static final int NAMESPACE_LENGTH = 63;
-  static final int INTERFACE_NAME_BYTES = 15;
-  static final int WEIGHT = 100;
+  @Internal public static final int INTERFACE_NAME_BYTES = 15;
+  @Internal public static final int WEIGHT = 100;
 
   private Limits() {}
 }

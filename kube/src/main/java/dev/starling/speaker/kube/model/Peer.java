@@ -1,6 +1,7 @@
 package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,8 @@ public record Peer(String node, @Nullable ServiceIp ipv4, @Nullable ServiceIp ip
   }
 
   /** The same at {@code host}, as far as its family goes. */
-  Peer at(ServiceIp host) {
+  @Internal
+  public Peer at(ServiceIp host) {
     return host.isIpv6() ? new Peer(node, ipv4, host) : new Peer(node, host, ipv6);
   }
 }

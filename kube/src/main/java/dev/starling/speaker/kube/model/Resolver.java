@@ -2,11 +2,18 @@ package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.kube.model.ObjectFault.Kind;
-import dev.starling.speaker.kube.model.Pools.Pool;
-import dev.starling.speaker.kube.model.Reach.KnownNode;
 import dev.starling.speaker.kube.model.Snapshot.MetalLb;
 import dev.starling.speaker.kube.model.Verdict.Announced;
 import dev.starling.speaker.kube.model.Verdict.Withheld;
+import dev.starling.speaker.kube.model.rules.AppliedAdvertisement;
+import dev.starling.speaker.kube.model.rules.Endpoints;
+import dev.starling.speaker.kube.model.rules.Faults;
+import dev.starling.speaker.kube.model.rules.Peers;
+import dev.starling.speaker.kube.model.rules.Pools;
+import dev.starling.speaker.kube.model.rules.Pools.Pool;
+import dev.starling.speaker.kube.model.rules.ServiceScope;
+import dev.starling.speaker.kube.model.rules.ServiceScope.KnownNode;
+import dev.starling.speaker.kube.model.rules.SharedIps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -47,14 +54,14 @@ public final class Resolver {
   private final @Nullable String self;
   private final Faults faults = new Faults();
   private final Pools pools;
-  private final List<Advertised> advertisements;
+  private final List<AppliedAdvertisement> advertisements;
   private final Endpoints endpoints;
   private final SortedMap<String, KnownNode> nodes;
   private final List<Peer> peers;
   private final SortedSet<ServiceIp> hosts = new TreeSet<>();
-  private final Map<String, List<Advertised>> adsByPool = new HashMap<>();
-  private final Map<List<String>, Reach> reachByAds = new HashMap<>();
-  private final Map<LocalReach, Reach> localReaches = new HashMap<>();
+  private final Map<String, List<AppliedAdvertisement>> adsByPool = new HashMap<>();
+  private final Map<List<String>, ServiceScope> reachByAds = new HashMap<>();
+  private final Map<LocalReach, ServiceScope> localReaches = new HashMap<>();
   private final SortedMap<ServiceIp, KubeService> holders = new TreeMap<>();
   private final Set<ServiceIp> announcedIps = new HashSet<>();
   private @Nullable NodeExclusion ownExclusion;
@@ -73,7 +80,7 @@ public final class Resolver {
                 Kind.ADVERTISEMENT,
                 "")
             .stream()
-            .map(ad -> Advertised.of(ad, known, faults))
+            .map(ad -> AppliedAdvertisement.of(ad, known, faults))
             .toList();
     for (Pool pool : pools.all()) {
       adsByPool.put(
@@ -223,7 +230,7 @@ public final class Resolver {
     if (!endpoints.areServable(service.name())) {
       return withheld(WithheldReason.NO_SERVABLE_ENDPOINT, "");
     }
-    List<Advertised> ads =
+    List<AppliedAdvertisement> ads =
         adsByPool.getOrDefault(pool.name(), List.of()).stream()
             .filter(ad -> ad.services().matches(service.labels()))
             .toList();
@@ -231,7 +238,7 @@ public final class Resolver {
         && ads.stream().anyMatch(ad -> !ad.services().unconstrained())) {
       return withheld(WithheldReason.SHARED_IP_WITH_SERVICE_SELECTOR, "");
     }
-    Reach reach = reachOf(service, ads);
+    ServiceScope reach = reachOf(service, ads);
     if (!reach.selectsNode()) {
       return new Withheld(WithheldReason.NO_MATCHING_ADVERTISEMENT, "", reach.excluded());
     }
@@ -248,9 +255,9 @@ public final class Resolver {
   }
 
   /** One for all Services that are alike: there are many, and each has a map of all nodes. */
-  private Reach reachOf(KubeService service, List<Advertised> ads) {
+  private ServiceScope reachOf(KubeService service, List<AppliedAdvertisement> ads) {
     List<String> names = ads.stream().map(ad -> ad.object().name()).toList();
-    Reach reach = reachByAds.computeIfAbsent(names, _ -> Reach.of(ads, nodes));
+    ServiceScope reach = reachByAds.computeIfAbsent(names, _ -> ServiceScope.of(ads, nodes));
     if (!service.isLocal() || !reach.selectsNode()) {
       return reach;
     }

@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +34,14 @@ public record SpeakerPod(
     return node != null && !isOver();
   }
 
-  boolean isOver() {
+  @Internal
+  public boolean isOver() {
     return phase.equals("Failed") || phase.equals("Succeeded");
   }
 
   /** All that is told of the node's addresses. */
-  List<String> addresses() {
+  @Internal
+  public List<String> addresses() {
     List<String> all = new ArrayList<>();
     if (hostIp != null) {
       all.add(hostIp);

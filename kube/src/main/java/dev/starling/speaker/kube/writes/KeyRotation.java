@@ -1,5 +1,6 @@
 package dev.starling.speaker.kube.writes;
 
+import dev.starling.speaker.core.time.Instants;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,7 +125,7 @@ public final class KeyRotation {
     if (secret.resourceVersion().equals(triedVersion)) {
       return Verdict.WRITTEN;
     }
-    return Times.millisBetween(quietSinceNanos, nowNanos) < QUIET_MILLIS
+    return Instants.millisBetween(quietSinceNanos, nowNanos) < QUIET_MILLIS
         ? Verdict.UNQUIET
         : Verdict.ROTATE;
   }

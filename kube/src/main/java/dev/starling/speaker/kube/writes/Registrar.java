@@ -1,6 +1,12 @@
 package dev.starling.speaker.kube.writes;
 
+import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.writes.state.Outbox;
+import dev.starling.speaker.kube.writes.state.RetryBackoff;
+import dev.starling.speaker.kube.writes.state.ServiceEvents;
+import dev.starling.speaker.kube.writes.state.Statuses;
+import dev.starling.speaker.kube.writes.state.TokenBucket;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +37,7 @@ public final class Registrar {
   private final WriterRules rules;
   private final long startNanos;
   private final Outbox outbox;
-  private final Patience patience;
+  private final RetryBackoff patience;
   private final TokenBucket rate;
   private final Statuses statuses;
   private final ServiceEvents events;
@@ -54,7 +60,7 @@ public final class Registrar {
     startNanos = nowNanos;
     statusesAwaited = rules.status();
     outbox = new Outbox(Outbox.WRITES_MAX);
-    patience = new Patience(seed);
+    patience = new RetryBackoff(seed);
     rate = new TokenBucket(BURST, WRITE_MILLIS, nowNanos);
     statuses = new Statuses(rules.node(), outbox, notes::add, nowNanos);
     events = new ServiceEvents(rules.node(), outbox, seed + 1, nowNanos);
@@ -162,8 +168,8 @@ public final class Registrar {
     wall = wallTime;
     tick(nowNanos);
     for (WriteKind kind : WriteKind.values()) {
-      while (Times.hasCome(readyNanos(kind, nowNanos), nowNanos)) {
-        Outbox.Entry entry = outbox.take(kind, nowNanos);
+      while (Instants.hasCome(readyNanos(kind, nowNanos), nowNanos)) {
+        Outbox.Entry entry = outbox.poll(kind, nowNanos);
         if (entry == null) {
           break;
         }
@@ -205,14 +211,14 @@ public final class Registrar {
 
   /** When {@link #next} is to be asked again, if nothing becomes known before. */
   public long dueNanos(long nowNanos) {
-    long due = rules.status() ? statuses.dueNanos() : Times.NEVER;
+    long due = rules.status() ? statuses.dueNanos() : Instants.NEVER;
     if (rotation != null) {
-      due = Times.earlier(due, Times.after(nowNanos, ROTATION_LOOK_MILLIS));
+      due = Instants.earlier(due, Instants.after(nowNanos, ROTATION_LOOK_MILLIS));
     }
     for (WriteKind kind : WriteKind.values()) {
       long first = outbox.dueNanos(kind);
-      if (first != Times.NEVER) {
-        due = Times.earlier(due, Times.later(first, readyNanos(kind, nowNanos)));
+      if (first != Instants.NEVER) {
+        due = Instants.earlier(due, Instants.later(first, readyNanos(kind, nowNanos)));
       }
     }
     return due;
@@ -261,15 +267,15 @@ public final class Registrar {
   private long readyNanos(WriteKind kind, long nowNanos) {
     long ready = patience.readyNanos(kind, nowNanos);
     if (kind == WriteKind.STATUS && !leaving) {
-      ready = Times.later(ready, rate.readyNanos(nowNanos));
+      ready = Instants.later(ready, rate.readyNanos(nowNanos));
     }
     if (kind != WriteKind.EVENT) {
       return ready;
     }
     if (statusesAwaited) {
-      ready = Times.later(ready, Times.after(startNanos, SYNC_MILLIS_MAX));
+      ready = Instants.later(ready, Instants.after(startNanos, SYNC_MILLIS_MAX));
     }
-    return Times.later(ready, events.readyNanos(nowNanos));
+    return Instants.later(ready, events.readyNanos(nowNanos));
   }
 
   private boolean isKnown(Write write) {

@@ -4,6 +4,7 @@ import dev.starling.speaker.kube.model.ObjectName;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A {@code ServiceL2Status} as the API server has it. A text that is missing there is empty here.
@@ -42,7 +43,8 @@ public record SeenStatus(
   }
 
   /** Whether a speaker of ours has written it: MetalLB's have names by chance. */
-  boolean isOurs() {
+  @Internal
+  public boolean isOurs() {
     return name.equals(StatusNames.name(service, nodeLabel));
   }
 }

@@ -4,6 +4,7 @@ import dev.starling.speaker.kube.model.ObjectName;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,8 @@ public record StatusContent(
   }
 
   /** The object as it is once this is written. */
-  SeenStatus asSeen(String uid, String resourceVersion) {
+  @Internal
+  public SeenStatus asSeen(String uid, String resourceVersion) {
     SortedSet<String> pods = new TreeSet<>();
     if (pod != null) {
       pods.add(pod.uid());
@@ -42,7 +44,8 @@ public record StatusContent(
   }
 
   /** Whether {@code seen} says all of it. */
-  boolean isIn(SeenStatus seen) {
+  @Internal
+  public boolean isIn(SeenStatus seen) {
     return seen.service().equals(service)
         && seen.nodeLabel().equals(nodeLabel())
         && seen.told().equals(new SeenStatus.Told(service, node, interfaces))

@@ -1,5 +1,6 @@
 package dev.starling.speaker.kube.writes;
 
+import dev.starling.speaker.core.time.Instants;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -104,14 +105,14 @@ final class SimSpeaker {
       }
       long due = registrar.dueNanos(nowNanos);
       if (!inbox.isEmpty()) {
-        due = Times.earlier(due, inbox.getFirst().atNanos());
+        due = Instants.earlier(due, inbox.getFirst().atNanos());
       }
-      if (due == Times.NEVER || due - untilNanos > 0) {
+      if (due == Instants.NEVER || due - untilNanos > 0) {
         break;
       }
-      nowNanos = Times.later(nowNanos, due);
+      nowNanos = Instants.later(nowNanos, due);
     }
-    nowNanos = Times.later(nowNanos, untilNanos);
+    nowNanos = Instants.later(nowNanos, untilNanos);
   }
 
   private void check(Write write) {

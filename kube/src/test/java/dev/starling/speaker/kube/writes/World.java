@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Short words for what the tests say often. */
-final class World {
+public final class World {
   static final SortedSet<String> NONE = new TreeSet<>();
 
   private World() {}
 
-  static long nanos(long millis) {
+  public static long nanos(long millis) {
     return millis * 1_000_000;
   }
 

@@ -1,0 +1,399 @@
+package dev.starling.speaker.kube.store;
+
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.inputs.ObjectList;
+import dev.starling.speaker.kube.inputs.ReadFault;
+import dev.starling.speaker.kube.model.ObjectName;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last known objects of one kind. It ignores versions older than its own, such as a repeated
+ * event or an object that reappears after its deletion. Every call holds the lock that all stores
+ * of a snapshot share.
+ */
+public final class ObjectStore<T> implements ObjectSink<T> {
+  /** What a newcomer must leave of the bytes, for those that are held to change. */
+  private static final int RESERVE = 4;
+
+  private final long bytesMax;
+  private final ReentrantLock lock;
+  private final Condition changed;
+  private final Function<T, @Nullable ObjectName> lackingUser;
+  private FairShares<Held<T>> objects;
+  private boolean listed;
+  private boolean absent;
+  private boolean fresh;
+  private final OmittedObjects leftOut;
+  private final CapacityShortage shortage = new CapacityShortage();
+  private Consumer<ObjectName> arrived = _ -> {};
+
+  /** The place of the newest that was heard of. */
+  private long newest = ApiObject.NO_PLACE;
+
+  private interface Kept<T> {
+    T object();
+
+    long bytes();
+  }
+
+  private record Held<T>(long place, T object, long bytes) implements Kept<T> {}
+
+  private record Read<T>(ApiObject<T> told, T object, long bytes) implements Kept<T> {}
+
+  /**
+   * A store that knows nothing yet, of objects that take {@code bytesMax} together.
+   *
+   * @param lackingUser without which other object this one is of no use, if that is not there; null
+   *     if it is in use. Asked with the lock held
+   */
+  public ObjectStore(
+      String kind,
+      long bytesMax,
+      Function<T, @Nullable ObjectName> lackingUser,
+      ReentrantLock lock,
+      Condition changed) {
+    this.bytesMax = bytesMax;
+    this.lackingUser = lackingUser;
+    objects = emptyRoom();
+    leftOut = new OmittedObjects(kind);
+    this.lock = lock;
+    this.changed = changed;
+  }
+
+  private <V extends Kept<T>> FairShares<V> emptyRoom() {
+    return new FairShares<>(Kept::bytes, kept -> lackingUser.apply(kept.object()) == null);
+  }
+
+  /** Whether it is known which objects there are, or that there can be none. */
+  public boolean isListed() {
+    return listed;
+  }
+
+  /** Whether the server does not know the kind. */
+  public boolean isAbsent() {
+    return absent;
+  }
+
+  public boolean isEmpty() {
+    return objects.all().isEmpty();
+  }
+
+  public boolean has(ObjectName name) {
+    return objects.all().containsKey(name);
+  }
+
+  /** {@code listener} hears of each name that is held and was not, with the lock held. */
+  public void onArrival(Consumer<ObjectName> listener) {
+    arrived = listener;
+  }
+
+  /** What has lacked {@code user} is in use from now on. */
+  public void userArrived(ObjectName user) {
+    if (shortage.arrived(user)) {
+      leftOut.logMissedBy(user);
+    }
+  }
+
+  /** Whether anything has changed since the last call. */
+  public boolean pollFresh() {
+    boolean was = fresh;
+    fresh = false;
+    return was;
+  }
+
+  public void forEach(BiConsumer<ObjectName, T> each) {
+    objects.all().forEach((name, held) -> each.accept(name, held.object));
+  }
+
+  @Override
+  public int count() {
+    return locked(() -> objects.all().size());
+  }
+
+  @Override
+  public long dropped() {
+    return locked(leftOut::count);
+  }
+
+  @Override
+  public int leftOut() {
+    return locked(leftOut::size);
+  }
+
+  private <R> R locked(Supplier<R> read) {
+    lock.lock();
+    try {
+      return read.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public boolean wantsList() {
+    return locked(() -> shortage.isNeeded() || shortage.isRelieved());
+  }
+
+  /* Not for each that goes: in a large cluster some always do, and all would list all the time. */
+  @Override
+  public boolean wantsListSoon() {
+    return locked(() -> shortage.isNeeded() || (shortage.isRelieved() && isHalfEmpty()));
+  }
+
+  private boolean isHalfEmpty() {
+    return objects.bytes() < bytesMax / 2 && objects.all().size() < FairShares.OBJECTS_MAX / 2;
+  }
+
+  @Override
+  public Draft<T> listing() {
+    lock.lock();
+    try {
+      leftOut.begin();
+      shortage.listBegins();
+      Gathered gathered = new Gathered();
+      return new Draft<>(gathered::add, gathered::kept);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Only what differs from what is held takes memory of its own, and needs room. */
+  private final class Gathered {
+    private final Map<ObjectName, ApiObject<T>> same = new TreeMap<>();
+    private final FairShares<Read<T>> other = emptyRoom();
+
+    private void add(ApiObject<T> object) {
+      lock.lock();
+      try {
+        Held<T> old = objects.all().get(object.name());
+        if (old != null && old.object.equals(object.kept())) {
+          same.put(object.name(), object.sharing(old.object));
+        } else {
+          T value = object.kept();
+          admit(
+              other, object, value == null ? null : new Read<>(object, value, object.bytes()), old);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    private List<ApiObject<T>> kept() {
+      return Stream.concat(same.values().stream(), other.all().values().stream().map(Read::told))
+          .toList();
+    }
+  }
+
+  @Override
+  public @Nullable String doubt(ObjectList<T> list) {
+    lock.lock();
+    try {
+      if (!listed) {
+        return null;
+      }
+      long place = ApiObject.placeOf(list.version());
+      if (place != ApiObject.NO_PLACE && place < newest) {
+        return "the list is older than what was known";
+      }
+      boolean empty = list.objects().stream().allMatch(object -> object.kept() == null);
+      return empty && !objects.all().isEmpty()
+          ? "the list has none of the " + objects.all().size() + " that were known"
+          : null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void replaced(List<ApiObject<T>> list, String version) {
+    lock.lock();
+    try {
+      Map<ObjectName, Held<T>> before = objects.all();
+      FairShares<Held<T>> after = emptyRoom();
+      for (ApiObject<T> object : inOrderOfAdmission(list)) {
+        Held<T> old = before.get(object.name());
+        admit(after, object, held(object, old), old);
+      }
+      boolean same =
+          listed
+              && !absent
+              && after.all().size() == before.size()
+              && before.entrySet().stream()
+                  .allMatch(old -> isSame(old.getValue(), after.all().get(old.getKey())));
+      leftOut.end();
+      shortage.listEnds();
+      objects = after;
+      after.all().keySet().stream().filter(name -> !before.containsKey(name)).forEach(arrived);
+      newest = ApiObject.placeOf(version);
+      listed = true;
+      absent = false;
+      if (!same) {
+        signal();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void absent() {
+    lock.lock();
+    try {
+      if (!listed || !absent) {
+        objects = emptyRoom();
+        leftOut.begin();
+        leftOut.end();
+        listed = true;
+        absent = true;
+        shortage.listBegins();
+        shortage.listEnds();
+        newest = ApiObject.NO_PLACE;
+        signal();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void changed(ApiObject<T> object) {
+    lock.lock();
+    try {
+      long place = ApiObject.placeOf(object.version());
+      if (isOld(object.name(), place)) {
+        return;
+      }
+      newest = Math.max(newest, place);
+      Held<T> old = objects.all().get(object.name());
+      int count = objects.all().size();
+      long bytes = objects.bytes();
+      admit(objects, object, held(object, old), old);
+      if (objects.bytes() < bytes) {
+        shortage.shrunk();
+      }
+      if (old == null && has(object.name())) {
+        arrived.accept(object.name());
+      }
+      if (!isSame(old, objects.all().get(object.name())) || objects.all().size() != count) {
+        signal();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void deleted(ApiObject<T> object) {
+    lock.lock();
+    try {
+      long place = ApiObject.placeOf(object.version());
+      if (isOld(object.name(), place)) {
+        return;
+      }
+      newest = Math.max(newest, place);
+      leftOut.forget(object.name());
+      if (objects.all().containsKey(object.name())) {
+        objects.remove(object.name());
+        shortage.shrunk();
+        signal();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A server tells the changes in order, so that what is not the newest was told before. */
+  private boolean isOld(ObjectName name, long place) {
+    if (place == ApiObject.NO_PLACE) {
+      return false;
+    }
+    Held<T> held = objects.all().get(name);
+    return place <= (held == null ? newest : held.place);
+  }
+
+  /**
+   * What is held already takes its place first, then what of it has grown, then what is new. Small
+   * namespaces come before large ones, lest these give up what they held to keep what is new.
+   */
+  private List<ApiObject<T>> inOrderOfAdmission(List<ApiObject<T>> list) {
+    Map<String, Long> bytes = new HashMap<>();
+    list.forEach(object -> bytes.merge(object.name().namespace(), object.bytes(), Long::sum));
+    Comparator<ApiObject<T>> byRank =
+        Comparator.comparingInt(object -> rank(objects.all().get(object.name()), object));
+    return list.stream()
+        .sorted(byRank.thenComparingLong(it -> bytes.getOrDefault(it.name().namespace(), 0L)))
+        .toList();
+  }
+
+  private static <T> int rank(@Nullable Held<T> old, ApiObject<T> object) {
+    if (old == null) {
+      return 2;
+    }
+    return object.bytes() <= old.bytes ? 0 : 1;
+  }
+
+  private static <T> boolean isSame(@Nullable Held<T> one, @Nullable Held<T> other) {
+    return Objects.equals(one == null ? null : one.object, other == null ? null : other.object);
+  }
+
+  /** What is to be held of an object in place of {@code old}, if anything. */
+  private static <T> @Nullable Held<T> held(ApiObject<T> object, @Nullable Held<T> old) {
+    T value = object.kept();
+    long place = ApiObject.placeOf(object.version());
+    if (old != null && old.object.equals(value)) {
+      return new Held<>(place, old.object, old.bytes);
+    }
+    return value == null ? null : new Held<>(place, value, object.bytes());
+  }
+
+  /** Puts what is {@code kept} of an object into {@code room}, or counts why it is left out. */
+  private <V extends Kept<T>> void admit(
+      FairShares<V> room, ApiObject<T> object, @Nullable V kept, @Nullable Held<T> old) {
+    leftOut.forget(object.name());
+    ReadFault fault = object.fault();
+    if (fault != null) {
+      leftOut.add(object.name(), fault);
+    }
+    if (kept == null) {
+      room.remove(object.name());
+    } else if (!room.put(object.name(), kept, limit(object, old), this::crowdOut)) {
+      crowdOut(object.name(), kept);
+    }
+  }
+
+  private long limit(ApiObject<T> object, @Nullable Held<T> old) {
+    if (old == null) {
+      return bytesMax - bytesMax / RESERVE;
+    }
+    return object.bytes() <= old.bytes ? Long.MAX_VALUE : bytesMax;
+  }
+
+  /** One that nobody uses is not missed, and not told of. */
+  private void crowdOut(ObjectName name, Kept<T> kept) {
+    ObjectName user = lackingUser.apply(kept.object());
+    if (user == null) {
+      shortage.leftOut();
+      leftOut.add(name, ReadFault.NO_ROOM);
+    } else {
+      shortage.leftOutUntil(user);
+    }
+  }
+
+  private void signal() {
+    fresh = true;
+    changed.signalAll();
+  }
+}

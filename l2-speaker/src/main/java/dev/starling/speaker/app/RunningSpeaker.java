@@ -1,0 +1,346 @@
+package dev.starling.speaker.app;
+
+import dev.starling.arpndp.link.Interfaces;
+import dev.starling.membership.KeyStretching;
+import dev.starling.membership.Keyring;
+import dev.starling.membership.Membership;
+import dev.starling.membership.detect.DetectorSettings;
+import dev.starling.membership.jgroups.Config;
+import dev.starling.membership.jgroups.JGroupsMembership;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.Speaker;
+import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.http.HttpEndpoint;
+import dev.starling.speaker.jvm.HeapKeeper;
+import dev.starling.speaker.jvm.WarmUps;
+import dev.starling.speaker.link.Gateways;
+import dev.starling.speaker.link.Intent;
+import dev.starling.speaker.link.LinkWorker;
+import dev.starling.speaker.link.MulticastGroups;
+import dev.starling.speaker.link.PcapOpener;
+import dev.starling.speaker.link.PeerSeeker;
+import dev.starling.speaker.link.Port;
+import dev.starling.speaker.link.PortTable;
+import dev.starling.speaker.link.Ports;
+import dev.starling.speaker.link.Wanted;
+import dev.starling.speaker.loop.EffectExecutor;
+import dev.starling.speaker.loop.EventQueue;
+import dev.starling.speaker.loop.FramePermit;
+import dev.starling.speaker.loop.Loop;
+import dev.starling.speaker.loop.MembershipEvents;
+import dev.starling.speaker.loop.NotificationDispatcher;
+import dev.starling.speaker.loop.Watchdog;
+import dev.starling.speaker.metrics.SpeakerMetrics;
+import dev.starling.speaker.realtime.RealTime;
+import dev.starling.speaker.source.ConfigReloader;
+import dev.starling.speaker.source.KubernetesPlanSource;
+import dev.starling.speaker.source.KubernetesReport;
+import dev.starling.speaker.source.NodeAddressWatch;
+import dev.starling.speaker.status.MembershipReport;
+import dev.starling.speaker.status.NoteReporter;
+import dev.starling.speaker.status.StatusProvider;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the speaker's threads together, starts them and stops them. */
+public final class RunningSpeaker {
+  private static final Logger LOG = LoggerFactory.getLogger(RunningSpeaker.class);
+  private static final long DRAIN_LIMIT_MILLIS = 1_500;
+  private static final Duration LEAVE_LIMIT = Duration.ofMillis(1_500);
+
+  private final CountDownLatch left = new CountDownLatch(1);
+  private final FatalErrorHandler fatalErrors;
+  private final EventQueue queue;
+  private final Membership membership;
+  private final FramePermit permit;
+  private final PortTable ports;
+  private final NoteReporter reporter;
+  private final NotificationDispatcher notifications;
+  private final Loop loop;
+  private final HeapKeeper heap;
+  private final Watchdog watchdog;
+  private final MulticastGroups groups;
+  private final LinkWorker links;
+  private final @Nullable KubernetesPlanSource kube;
+  private @Nullable ConfigReloader reloader;
+  private @Nullable HttpEndpoint http;
+  private volatile @Nullable RealTime realTime;
+
+  /**
+   * What a process is.
+   *
+   * @param version of the program
+   * @param executed when it was started
+   */
+  public record Identity(String version, Instant executed) {}
+
+  /** Joins the group and opens the links, in the background. */
+  private RunningSpeaker(
+      SpeakerConfig config,
+      Keyring keys,
+      Identity identity,
+      FatalErrorHandler fatalErrors,
+      Runnable restart) {
+    this.fatalErrors = fatalErrors;
+    queue = new EventQueue(System::nanoTime, fatalErrors);
+    membership = membership(config, keys, new MembershipEvents(queue));
+    permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
+    ports = new PortTable(System::nanoTime, permit);
+    fatalErrors.silencedBy(ports::silence);
+    Runnable join = () -> membership.start(new PeerSeeker(config.bind(), ports));
+    if (config.kubernetes() == null) {
+      // Without knowing who else there is, a speaker would be alone in its group, and claim: one
+      // of Kubernetes joins when it has heard of the others.
+      join.run();
+    }
+    reporter = new NoteReporter(identity.executed(), this::rehearse);
+    notifications = new NotificationDispatcher(reporter);
+    loop = loop(config);
+    heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
+    loop.start();
+    watchdog = new Watchdog(loop::turnNanos, fatalErrors);
+    watchdog.start();
+    groups = new MulticastGroups(fatalErrors);
+    Ports.Host outside =
+        new Ports.Host(
+            System::nanoTime,
+            new PcapOpener(),
+            groups,
+            Gateways::read,
+            RunningSpeaker::bindLink,
+            Interfaces::ethernet,
+            Interfaces::likeliestFirst);
+    links = new LinkWorker(thread -> new Ports(ports, queue, outside, permit, thread), fatalErrors);
+    if (config.kubernetes() == null) {
+      kube = null;
+      links.configure(Intent.of(config));
+    } else {
+      kube =
+          new KubernetesPlanSource(
+              config,
+              new KubernetesPlanSource.Targets(membership::expect, links::configure, join),
+              new NodeAddressWatch(
+                  config.node(), config.bind(), ip -> bindLink(ip) != null, restart),
+              fatalErrors);
+    }
+  }
+
+  /**
+   * Starts a speaker.
+   *
+   * @param first what {@code source} has given
+   * @param restart asks for the end of the process, where only a new one can go on
+   */
+  public static RunningSpeaker start(
+      FileSource source,
+      FileSource.Outcome.Applied first,
+      Identity identity,
+      FatalErrorHandler fatalErrors,
+      Runnable restart) {
+    SpeakerConfig config = first.config();
+    if (config.kubernetes() != null) {
+      WarmUps.handshake();
+    }
+    KeyStretching stretching = new KeyStretching(config.cluster());
+    RunningSpeaker speaker =
+        new RunningSpeaker(config, stretching.ring(first.keys()), identity, fatalErrors, restart);
+    if (config.realtime()) {
+      speaker.realTime = RealTime.begin();
+    }
+    speaker.observe(source, first, stretching, identity);
+    return speaker;
+  }
+
+  /** What is not needed to own an IP: reloading, metrics, HTTP. */
+  private void observe(
+      FileSource source,
+      FileSource.Outcome.Applied first,
+      KeyStretching stretching,
+      Identity identity) {
+    var refusals = new Refusals();
+    var targets =
+        new ConfigReloader.Targets(membership, this::configure, refusals, heap::hint, fatalErrors);
+    ConfigReloader reloading =
+        new ConfigReloader(source, first, stretching, targets, InstantSource.system());
+    reloader = reloading;
+    reloading.start();
+    KubernetesPlanSource cluster = kube;
+    if (cluster != null) {
+      reporter.forwardTo(cluster::hear);
+      cluster.watch(first.config(), reloading::secretChanged, () -> isKeySettled(reloading));
+    }
+    StatusProvider statusProvider =
+        new StatusProvider(
+            new StatusProvider.Parts(
+                loop,
+                queue,
+                ports,
+                links::lastPollNanos,
+                links::silences,
+                membership,
+                reloading::status,
+                notifications,
+                this::scheduling,
+                this::kubeReport),
+            identity.version(),
+            identity.executed(),
+            System::nanoTime);
+    SpeakerMetrics metrics = new SpeakerMetrics(statusProvider.numbers());
+    reporter.count(metrics);
+    refusals.count(metrics);
+    http = HttpEndpoint.start(first.config().http(), statusProvider.http(metrics));
+  }
+
+  private void rehearse() {
+    WarmUps.failover(loop::isCalm, heap);
+  }
+
+  private @Nullable KubernetesReport kubeReport() {
+    KubernetesPlanSource cluster = kube;
+    return cluster == null ? null : cluster.report(links.barred());
+  }
+
+  private void configure(SpeakerConfig changed) {
+    KubernetesPlanSource cluster = kube;
+    if (cluster == null) {
+      links.configure(Intent.of(changed));
+    } else {
+      cluster.configure(changed);
+    }
+  }
+
+  private boolean isKeySettled(ConfigReloader reloading) {
+    return reloading.followsSecret() && MembershipReport.isKeySettled(membership.status());
+  }
+
+  private void ownersChanged(Owners now) {
+    KubernetesPlanSource cluster = kube;
+    if (cluster != null) {
+      cluster.elected(now);
+    }
+  }
+
+  private String scheduling() {
+    RealTime asked = realTime;
+    return asked == null ? "normal" : asked.status();
+  }
+
+  private static Membership membership(
+      SpeakerConfig config, Keyring keys, Membership.Listener listener) {
+    SpeakerConfig.Detection detection = config.detection();
+    return new JGroupsMembership(
+        new Config(
+            config.node(),
+            config.cluster(),
+            new InetSocketAddress(config.bind(), config.port()),
+            DetectorSettings.of(detection.interval(), detection.timeout(), detection.observers()),
+            keys,
+            Wanted.peers(config),
+            Config.Policy.standard(),
+            new SecureRandom()),
+        listener);
+  }
+
+  private Loop loop(SpeakerConfig config) {
+    Speaker core =
+        new Speaker(
+            membership.self(),
+            config.node(),
+            new Speaker.Patience(config.settle().toNanos(), config.detection().timeout().toNanos()),
+            membership.self().incarnation(),
+            System.nanoTime());
+    EffectExecutor executor =
+        new EffectExecutor(
+            ports,
+            membership,
+            notifications,
+            left::countDown,
+            this::ownersChanged,
+            System::nanoTime);
+    return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
+  }
+
+  private static @Nullable String bindLink(InetAddress address) {
+    try {
+      NetworkInterface found = NetworkInterface.getByInetAddress(address);
+      return found == null ? null : found.getName();
+    } catch (SocketException e) {
+      return null;
+    }
+  }
+
+  /** Reads the files again, since a person asks. */
+  public void reload() {
+    ConfigReloader reloading = reloader;
+    if (reloading != null) {
+      reloading.pollNow();
+    }
+  }
+
+  /** Hands over, falls silent, leaves the group and closes everything, within four seconds. */
+  public void end() throws InterruptedException {
+    queue.post(new Event.DrainRequested());
+    boolean drained = left.await(DRAIN_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
+    ports.silence();
+    watchdog.close();
+    loop.stop();
+    Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(this::endKubernetes);
+    Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
+    if (!leaving.join(LEAVE_LIMIT)) {
+      LOG.warn("the group did not let this speaker leave in time; it will be found missing");
+    }
+    if (reloader != null) {
+      reloader.close();
+    }
+    taking.join(LEAVE_LIMIT);
+    RealTime asked = realTime;
+    if (asked != null) {
+      asked.close();
+    }
+    links.close();
+    groups.close();
+    ports.all().forEach(Port::close);
+    notifications.close();
+    if (http != null) {
+      http.close();
+    }
+    LOG.info("ended{}", drained ? "" : ", not drained in time");
+  }
+
+  private void endKubernetes() {
+    KubernetesPlanSource cluster = kube;
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  /** Counts refused configurations, from when there are metrics. */
+  private static final class Refusals implements Runnable {
+    private volatile @Nullable SpeakerMetrics metrics;
+
+    private void count(SpeakerMetrics made) {
+      metrics = made;
+    }
+
+    @Override
+    public void run() {
+      SpeakerMetrics counting = metrics;
+      if (counting != null) {
+        counting.configRefused();
+      }
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package dev.starling.speaker.jvm;
+
+import dev.starling.arpndp.pcap.PcapLink;
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads classes in the background: first those that the start-up needs, and after the join those of
+ * the first failover.
+ */
+public final class WarmUps {
+  private static final Logger LOG = LoggerFactory.getLogger(WarmUps.class);
+  private static final long GIVE_WAY_NANOS = 10_000_000_000L;
+  private static final long LOOK_NANOS = 100_000_000;
+
+  private WarmUps() {}
+
+  /** Begins at once, on one thread: a second core is all that a start can count on. */
+  public static void begin() {
+    start(WarmUps::load);
+  }
+
+  /**
+   * Begins to make the keys of a TLS handshake, for nobody: the first ones cost the JDK its tables
+   * of the curves, which every request to the API server would wait for.
+   */
+  public static void handshake() {
+    start(
+        () -> {
+          try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            var _ = generator.generateKeyPair();
+            var _ = KeyPairGenerator.getInstance("X25519").generateKeyPair();
+          } catch (GeneralSecurityException e) {
+            LOG.debug("not made ahead of time", e);
+          }
+        });
+  }
+
+  /**
+   * Begins to rehearse, on one thread. It gives way to the real thing, for ten seconds in all.
+   *
+   * @param calm whether the speaker has time for it
+   * @param heap has the thread afterwards
+   */
+  public static void failover(BooleanSupplier calm, HeapKeeper heap) {
+    start(
+        () -> {
+          try {
+            long latestNanos = System.nanoTime() + GIVE_WAY_NANOS;
+            var _ = FailoverWarmUp.run(() -> giveWay(calm, latestNanos));
+            heap.collect();
+            LOG.atInfo()
+                .addKeyValue("event", "warmed-up")
+                .addKeyValue("nanos", System.nanoTime())
+                .log("warmed up for the first failover");
+            Thread.currentThread().setName("heap-keeper");
+            heap.keep();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
+  }
+
+  private static void giveWay(BooleanSupplier calm, long latestNanos) {
+    while (!calm.getAsBoolean() && System.nanoTime() - latestNanos < 0) {
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
+  }
+
+  private static void load() {
+    // By name, since each belongs to a module that keeps it to itself.
+    load("org.bouncycastle.crypto.generators.Argon2BytesGenerator");
+    load("org.bouncycastle.crypto.digests.Blake2bDigest");
+    load("dev.starling.membership.jgroups.JGroupsMembership");
+    // Only now: the one before says which lists it is to read.
+    load("org.jgroups.conf.ClassConfigurator");
+    PcapLink.warmUp();
+  }
+
+  private static void load(String name) {
+    try {
+      Class.forName(name);
+    } catch (ClassNotFoundException | LinkageError e) {
+      LOG.debug("not loaded ahead of time", e);
+    }
+  }
+
+  private static void start(Runnable work) {
+    Thread.ofPlatform().daemon().name("warm-up").start(work);
+  }
+}

@@ -1,0 +1,24 @@
+package dev.starling.speaker.link;
+
+import dev.starling.arpndp.responder.Radar;
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.loop.EventQueue;
+import java.net.InetAddress;
+
+/**
+ * Posts the foreign claims and witness replies that one capture sees. They are dropped when the
+ * queue is busy.
+ */
+record LinkRadar(String link, EventQueue queue) implements Radar {
+  @Override
+  public void foreignClaim(InetAddress ip, MacAddress claimant, boolean states) {
+    queue.offer(new Event.ForeignClaim(new ServiceIp(ip), link, claimant.toString(), states));
+  }
+
+  @Override
+  public void witnessHeard(InetAddress witness) {
+    queue.offer(new Event.WitnessHeard());
+  }
+}

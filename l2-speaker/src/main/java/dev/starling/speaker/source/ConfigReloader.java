@@ -1,0 +1,235 @@
+package dev.starling.speaker.source;
+
+import dev.starling.membership.KeyFile;
+import dev.starling.membership.KeyStretching;
+import dev.starling.membership.KeyText;
+import dev.starling.membership.Keyring;
+import dev.starling.membership.Membership;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.http.ConfigStatus;
+import dev.starling.speaker.kube.writes.KeyRotation;
+import dev.starling.speaker.link.Wanted;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the settings file and the key file twice a second, and applies changes of them and of the
+ * key Secret.
+ */
+public final class ConfigReloader implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
+  private static final long POLL_MILLIS = 500;
+
+  /** Rotations by which the key file may lag behind the Secret. */
+  private static final int AHEAD_MAX = 16;
+
+  private final FileSource source;
+  private final KeyStretching stretching;
+  private final Targets targets;
+  private final InstantSource clock;
+  private final ScheduledThreadPoolExecutor thread;
+  private SpeakerConfig config;
+  private List<KeyText> fileKeys;
+  private List<KeyText> keys;
+
+  /** What the Secret said last; empty if that is not known, or was refused. */
+  private List<KeyText> secretKeys = List.of();
+
+  /** What the Secret has said and the key file not yet, oldest first. */
+  private final List<Ahead> ahead = new ArrayList<>();
+
+  private volatile ConfigStatus status;
+  private volatile boolean followsSecret;
+
+  private record Ahead(List<KeyText> keys, Instant since) {}
+
+  /**
+   * Whom a change concerns.
+   *
+   * @param configure takes a good configuration up
+   * @param refused hears of a bad one
+   * @param stretched hears that a key was stretched, which leaves 8 MB behind
+   * @param broken hears of mistakes of ours
+   */
+  public record Targets(
+      Membership membership,
+      Consumer<SpeakerConfig> configure,
+      Runnable refused,
+      Runnable stretched,
+      Consumer<Throwable> broken) {}
+
+  /**
+   * A reloader that has not begun.
+   *
+   * @param first what {@code source} has given already, and what is in force
+   */
+  public ConfigReloader(
+      FileSource source,
+      FileSource.Outcome.Applied first,
+      KeyStretching stretching,
+      Targets targets,
+      InstantSource clock) {
+    this.source = source;
+    this.stretching = stretching;
+    this.targets = targets;
+    this.clock = clock;
+    config = first.config();
+    fileKeys = first.keys();
+    keys = fileKeys;
+    status = new ConfigStatus(source.name(), clock.instant(), List.of());
+    thread =
+        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("files").factory());
+    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  public void start() {
+    var _ =
+        thread.scheduleWithFixedDelay(
+            () -> poll(false), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Looks at once, since a person asks. */
+  public void pollNow() {
+    thread.execute(() -> poll(true));
+  }
+
+  /** Whether the last key of the Secret is the one in force. */
+  public boolean followsSecret() {
+    return followsSecret;
+  }
+
+  /** What is in force, and what is wrong with a later change. */
+  public ConfigStatus status() {
+    return status;
+  }
+
+  /** Looks once. */
+  void poll(boolean asked) {
+    try {
+      handle(source.poll(asked), asked);
+    } catch (RuntimeException | Error e) {
+      targets.broken.accept(e);
+    }
+  }
+
+  private void handle(FileSource.Outcome outcome, boolean asked) {
+    Instant loaded = status.loadedAt();
+    switch (outcome) {
+      case FileSource.Outcome.Unchanged _ -> {
+        if (asked) {
+          LOG.info("asked to read {} again: nothing has changed", source.name());
+        }
+      }
+      case FileSource.Outcome.Applied applied -> apply(applied);
+      case FileSource.Outcome.Rekeyed rekeyed -> applyKeyFile(rekeyed.keys());
+      case FileSource.Outcome.Refused refused -> {
+        status = new ConfigStatus(source.name(), loaded, refused.faults());
+        targets.refused.run();
+        LOG.error(
+            "a change of {} is refused, the last good one stays in force: {}",
+            source.name(),
+            String.join(" | ", refused.faults()));
+      }
+      case FileSource.Outcome.Restored _ -> {
+        status = new ConfigStatus(source.name(), loaded, List.of());
+        LOG.info("{} again says what is in force", source.name());
+      }
+    }
+  }
+
+  /** Takes up the text of the Secret, which the key file may show a minute later. */
+  public void secretChanged(String text) {
+    thread.execute(
+        () -> {
+          try {
+            applySecret(KeyFile.single(text));
+          } catch (RuntimeException | Error e) {
+            targets.broken.accept(e);
+          }
+        });
+  }
+
+  /** Takes up what the Secret says, on the thread of all else. */
+  void applySecret(KeyFile secret) {
+    if (secret.faults().isEmpty()) {
+      secretKeys = secret.keys();
+      if (!ahead.isEmpty() || !secretKeys.equals(fileKeys)) {
+        ahead.add(new Ahead(secretKeys, clock.instant()));
+      }
+      if (ahead.size() > AHEAD_MAX) {
+        ahead.removeFirst();
+      }
+      install(secretKeys, "the Secret");
+    } else {
+      secretKeys = List.of();
+      followsSecret = false;
+      String why = secret.faults().getFirst().reason().message();
+      LOG.error(
+          "the key of the Secret is refused, the last good one stays in force: {}. No Pod can"
+              + " start until it is mended",
+          why);
+      targets.refused.run();
+    }
+  }
+
+  private void install(List<KeyText> next, String where) {
+    if (!next.equals(keys)) {
+      boolean moves = !next.getFirst().equals(keys.getFirst());
+      keys = next;
+      Keyring ring = stretching.ring(keys);
+      targets.membership.install(ring);
+      LOG.info(
+          moves
+              ? "{} has changed: every speaker moves to key {} by itself"
+              : "{} has changed: key {} stays the newest",
+          where,
+          ring.newest().name());
+      targets.stretched.run();
+    }
+    followsSecret = keys.equals(secretKeys);
+  }
+
+  private void applyKeyFile(List<KeyText> read) {
+    // The Secret may be ahead of the file: then another setting is no reason to go back.
+    if (read.equals(fileKeys)) {
+      return;
+    }
+    fileKeys = read;
+    // No file lags so far: the Secret has come back to that key, and has not been heard.
+    Instant oldest = clock.instant().minus(KeyRotation.PERIOD_MIN);
+    ahead.removeIf(each -> each.since.isBefore(oldest));
+    int caughtUp = ahead.stream().map(Ahead::keys).toList().indexOf(read);
+    if (caughtUp >= 0) {
+      ahead.subList(0, caughtUp + 1).clear();
+    } else {
+      ahead.clear();
+      install(read, "the key file");
+    }
+  }
+
+  private void apply(FileSource.Outcome.Applied applied) {
+    applyKeyFile(applied.keys());
+    if (!applied.config().equals(config)) {
+      config = applied.config();
+      if (config.kubernetes() == null) {
+        targets.membership.expect(Wanted.peers(config));
+      }
+      targets.configure.accept(config);
+    }
+    status = new ConfigStatus(source.name(), clock.instant(), List.of());
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

@@ -1,0 +1,338 @@
+package dev.starling.speaker.source;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Peer;
+import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.kube.model.KubeEndpoints;
+import dev.starling.speaker.kube.model.KubeNode;
+import dev.starling.speaker.kube.model.KubeService;
+import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.SpeakerPod;
+import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.speaker.kube.writes.Conflict;
+import dev.starling.speaker.kube.writes.Members;
+import dev.starling.speaker.kube.writes.OwnedService;
+import dev.starling.speaker.kube.writes.Owner;
+import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.speaker.link.Intent;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClusterPlannerTest {
+  private static final String POOLS =
+      """
+      keyFile: key
+      kubernetes:
+        namespace: starling-system
+        excludeInterfaces: ["^veth"]
+        pools: [{name: edge, addresses: [192.0.2.128/25]}]
+      """;
+
+  private final List<String> calls = new ArrayList<>();
+  private final List<List<Peer>> expected = new ArrayList<>();
+  private final List<Intent> intents = new ArrayList<>();
+  private final List<Ownership> written = new ArrayList<>();
+  private final List<String> conflicts = new ArrayList<>();
+  private final ClusterPlanner.Records records =
+      new ClusterPlanner.Records() {
+        @Override
+        public void owners(Members members, Ownership ownership) {
+          written.add(ownership);
+        }
+
+        @Override
+        public void conflict(ObjectName service, Conflict conflict) {
+          conflicts.add(service + " " + conflict.mac());
+        }
+      };
+  private final List<Throwable> broken = new ArrayList<>();
+  private final Set<String> here = new HashSet<>(Set.of("192.0.2.1"));
+  private final NodeAddressWatch addressWatch =
+      new NodeAddressWatch(
+          "n1",
+          InetAddress.ofLiteral("192.0.2.1"),
+          address -> here.contains(address.getHostAddress()),
+          () -> calls.add("end"));
+  private final ClusterPlanner feed =
+      new ClusterPlanner(
+          config(POOLS),
+          new ClusterPlanner.Targets(
+              peers -> {
+                calls.add("expect");
+                expected.add(peers);
+              },
+              intent -> {
+                calls.add("configure");
+                intents.add(intent);
+              },
+              () -> calls.add("begin"),
+              addressWatch::check,
+              records,
+              broken::add),
+          Runnable::run,
+          () -> 0);
+
+  @AfterEach
+  void end() {
+    assertThat(broken).isEmpty();
+  }
+
+  @Test
+  void nobodyIsJoinedBeforeTheOthersAreKnown() {
+    feed.configure(config(POOLS));
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    assertThat(calls).containsExactly("expect", "configure", "begin");
+    assertThat(expected.getFirst())
+        .extracting(peer -> peer.node() + " " + peer.address())
+        .containsExactly("n2 /192.0.2.2:7946");
+    Intent intent = intents.getFirst();
+    assertThat(intent.speakers()).containsExactly(InetAddress.ofLiteral("192.0.2.2"));
+    assertThat(intent.named()).containsExactly(ServicePlan.ANY_LINK);
+    assertThat(intent.general(new TreeSet<>(List.of("eth0", "veth1")))).containsExactly("eth0");
+  }
+
+  @Test
+  void whatChangesNothingReachesNobody() {
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    feed.accept(snapshot("192.0.2.131", "n1", "n2"));
+    assertThat(intents).hasSize(2);
+    assertThat(calls).containsExactly("expect", "configure", "begin", "configure");
+  }
+
+  @Test
+  void withoutAPodOfItsOwnASpeakerDoesNotBegin() {
+    feed.accept(snapshot("192.0.2.130"));
+    assertThat(calls).isEmpty();
+    assertThat(feed.problem())
+        .contains("no Pod of ours", "of 0 nodes", "starling-system", "component=speaker", "n1");
+    feed.accept(snapshot("192.0.2.130", "n2"));
+    feed.configure(config(POOLS));
+    assertThat(calls).as("nor as one that nobody counts").isEmpty();
+    assertThat(feed.unplanned()).extracting(Unplanned::reason).contains("noOwnPod");
+
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    assertThat(calls).containsExactly("expect", "configure", "begin");
+    assertThat(feed.problem()).isEmpty();
+  }
+
+  @Test
+  void onceBegunASpeakerWithoutAPodHandsOver() {
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    feed.accept(snapshot("192.0.2.130", "n2"));
+    Plan plan = Objects.requireNonNull(intents.getLast().plan());
+    assertThat(plan.drain()).isEqualTo("noOwnPod");
+    assertThat(plan.expected()).containsExactly("n1", "n2");
+    assertThat(feed.problem()).contains("no Pod of ours", "of 1 nodes");
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    assertThat(Objects.requireNonNull(intents.getLast().plan()).drain()).isEmpty();
+    assertThat(calls).filteredOn("begin"::equals).hasSize(1);
+  }
+
+  @Test
+  void aListWithoutAnySpeakerIsAFailedOne() {
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    feed.accept(snapshot("192.0.2.131"));
+    Plan plan = Objects.requireNonNull(intents.getLast().plan());
+    assertThat(plan.expected()).containsExactly("n1", "n2");
+    assertThat(plan.drain()).isEmpty();
+    assertThat(plan.services()).hasSize(1);
+    assertThat(expected).hasSize(1);
+    feed.accept(snapshot("192.0.2.131", "n1"));
+    assertThat(Objects.requireNonNull(intents.getLast().plan()).expected()).containsExactly("n1");
+  }
+
+  @Test
+  void whichPoolsCountIsToldAtTheStartAndWhenItChanges() {
+    Snapshot own = snapshot("192.0.2.130", "n1", "n2");
+    var pools = new Snapshot.MetalLb(new TreeMap<>(), new TreeMap<>());
+    Snapshot with =
+        new Snapshot(own.services(), own.endpoints(), own.nodes(), own.speakers(), pools);
+    String without = POOLS.lines().filter(line -> !line.contains("pools")).collect(joining("\n"));
+    String in = " in namespace starling-system";
+    try (LogLines lines = new LogLines(ClusterPlanner.class)) {
+      feed.accept(own);
+      feed.accept(snapshot("192.0.2.131", "n1", "n2"));
+      feed.accept(with);
+      feed.configure(config(without));
+      feed.accept(own);
+      assertThat(lines.all())
+          .filteredOn(line -> line.contains("IPAddressPool"))
+          .containsExactly(
+              "INFO no IPAddressPool" + in + ": those of the settings count, 1 in all",
+              "WARN the IPAddressPools" + in + " count, and those of the settings do not",
+              "INFO the IPAddressPools" + in + " count",
+              "WARN no IPAddressPool" + in + " and none in the settings: no Service is announced");
+    }
+  }
+
+  @Test
+  void aChangedFileIsPlannedAnew() {
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    feed.configure(config(POOLS.replace("192.0.2.128/25", "198.51.100.0/24")));
+    assertThat(feed.unplanned()).extracting(Unplanned::reason).containsExactly("ipNotAllowed");
+  }
+
+  @Test
+  void whoOwnsAServiceIsWrittenOnceItIsElectedByThePlan() {
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    Plan plan = Objects.requireNonNull(intents.getFirst().plan());
+    SortedMap<ServiceIp, String> byIp = new TreeMap<>();
+    byIp.put(ServiceIp.of("192.0.2.130"), "n2");
+    var nodes = new TreeSet<>(List.of("n1", "n2"));
+    feed.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true));
+    assertThat(written)
+        .singleElement()
+        .satisfies(
+            ownership ->
+                assertThat(ownership.services().get(new ObjectName("default", "web")))
+                    .isEqualTo(
+                        new OwnedService(
+                            "uid",
+                            List.of("192.0.2.130"),
+                            new TreeSet<>(),
+                            new Owner.Node("n2", "", ""))));
+
+    byIp = new TreeMap<>();
+    byIp.put(ServiceIp.of("192.0.2.130"), "n1");
+    feed.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true));
+    assertThat(written.getLast().services().get(new ObjectName("default", "web")))
+        .extracting(OwnedService::owner)
+        .isEqualTo(new Owner.Node("n1", "", "n2"));
+
+    feed.accept(snapshot("192.0.2.131", "n1", "n2"));
+    assertThat(written).as("nobody was elected for the new IP yet").hasSize(2);
+  }
+
+  @Test
+  void aConflictIsToldOfTheServiceThatHasTheIp() {
+    feed.conflict("192.0.2.130", new Conflict("192.0.2.130", "eth0", "02:00:00:00:00:09"));
+    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    feed.conflict("192.0.2.130", new Conflict("192.0.2.130", "eth0", "02:00:00:00:00:09"));
+    feed.conflict("192.0.2.99", new Conflict("192.0.2.99", "eth0", "02:00:00:00:00:09"));
+    assertThat(conflicts).containsExactly("default/web 02:00:00:00:00:09");
+  }
+
+  @Test
+  void aSpeakerEndsOnceWhenTheClusterTellsOfItsNodesNewAddress() {
+    feed.accept(ownPodAt("192.0.2.1"));
+    here.add("192.0.2.9");
+    try (LogLines lines = new LogLines(NodeAddressWatch.class)) {
+      feed.accept(ownPodAt("192.0.2.9"));
+      feed.accept(ownPodAt("192.0.2.9"));
+      assertThat(lines.all())
+          .singleElement()
+          .asString()
+          .contains("n1", "192.0.2.9 in place of 192.0.2.1");
+    }
+    assertThat(calls).containsOnlyOnce("end");
+  }
+
+  @Test
+  void aSpeakerThatWasStartedWithTheAddressOfAMomentAgoEnds() {
+    here.clear();
+    here.add("192.0.2.9");
+    feed.accept(ownPodAt("192.0.2.9"));
+    assertThat(calls).contains("end");
+  }
+
+  @Test
+  void anAddressThatIsMerelyAwayEndsNothing() {
+    feed.accept(ownPodAt("192.0.2.1"));
+    here.clear();
+    feed.accept(ownPodAt("192.0.2.1"));
+    feed.accept(snapshot("192.0.2.130", "n2"));
+    feed.accept(ownPodAt("192.0.2.9"));
+    assertThat(calls).as("nor one that this node does not have").doesNotContain("end");
+  }
+
+  @Test
+  void whatWasKnownBeforeTheNewAddressDoesNotEndTheNextLife() {
+    here.add("192.0.2.9");
+    feed.accept(ownPodAt("192.0.2.9"));
+    feed.accept(ownPodAt("192.0.2.1"));
+    assertThat(calls).doesNotContain("end");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ignoreExcludeLabel", "notReady", "outOfService", "cordoned"})
+  void eachSettingOfNodesIsTheRuleOfItsName(String name) {
+    SpeakerConfig config = config(POOLS + "  loadBalancerClass: a.b/c\n  " + name + ": true\n");
+    assertThat(ClusterPlanner.rules(Objects.requireNonNull(config.kubernetes())).toString())
+        .contains(name + "=true", "loadBalancerClass=a.b/c")
+        .containsOnlyOnce("=true");
+  }
+
+  private static Snapshot ownPodAt(String address) {
+    Snapshot rest = snapshot("192.0.2.130", "n2");
+    SortedMap<String, SpeakerPod> pods = new TreeMap<>(rest.speakers());
+    pods.put("pod-n1", new SpeakerPod("pod-n1", "n1", address, "Running"));
+    return new Snapshot(rest.services(), rest.endpoints(), rest.nodes(), pods, null);
+  }
+
+  private static SpeakerConfig config(String yaml) {
+    return switch (ConfigFile.parse(yaml, new Surroundings("n1", "192.0.2.1", null))) {
+      case ConfigResult.Good(SpeakerConfig config) -> config;
+      case ConfigResult.Bad bad -> throw new AssertionError(bad.toString());
+    };
+  }
+
+  private static Snapshot snapshot(String ip, String... nodes) {
+    List<KubeNode> all = new ArrayList<>();
+    List<SpeakerPod> pods = new ArrayList<>();
+    for (String node : List.of("n1", "n2")) {
+      all.add(
+          new KubeNode(
+              node,
+              new TreeMap<>(),
+              new TreeMap<>(),
+              new TreeMap<>(),
+              new TreeSet<>(),
+              false,
+              List.of()));
+    }
+    for (String node : nodes) {
+      pods.add(new SpeakerPod("pod-" + node, node, "192.0.2." + node.charAt(1), "Running"));
+    }
+    ObjectName name = new ObjectName("default", "web");
+    var service =
+        new KubeService(
+            name,
+            "uid",
+            "",
+            "LoadBalancer",
+            null,
+            null,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            List.of(ip));
+    var endpoint = new KubeEndpoints.Endpoint("n1", true, null);
+    return new Snapshot(
+        Snapshot.byName(List.of(service), KubeService::name),
+        List.of(new KubeEndpoints(name, List.of(endpoint))),
+        Snapshot.byName(all, KubeNode::name),
+        Snapshot.byName(pods, SpeakerPod::name),
+        null);
+  }
+}

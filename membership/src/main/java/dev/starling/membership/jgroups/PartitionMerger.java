@@ -1,0 +1,398 @@
+package dev.starling.membership.jgroups;
+
+import dev.starling.membership.Membership;
+import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.ExclusionDetector;
+import dev.starling.membership.jgroups.peers.HelloTargets;
+import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.jgroups.peers.NeighbourRefresh;
+import dev.starling.membership.jgroups.peers.OutsiderState;
+import java.util.ConcurrentModificationException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jgroups.Address;
+import org.jgroups.EmptyMessage;
+import org.jgroups.Event;
+import org.jgroups.Message;
+import org.jgroups.PhysicalAddress;
+import org.jgroups.View;
+import org.jgroups.ViewId;
+import org.jgroups.protocols.MERGE3;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.util.MessageBatch;
+import org.jgroups.util.TimeScheduler;
+import org.jgroups.util.Util;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Merges the groups of a healed partition. It sends hellos to the expected hosts outside the view.
+ * An outsider counts only after it has echoed a hello of this process, because anything else may be
+ * a replay from before a restart. A merge starts only with such outsiders, and only if the creator
+ * of their view is one: a one-way path would block the membership protocol for its merge timeout,
+ * and with it the next failover.
+ */
+final class PartitionMerger extends MERGE3 {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionMerger.class);
+
+  /** Between two rounds while nobody is absent: somebody may be expected anew. */
+  private static final long REST_MILLIS = 1000;
+
+  private static final long REPLY_GAP_NANOS = 100_000_000;
+
+  private static final long COLLECT_MILLIS = 60;
+  private static final long COLLECT_PER_ABSENT_MILLIS = 20;
+  private static final long COLLECT_MILLIS_MAX = 1500;
+
+  /**
+   * How long our own view must have stood. JGroups drops from a merged view who joined one of its
+   * parts meanwhile, and lets that member wait for the end of a merge that it is no part of.
+   */
+  private static final long STEADY_NANOS = 250_000_000;
+
+  /** Even a view that never stands for so long is merged in the end. */
+  private static final int DEFERRALS_MAX = 8;
+
+  /** Ten times what the check waits for the outsiders' views. */
+  private static final long CHECK_MILLIS = 1000;
+
+  private static final int OUTSIDERS_MAX = 2 * Hosts.PEERS_MAX;
+
+  private final Hosts hosts;
+  private final Membership.Listener listener;
+  private final NeighbourRefresh seeking;
+  private final Supplier<Pace> pace;
+  private final Map<Address, OutsiderState> outsiders = new HashMap<>();
+  private final AtomicBoolean armed = new AtomicBoolean();
+  private @Nullable Future<?> hellos;
+  private @Nullable View lastView;
+  private volatile long viewSinceNanos = System.nanoTime();
+  private final AtomicInteger deferrals = new AtomicInteger();
+  private final HelloTargets greetings = new HelloTargets();
+  private final ExclusionDetector leftOut = new ExclusionDetector();
+  private volatile boolean isSomebodyAwaited;
+
+  /** Makes this life's numbers differ from an earlier one's on the same host. */
+  private final long numberOffset = ThreadLocalRandom.current().nextLong();
+
+  PartitionMerger(
+      Hosts hosts, Membership.Listener listener, Membership.Seeker seeker, Supplier<Pace> pace) {
+    this.pace = pace;
+    this.hosts = hosts;
+    this.listener = listener;
+    seeking = new NeighbourRefresh(hosts, seeker);
+    setId(WireIds.HEALING);
+    max_interval = CHECK_MILLIS - 1;
+    min_interval = 1;
+    check_interval = CHECK_MILLIS;
+  }
+
+  /** Called with each view, once it is in force. */
+  @Override
+  protected synchronized void startInfoSender() {
+    viewSinceNanos = System.nanoTime();
+    leftOut.viewInstalled();
+    View now = view;
+    if (now != null) {
+      seeking.viewChanged(lastView, now);
+      greetings.viewInstalled(NeighbourRefresh.nodes(now));
+      lastView = now;
+      timer.execute(seeking::round);
+    }
+    isSomebodyAwaited = true;
+    hellos = timer.scheduleWithDynamicInterval(new Hellos());
+  }
+
+  /** One after the other, for as long as they are of use. */
+  private final class Hellos implements TimeScheduler.Task {
+    private boolean begun;
+
+    @Override
+    public long nextInterval() {
+      if (!begun) {
+        begun = true;
+        return Util.random(Pace.USUAL.helloMillis());
+      }
+      return isSomebodyAwaited ? pace.get().helloMillis() : REST_MILLIS;
+    }
+
+    @Override
+    public void run() {
+      stack.<GMS>findProtocol(GMS.class).setMergeTimeout(pace.get().mergeMillis());
+      sayHello(absent -> greetings.round(absent, makers()));
+    }
+  }
+
+  @Override
+  protected synchronized void stopInfoSender() {
+    if (hellos != null) {
+      hellos.cancel(false);
+      hellos = null;
+    }
+  }
+
+  /** A view that is announced may be discarded, and none would follow it without hellos. */
+  @Override
+  public Object down(Event event) {
+    return event.getType() == Event.TMP_VIEW ? down_prot.down(event) : super.down(event);
+  }
+
+  /** None: a check follows a hello. */
+  @Override
+  protected synchronized void startViewConsistencyChecker() {}
+
+  /** Says hello to everybody at once, on a thread of JGroups' own. */
+  void hail() {
+    timer.execute(() -> sayHello(greetings::all));
+  }
+
+  private void sayHello(Function<List<Hosts.Host>, Set<Hosts.Host>> choice) {
+    View current = view;
+    if (current == null) {
+      return;
+    }
+    seeking.round();
+    Set<Long> present = NeighbourRefresh.nodes(current);
+    List<Hosts.Host> absent =
+        hosts.list().stream().filter(host -> !present.contains(host.node())).toList();
+    isSomebodyAwaited = !absent.isEmpty() || seeking.isUnderWay();
+    // Before the hello, which waits in the kernel for an answer.
+    Set<Hosts.Host> greeted = new LinkedHashSet<>(seeking.roundForAbsent(present, absent));
+    greeted.addAll(choice.apply(absent));
+    for (Hosts.Host host : greeted) {
+      send(host.address(), current, heardAt(host.address()));
+    }
+  }
+
+  /** Nodes of those whom a merge is between, if this speaker is one: it has made its view. */
+  private Set<Long> makers() {
+    View current = view;
+    if (current == null || !current.getCreator().equals(local_addr)) {
+      return Set.of();
+    }
+    long now = System.nanoTime();
+    Set<Long> makers = new HashSet<>();
+    synchronized (outsiders) {
+      outsiders.values().stream()
+          .filter(outside -> outside.isProven(now))
+          .flatMap(outside -> Addresses.member(outside.view.getCreator()).stream())
+          .forEach(maker -> makers.add(maker.node()));
+    }
+    return makers;
+  }
+
+  private @Nullable OutsiderState heardAt(PhysicalAddress address) {
+    synchronized (outsiders) {
+      OutsiderState latest = null;
+      for (OutsiderState outside : outsiders.values()) {
+        boolean later = latest == null || outside.heardNanos - latest.heardNanos > 0;
+        if (outside.address.equals(address) && later) {
+          latest = outside;
+        }
+      }
+      return latest;
+    }
+  }
+
+  private void send(PhysicalAddress to, View current, @Nullable OutsiderState heard) {
+    Object self = down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, local_addr));
+    if (self instanceof PhysicalAddress from) {
+      HelloHeader.Hello hello =
+          new HelloHeader.Hello(
+              current.getViewId(),
+              current.size(),
+              from,
+              System.nanoTime() + numberOffset,
+              heard != null,
+              heard == null ? 0 : heard.number);
+      down_prot.down(
+          new EmptyMessage(to)
+              .putHeader(WireIds.HELLO, new HelloHeader(hello))
+              .setFlag(Message.Flag.OOB, Message.Flag.DONT_BUNDLE)
+              .setFlag(Message.TransientFlag.DONT_LOOPBACK, Message.TransientFlag.DONT_BLOCK));
+    }
+  }
+
+  @Override
+  public Object up(Message message) {
+    HelloHeader header = message.getHeader(WireIds.HELLO);
+    if (header == null) {
+      return super.up(message);
+    }
+    heard(message.getSrc(), header.hello());
+    return true;
+  }
+
+  @Override
+  public void up(MessageBatch batch) {
+    for (Iterator<Message> messages = batch.iterator(); messages.hasNext(); ) {
+      Message message = messages.next();
+      if (message.getHeader(WireIds.HELLO) != null) {
+        messages.remove();
+        up(message);
+      }
+    }
+    if (!batch.isEmpty()) {
+      super.up(batch);
+    }
+  }
+
+  private void heard(Address sender, HelloHeader.Hello hello) {
+    View current = view;
+    if (current == null || sender.equals(local_addr) || hello.view().equals(current.getViewId())) {
+      return;
+    }
+    long now = System.nanoTime();
+    OutsiderState outside;
+    boolean reply;
+    boolean proven;
+    synchronized (outsiders) {
+      forgetOld(now);
+      outside = outsiders.computeIfAbsent(sender, key -> new OutsiderState(hello, now));
+      outside.heard(hello, now, now + numberOffset);
+      reply = !outside.replied || now - outside.repliedNanos >= REPLY_GAP_NANOS;
+      if (reply) {
+        outside.replied = true;
+        outside.repliedNanos = now;
+      }
+      proven = outside.isProven(now);
+    }
+    if (reply) {
+      send(hello.address(), current, outside);
+    }
+    if (proven) {
+      tell(sender, hello, current, now);
+      arm(current);
+      if (leftOut.heard(sender, current, now)) {
+        LOG.info("the others have gone on without this speaker, which comes back to them now");
+        // GMS makes the next view on the thread that brings it a suspicion, and waits for answers.
+        getTransport().getThreadPool().execute(() -> beAlone(current));
+      }
+    }
+  }
+
+  /** Has a view made of this speaker only, which can be merged with as any other. */
+  private void beAlone(View current) {
+    List<Address> others =
+        current.getMembers().stream().filter(member -> !member.equals(local_addr)).toList();
+    up_prot.up(new Event(Event.SUSPECT, others));
+  }
+
+  private void forgetOld(long now) {
+    if (outsiders.size() >= OUTSIDERS_MAX) {
+      outsiders.values().removeIf(outside -> outside.isOld(now));
+    }
+  }
+
+  /** Whether it was heard itself; the lock of the outsiders is held. */
+  private boolean isProven(Address member, long now) {
+    OutsiderState outside = outsiders.get(member);
+    return outside != null && outside.isProven(now);
+  }
+
+  private void tell(Address sender, HelloHeader.Hello hello, View current, long now) {
+    if (!current.containsMember(sender)) {
+      Addresses.member(sender)
+          .ifPresent(
+              member ->
+                  Addresses.viewId(hello.view())
+                      .ifPresent(
+                          id ->
+                              listener.outsiderHeard(
+                                  new Membership.Outsider(member, id, hello.viewSize()), now)));
+    }
+  }
+
+  private void arm(View current) {
+    long absent = Math.max(0, hosts.list().size() + 1 - current.size());
+    long collectMillis =
+        COLLECT_MILLIS
+            + Math.min(COLLECT_MILLIS_MAX, COLLECT_PER_ABSENT_MILLIS * Math.max(0, absent - 1));
+    armFor(collectMillis);
+  }
+
+  private void armFor(long millis) {
+    if (armed.compareAndSet(false, true)) {
+      long armedNanos = System.nanoTime();
+      var _ = timer.schedule(() -> check(armedNanos), millis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /* Armed until its end: JGroups' check does not bear another one beside it. */
+  private void check(long armedNanos) {
+    long againMillis = 0;
+    try {
+      againMillis = checkOrDefer(armedNanos);
+    } catch (ConcurrentModificationException e) {
+      // JGroups reads the answers while a late one is added. Another check follows a hello.
+      LOG.debug("the views of the others came too late for a merge", e);
+    } finally {
+      armed.set(false);
+    }
+    if (againMillis > 0) {
+      armFor(againMillis);
+    }
+  }
+
+  /** After how many ms to try again, or 0. */
+  private long checkOrDefer(long armedNanos) {
+    View current = view;
+    if (current == null || isMergeRunning()) {
+      return 0;
+    }
+    long now = System.nanoTime();
+    long unsteadyNanos = STEADY_NANOS - (now - viewSinceNanos);
+    if (unsteadyNanos > 0 && deferrals.getAndIncrement() < DEFERRALS_MAX) {
+      return 1 + TimeUnit.NANOSECONDS.toMillis(unsteadyNanos);
+    }
+    deferrals.set(0);
+    if (collect(current, armedNanos, now)) {
+      checkInconsistencies();
+    }
+    return 0;
+  }
+
+  /**
+   * Gives the check of {@link MERGE3} the views that can be merged with: proven, and unchanged
+   * since {@code armedNanos}; false if there are none.
+   */
+  private boolean collect(View current, long armedNanos, long now) {
+    Map<Address, OutsiderState> usable = new HashMap<>();
+    synchronized (outsiders) {
+      outsiders.forEach(
+          (sender, outside) -> {
+            Address maker = outside.view.getCreator();
+            boolean makerReached =
+                maker.equals(sender) || current.containsMember(maker) || isProven(maker, now);
+            boolean differs = !outside.view.equals(current.getViewId());
+            boolean steady = outside.viewSinceNanos - armedNanos <= 0;
+            if (differs && steady && outside.isProven(now) && makerReached) {
+              usable.put(sender, outside);
+            }
+          });
+    }
+    clearViews();
+    usable.forEach((sender, outside) -> addInfo(sender, outside.view, null, outside.address));
+    return !usable.isEmpty();
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // JGroups takes null for an unknown name
+  protected void addInfo(
+      Address sender, ViewId seen, @Nullable String name, @Nullable PhysicalAddress address) {
+    super.addInfo(sender, seen, name, address);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.starling.membership.jgroups.peers;
+
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Peer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jgroups.PhysicalAddress;
+
+/**
+ * The expected speakers, replaced as a whole. The last non-empty list stays in use for discovery,
+ * because an empty list usually means that its source has failed.
+ */
+public final class Hosts {
+  /** More are refused: no cluster is meant to be that large, and no configuration names more. */
+  public static final int PEERS_MAX = 1024;
+
+  private final long self;
+  private volatile Table table = new Table(List.of(), Map.of(), Map.of(), Map.of());
+
+  /** An expected host. */
+  public record Host(long node, String name, PhysicalAddress address) {}
+
+  /** Since when each node has been expected without a break is in {@code sinceNanos}. */
+  private record Table(
+      List<Host> list,
+      Map<Long, Host> byNode,
+      Map<PhysicalAddress, Host> byAddress,
+      Map<Long, Long> sinceNanos) {}
+
+  public Hosts(long self) {
+    this.self = self;
+  }
+
+  /** Replaces the list; this speaker itself and unresolved addresses are left out. */
+  public void expect(Collection<Peer> peers, long nowNanos) {
+    if (peers.size() > PEERS_MAX) {
+      throw new IllegalArgumentException("more than " + PEERS_MAX + " peers");
+    }
+    Map<Long, Host> byNode = new LinkedHashMap<>();
+    for (Peer peer : peers) {
+      long node = MemberId.hash(peer.node());
+      if (node != self && !peer.address().isUnresolved()) {
+        byNode.put(node, new Host(node, peer.node(), Addresses.physical(peer.address())));
+      }
+    }
+    if (byNode.isEmpty()) {
+      return;
+    }
+    Map<PhysicalAddress, Host> byAddress = new HashMap<>();
+    byNode.values().forEach(host -> byAddress.put(host.address(), host));
+    Map<Long, Long> sinceNanos = new HashMap<>();
+    for (long node : byNode.keySet()) {
+      sinceNanos.put(node, table.sinceNanos().getOrDefault(node, nowNanos));
+    }
+    table =
+        new Table(
+            List.copyOf(byNode.values()),
+            Collections.unmodifiableMap(byNode),
+            Collections.unmodifiableMap(byAddress),
+            Collections.unmodifiableMap(sinceNanos));
+  }
+
+  /** All of them. */
+  public List<Host> list() {
+    return table.list();
+  }
+
+  /** The host of a member's node. */
+  public Optional<Host> of(long node) {
+    return Optional.ofNullable(table.byNode().get(node));
+  }
+
+  /** Since when the host has been expected; {@code nowNanos} if it is not. */
+  public long sinceNanos(long node, long nowNanos) {
+    return table.sinceNanos().getOrDefault(node, nowNanos);
+  }
+
+  /**
+   * The host whose place {@code member} has taken: it is at that host's address, and on a node that
+   * is not expected anywhere.
+   */
+  public Optional<Host> replacedBy(MemberId member, PhysicalAddress address) {
+    Table current = table;
+    return current.byNode().containsKey(member.node()) || member.node() == self
+        ? Optional.empty()
+        : Optional.ofNullable(current.byAddress().get(address));
+  }
+
+  /** The host that listens at {@code address}. */
+  Optional<Host> at(PhysicalAddress address) {
+    return Optional.ofNullable(table.byAddress().get(address));
+  }
+}

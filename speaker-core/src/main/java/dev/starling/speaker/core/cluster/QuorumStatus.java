@@ -1,0 +1,76 @@
+package dev.starling.speaker.core.cluster;
+
+import dev.starling.speaker.core.Silence;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether the current view has a quorum, and which IPs may be claimed without one.
+ *
+ * @param members the number of expected nodes in the view
+ * @param confirmed how many of them, this one included, have sent a description in this view;
+ *     during a partition a view may list unreachable members
+ * @param expected the number of expected nodes
+ * @param witnessed whether a witness answers and the missing members had time to respond
+ * @param largerHeard whether a larger group was heard
+ * @param young whether the view was installed under a held lease, so recently that descriptions may
+ *     still be on their way
+ * @param fresh whether a quorum may not have sent its descriptions yet, and this speaker came with
+ *     a lease or from a quorum
+ * @param unheard whether a member does not hear this speaker and elects by its previous state; each
+ *     of the two could then count the rest as its quorum
+ */
+public record QuorumStatus(
+    int members,
+    int confirmed,
+    int expected,
+    boolean witnessed,
+    boolean largerHeard,
+    boolean young,
+    boolean fresh,
+    boolean unheard) {
+  public boolean majority() {
+    return 2 * confirmed > expected && !unheard;
+  }
+
+  /** Whether it is silent for the sake of a larger group; a majority is the larger one. */
+  public boolean yields() {
+    return largerHeard && !majority();
+  }
+
+  /** Whether even all members together are no majority. */
+  boolean isOutnumbered() {
+    return 2 * members <= expected;
+  }
+
+  /** Whether time alone will make it ask. */
+  public boolean mustAskSoon() {
+    return !majority() && !mustAsk();
+  }
+
+  /** Whether whoever is missing may have a majority, or claim what this side claims. */
+  public boolean mustAsk() {
+    return !majority() && (isOutnumbered() || !fresh);
+  }
+
+  public boolean isAlone() {
+    return members <= 1 && expected > 1;
+  }
+
+  /** Why IPs of this policy are claimed by nobody on this side; null if they may be. */
+  public @Nullable Silence silence(boolean unique) {
+    if (yields()) {
+      return Silence.YIELDING;
+    }
+    if (unique) {
+      return majority() ? null : Silence.NO_MAJORITY;
+    }
+    return isAlone() && !witnessed ? Silence.ISOLATED : null;
+  }
+
+  /**
+   * Whether an owner keeps an IP of this policy for a moment, though nobody could claim it anew.
+   */
+  public boolean keeps(boolean unique) {
+    return unique && young && !yields() && 2 * members > expected;
+  }
+}

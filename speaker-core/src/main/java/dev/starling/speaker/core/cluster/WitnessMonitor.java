@@ -1,0 +1,85 @@
+package dev.starling.speaker.core.cluster;
+
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Probes the witnesses, hosts outside the group, while this speaker is alone or about to be. A link
+ * without a witness is judged by its carrier, which says nothing about the other links.
+ */
+final class WitnessMonitor {
+  /** Between two questions. */
+  static final long ASK_NANOS = 100_000_000L;
+
+  /** How long an answer counts. */
+  static final long FRESH_NANOS = 350_000_000L;
+
+  /** Which links are known to work. */
+  enum Verdict {
+    NONE,
+    /** Those without a witness; there are others, whose witness does not answer. */
+    UNWITNESSED,
+    ALL
+  }
+
+  private Verdict verdict = Verdict.NONE;
+  private boolean asking;
+  private long nextAskNanos;
+  private long heardNanos;
+  private boolean heard;
+
+  boolean answers() {
+    return verdict != Verdict.NONE;
+  }
+
+  Verdict verdict() {
+    return verdict;
+  }
+
+  void heard(long nowNanos) {
+    heard = true;
+    heardNanos = nowNanos;
+  }
+
+  /**
+   * Looks anew, and says whom to ask.
+   *
+   * @param needed whether anybody wants to know
+   * @return the links on which to ask now
+   */
+  List<String> update(boolean needed, Collection<LinkState> links, long nowNanos) {
+    if (!needed) {
+      verdict = Verdict.NONE;
+      asking = false;
+      heard = false;
+      return List.of();
+    }
+    if (!asking) {
+      asking = true;
+      nextAskNanos = nowNanos;
+    }
+    verdict = judge(links, nowNanos);
+    if (!Instants.hasCome(nextAskNanos, nowNanos)) {
+      return List.of();
+    }
+    nextAskNanos = nowNanos + ASK_NANOS;
+    return links.stream().filter(l -> l.usable() && l.witness()).map(LinkState::name).toList();
+  }
+
+  long deadlineNanos() {
+    return asking ? nextAskNanos : Instants.NEVER;
+  }
+
+  /* One answer counts for all links: witnesses that the settings name are asked on each. */
+  private Verdict judge(Collection<LinkState> links, long nowNanos) {
+    boolean unwitnessed = links.stream().anyMatch(l -> l.usable() && !l.witness());
+    boolean witnessed = links.stream().anyMatch(l -> l.usable() && l.witness());
+    boolean fresh = heard && nowNanos - heardNanos <= FRESH_NANOS;
+    if (witnessed ? fresh : unwitnessed) {
+      return Verdict.ALL;
+    }
+    return unwitnessed ? Verdict.UNWITNESSED : Verdict.NONE;
+  }
+}

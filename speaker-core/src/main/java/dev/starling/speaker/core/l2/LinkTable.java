@@ -1,0 +1,166 @@
+package dev.starling.speaker.core.l2;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.PeerMessage;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The last known state of this node's links. */
+public final class LinkTable {
+  private final SortedMap<String, LinkState> states = new TreeMap<>();
+  private final LostSubnets lost = new LostSubnets();
+  private List<ServicePlan> services = List.of();
+  private SortedSet<String> named = new TreeSet<>();
+  private final SortedSet<String> back = new TreeSet<>();
+  private boolean doubtsWitnessed;
+
+  /** The services are those of {@code plan}. */
+  public void plan(Plan plan) {
+    named = plan.links();
+    services = plan.services();
+    lost.update(all(), services);
+  }
+
+  /** The links that any service names, on any node. */
+  public SortedSet<String> named() {
+    return named;
+  }
+
+  /** Whether any service names this link, on any node. */
+  public boolean isNamed(String link) {
+    return named.contains(link);
+  }
+
+  /** Takes over what was seen of a link; what was known of it before, or null. */
+  public @Nullable LinkState put(LinkState link) {
+    LinkState before = states.put(link.name(), link);
+    // One that no service is for was let go, and has not failed.
+    boolean meant = isNamed(link.name()) || (link.general() && isNamed(ServicePlan.ANY_LINK));
+    if (before != null && !link.usable() && meant) {
+      lost.failed(before);
+    }
+    lost.update(all(), services);
+    return before;
+  }
+
+  /** The subnets with service IPs that this node is cut off from. */
+  public SortedSet<Subnet> lostSubnets() {
+    return lost.current();
+  }
+
+  /** Whether those with a witness are not to be answered on, though they are usable. */
+  public void doubtWitnessed(boolean doubts) {
+    for (LinkState link : states.values()) {
+      if (!doubts && link.usable() && !serves(link)) {
+        back.add(link.name());
+        if (link.general()) {
+          back.add(ServicePlan.ANY_LINK);
+        }
+      }
+    }
+    doubtsWitnessed = doubts;
+  }
+
+  /** Those of the names {@code inEffect} that stand for a link no longer doubted; each once. */
+  public List<String> pollRestored(SortedSet<String> inEffect) {
+    List<String> taken = new ArrayList<>(back);
+    taken.retainAll(inEffect);
+    back.removeAll(taken);
+    return taken;
+  }
+
+  public void remove(String name) {
+    states.remove(name);
+    back.remove(name);
+  }
+
+  public @Nullable LinkState get(String name) {
+    return states.get(name);
+  }
+
+  public Collection<LinkState> all() {
+    return Collections.unmodifiableCollection(states.values());
+  }
+
+  /** Whether one of them has this address. */
+  public boolean hasMac(String mac) {
+    return states.values().stream().anyMatch(link -> mac.equals(link.mac()));
+  }
+
+  /** The addresses of those that the others are told of: what their radars hear us by. */
+  public SortedSet<MacAddress> macs() {
+    SortedSet<MacAddress> macs = new TreeSet<>();
+    for (LinkState link : states.values()) {
+      boolean meant = !link.general() || link.addressed() || isNamed(link.name());
+      if (link.usable() && meant && link.mac() != null && macs.size() < PeerMessage.LINKS_MAX) {
+        MacAddress.parse(link.mac()).ifPresent(mac -> macs.add(mac));
+      }
+    }
+    return macs;
+  }
+
+  public int usable() {
+    return (int) states.values().stream().filter(LinkState::usable).count();
+  }
+
+  /**
+   * What the others are told of them: the names of the usable ones, and {@link
+   * ServicePlan#ANY_LINK} if one of them is general. Also of those that no service names yet: a
+   * service that is to use one of them from now on shall not wait, without an owner, until all have
+   * heard of it. But not of general ones without an address, which come and go with each Pod; nor,
+   * where they are too many, of general ones at all that no service names.
+   */
+  public SortedSet<String> advertisedNames() {
+    SortedSet<String> told = advertisedNames(true);
+    return told.size() <= PeerMessage.LINKS_MAX ? told : advertisedNames(false);
+  }
+
+  private SortedSet<String> advertisedNames(boolean unnamed) {
+    SortedSet<String> told = new TreeSet<>();
+    for (LinkState link : states.values()) {
+      boolean meant = !link.general() || isNamed(link.name()) || (unnamed && link.addressed());
+      if (serves(link) && meant && PeerMessage.isLinkName(link.name())) {
+        told.add(link.name());
+      }
+      if (serves(link) && link.general()) {
+        told.add(ServicePlan.ANY_LINK);
+      }
+    }
+    return told;
+  }
+
+  /** The usable links that each of the {@code told} names stands for. */
+  public SortedMap<String, SortedSet<String>> resolve(SortedSet<String> told) {
+    SortedMap<String, SortedSet<String>> behind = new TreeMap<>();
+    for (String name : told) {
+      SortedSet<String> links = new TreeSet<>();
+      for (LinkState link : states.values()) {
+        boolean meant = name.equals(ServicePlan.ANY_LINK) ? link.general() : isIt(link, name);
+        if (meant && serves(link)) {
+          links.add(link.name());
+        }
+      }
+      behind.put(name, links);
+    }
+    return behind;
+  }
+
+  private boolean serves(LinkState link) {
+    return link.usable() && !(doubtsWitnessed && link.witness());
+  }
+
+  private static boolean isIt(LinkState link, String name) {
+    return link.name().equals(name);
+  }
+}

@@ -1,0 +1,220 @@
+package dev.starling.speaker.core.ownership;
+
+import dev.starling.election.Demand;
+import dev.starling.election.Election;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.Ranking;
+import dev.starling.election.Rendezvous;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The owner of each IP after the last election. Hashes are computed only when the nodes or the
+ * services change.
+ */
+public final class OwnerTable {
+  /**
+   * One IP as it is wanted.
+   *
+   * @param hashed the nodes in the order of their hashes
+   * @param order the same with those first that are preferred
+   */
+  public record Wanted(
+      ServicePlan service, Demand demand, List<String> hashed, List<String> order) {
+    public ServiceIp ip() {
+      return demand.ip();
+    }
+
+    /** The whole order with its reasons. */
+    public Ranking ranking(SortedMap<String, NodeFacts> facts) {
+      return Election.rank(demand, order, facts);
+    }
+  }
+
+  /**
+   * Who owns what, and since when.
+   *
+   * @param owners an IP without one is missing
+   */
+  public record Outcome(
+      SortedMap<ServiceIp, Wanted> wanted,
+      SortedMap<ServiceIp, String> owners,
+      SortedMap<ServiceIp, Long> sinceNanos) {
+
+    /** How long {@code ip} has had the owner that it has, or none. */
+    public long sinceMillis(ServiceIp ip, long nowNanos) {
+      return Instants.millisBetween(sinceNanos.getOrDefault(ip, nowNanos), nowNanos);
+    }
+  }
+
+  /** Has the last word on what the election gives to a node. */
+  public interface Gate {
+    /**
+     * Whether the IP may have that owner.
+     *
+     * @param previous its owner by the election before, or null
+     * @param claimable whether it would have the owner, then, at once
+     */
+    boolean passes(Wanted want, String owner, @Nullable String previous, boolean claimable);
+  }
+
+  private record Rules(QuorumStatus quorum, @Nullable String patient, Gate gate) {}
+
+  private SortedMap<ServiceIp, Wanted> wanted = new TreeMap<>();
+  private List<String> nodes = List.of();
+  private SortedMap<ServiceIp, Long> sinceNanos = new TreeMap<>();
+  private boolean sinceIsShared;
+  private SortedMap<ServiceIp, String> owners = new TreeMap<>();
+  private final SortedMap<ServiceIp, String> lastBefore = new TreeMap<>();
+
+  /** Takes over the services, to be owned by nodes of {@code known}. */
+  void plan(Plan plan, Collection<String> known) {
+    boolean sameNodes = nodes.equals(List.copyOf(new TreeSet<>(known)));
+    SortedMap<ServiceIp, Wanted> before = wanted;
+    SortedMap<ServiceIp, Wanted> next = new TreeMap<>();
+    nodes = List.copyOf(new TreeSet<>(known));
+    SortedMap<ServiceIp, SortedSet<ServiceIp>> companions = plan.ipsByKey();
+    for (ServicePlan service : plan.services()) {
+      for (ServiceIp ip : service.ips()) {
+        Wanted old = sameNodes ? before.get(ip) : null;
+        ServiceIp key = service.keyOf(ip);
+        SortedSet<ServiceIp> with = companions.getOrDefault(key, Collections.emptySortedSet());
+        Demand demand = new Demand(ip, service.eligibility(), with);
+        List<String> hashed =
+            old != null && old.service().keyOf(ip).equals(key)
+                ? old.hashed()
+                : Rendezvous.order(key, nodes);
+        List<String> order = Rendezvous.preferring(hashed, service.eligibility());
+        next.put(ip, new Wanted(service, demand, hashed, order));
+      }
+    }
+    wanted = next;
+    unshare();
+    sinceNanos.keySet().retainAll(wanted.keySet());
+  }
+
+  public SortedMap<ServiceIp, Wanted> wanted() {
+    return Collections.unmodifiableSortedMap(wanted);
+  }
+
+  /**
+   * The owners as last elected; an IP without one is missing. The same map for as long as nothing
+   * in it changes, so that whoever compares it with an earlier one need not look at every IP.
+   */
+  public SortedMap<ServiceIp, String> owners() {
+    return owners;
+  }
+
+  /**
+   * Elects anew; {@link #owners} gives the outcome.
+   *
+   * @param patient the node that may keep what it has but gains nothing yet, or null
+   * @param gate has the last word
+   */
+  void elect(
+      SortedMap<String, NodeFacts> facts,
+      QuorumStatus quorum,
+      @Nullable String patient,
+      Gate gate,
+      long nowNanos) {
+    SortedMap<ServiceIp, String> next = new TreeMap<>();
+    wanted.forEach(
+        (ip, want) -> {
+          String owner = Election.owner(want.demand(), want.order(), facts);
+          if (owner != null && isOwner(ip, want, owner, new Rules(quorum, patient, gate))) {
+            next.put(ip, owner);
+          }
+        });
+    unshare();
+    boolean same = owners.size() == next.size();
+    for (ServiceIp ip : wanted.keySet()) {
+      boolean keeps = Objects.equals(owners.get(ip), next.get(ip));
+      if (!keeps || !sinceNanos.containsKey(ip)) {
+        sinceNanos.put(ip, nowNanos);
+      }
+      same &= keeps;
+    }
+    lastBefore.putAll(owners);
+    lastBefore.keySet().retainAll(wanted.keySet());
+    owners = same ? owners : next;
+  }
+
+  private boolean isOwner(ServiceIp ip, Wanted want, String owner, Rules rules) {
+    boolean unique = want.service().unique();
+    String previous = owners.get(ip);
+    boolean claimable = rules.quorum().silence(unique) == null;
+    boolean keeps = owner.equals(previous) && (claimable || rules.quorum().keeps(unique));
+    if (owner.equals(rules.patient()) && !keeps) {
+      return false;
+    }
+    return rules.gate().passes(want, owner, previous, claimable) && (keeps || claimable);
+  }
+
+  /** The outcome as it is now, for any thread: what is in it does not change any more. */
+  public Outcome outcome() {
+    sinceIsShared = true;
+    return new Outcome(wanted, owners, sinceNanos);
+  }
+
+  private void unshare() {
+    if (sinceIsShared) {
+      sinceNanos = new TreeMap<>(sinceNanos);
+      sinceIsShared = false;
+    }
+  }
+
+  /** Those without an owner for want of a usable link, by the last election. */
+  SortedSet<ServiceIp> linkless(SortedMap<String, NodeFacts> facts) {
+    SortedSet<ServiceIp> linkless = new TreeSet<>();
+    if (owners.size() < wanted.size()) {
+      wanted.forEach(
+          (ip, want) -> {
+            if (!owners.containsKey(ip) && Election.lacksLink(want.demand(), facts)) {
+              linkless.add(ip);
+            }
+          });
+    }
+    return linkless;
+  }
+
+  /** Whether {@code node} has lost the subnet of {@code ip}, or of an IP that goes with it. */
+  boolean isCutOff(NodeFacts node, ServiceIp ip) {
+    Wanted want = wanted.get(ip);
+    return want != null && want.demand().touches(node.lostSubnets());
+  }
+
+  /** How many IPs have no owner. */
+  public int unowned() {
+    return wanted.size() - owners.size();
+  }
+
+  /** Who owned the IP last before the last election, though maybe not right before it; or null. */
+  @Nullable String lastOwnerBefore(ServiceIp ip) {
+    return lastBefore.get(ip);
+  }
+
+  /** The IPs that {@code node} would answer for on a link of this name. */
+  public List<ServiceIp> wantedOn(String node, String link) {
+    return wanted.values().stream()
+        .filter(want -> want.service().linksOf(node).contains(link))
+        .map(Wanted::ip)
+        .toList();
+  }
+
+  public @Nullable ServicePlan serviceOf(ServiceIp ip) {
+    Wanted known = wanted.get(ip);
+    return known == null ? null : known.service();
+  }
+}

@@ -1,0 +1,68 @@
+package dev.starling.speaker.core.cluster;
+
+import static dev.starling.speaker.core.Cast.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.membership.View;
+import dev.starling.speaker.core.Cast;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.PeerMessage;
+import dev.starling.speaker.core.StepEffects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DescriptionExchangeTest {
+  private static final View VIEW = Cast.view(1, "a", "b", "c", "d", "e");
+  private static final PeerMessage.Described SAID = Cast.said(1, VIEW, Cast.GOOD);
+
+  private final MemberTable memberTable = new MemberTable(member("a"), "a");
+  private final LocalMemberState own = new LocalMemberState();
+  private final DescriptionExchange exchange =
+      new DescriptionExchange(member("a"), memberTable, own);
+  private final StepEffects out = new StepEffects();
+
+  @BeforeEach
+  void join() {
+    memberTable.install(VIEW);
+    own.restartConfirmation(memberTable.others(), 0);
+  }
+
+  @Test
+  void eachWhoHasConfirmedIsTriedAsTheWayToEachWhoHasNot() {
+    own.confirmed(member("b"), own.sequence());
+    own.confirmed(member("c"), own.sequence());
+    exchange.relayToUnconfirmed(SAID, out);
+    exchange.relayToUnconfirmed(SAID, out);
+    assertThat(out.all())
+        .containsExactlyInAnyOrder(
+            send("b", relayed("a", "d", SAID)),
+            send("c", relayed("a", "d", SAID)),
+            send("b", relayed("a", "e", SAID)),
+            send("c", relayed("a", "e", SAID)));
+  }
+
+  @Test
+  void confirmationGoesBackTheWayTheDescriptionCame() {
+    exchange.received(member("b"), relayed("c", "a", SAID), out);
+    assertThat(memberTable.descriptionOf(member("c"))).isEqualTo(Cast.GOOD);
+    assertThat(out.all()).containsExactly(send("b", relayed("a", "c", new PeerMessage.Applied(1))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b, b, c, 1", "b, d, c, 0", "b, b, x, 0", "x, x, c, 0", "b, x, a, 0", "b, a, a, 0"})
+  void onlyTheFirstHopBetweenMembersIsPassedOn(String hop, String origin, String to, int sent) {
+    exchange.received(member(hop), relayed(origin, to, SAID), out);
+    assertThat(out.all()).hasSize(sent).allMatch(send(to, relayed(origin, to, SAID))::equals);
+    assertThat(memberTable.knows(member(origin))).isFalse();
+  }
+
+  private static PeerMessage relayed(String origin, String destination, PeerMessage message) {
+    return new PeerMessage.Relayed(member(origin), member(destination), message);
+  }
+
+  private static Effect send(String to, PeerMessage message) {
+    return new Effect.Send(member(to), message);
+  }
+}
