@@ -25,6 +25,21 @@ public final class HeapKeeper {
   private final Consumer<Boolean> notice;
   private final Duration timeout;
   private final HeapGrowth growth;
+  private final Jvm jvm;
+
+  /** The operations of the JVM that the keeper uses. */
+  interface Jvm {
+    long heapBytes();
+
+    long heapBytesMax();
+
+    boolean hasSpareCore();
+
+    /** Collects the garbage, and returns the pause in nanoseconds. */
+    long collect();
+
+    void sleep(Duration time) throws InterruptedException;
+  }
 
   /**
    * @param calm whether the speaker has nothing else to do
@@ -32,6 +47,11 @@ public final class HeapKeeper {
    * @param timeout after which its silence is taken for death
    */
   public HeapKeeper(BooleanSupplier calm, Consumer<Boolean> notice, Duration timeout) {
+    this(calm, notice, timeout, new ThisJvm());
+  }
+
+  HeapKeeper(BooleanSupplier calm, Consumer<Boolean> notice, Duration timeout, Jvm jvm) {
+    this.jvm = jvm;
     this.calm = calm;
     this.notice = notice;
     this.timeout = timeout;
@@ -45,38 +65,38 @@ public final class HeapKeeper {
 
   /** Collects whenever that is due, until the thread is interrupted. */
   void keep() throws InterruptedException {
-    Runtime jvm = Runtime.getRuntime();
     for (long second = 1; ; second++) {
-      boolean hinted = hints.tryAcquire(1, TimeUnit.SECONDS);
-      if (isNearlyFull()) {
-        collectWithNotice();
-      } else if ((hinted || second % LOOK_SECONDS == 0)
-          && growth.isDue(jvm.totalMemory(), hinted)) {
-        collect();
-      }
+      check(second, hints.tryAcquire(1, TimeUnit.SECONDS));
+    }
+  }
+
+  /** Runs the check of one second. */
+  void check(long second, boolean hinted) throws InterruptedException {
+    if (isNearlyFull()) {
+      collectWithNotice();
+    } else if ((hinted || second % LOOK_SECONDS == 0) && growth.isDue(jvm.heapBytes(), hinted)) {
+      collect();
     }
   }
 
   private boolean isNearlyFull() {
-    Runtime jvm = Runtime.getRuntime();
-    return growth.isNearlyFull(jvm.totalMemory(), jvm.maxMemory());
+    return growth.isNearlyFull(jvm.heapBytes(), jvm.heapBytesMax());
   }
 
   private void collectWithNotice() throws InterruptedException {
     notice.accept(true);
     try {
       // An observer that has heard no probe in this time has given this speaker up anyway.
-      Thread.sleep(timeout);
-      long beganNanos = System.nanoTime();
-      System.gc();
-      long bytes = Runtime.getRuntime().totalMemory();
+      jvm.sleep(timeout);
+      long pauseNanos = jvm.collect();
+      long bytes = jvm.heapBytes();
       growth.collectedWithNotice(bytes);
       LOG.info(
           "the heap was nearly full: collected in {} ms, {} MiB are left in it",
-          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos),
+          TimeUnit.NANOSECONDS.toMillis(pauseNanos),
           bytes >> 20);
       // Or the first probe might end the patience before the first answer has ended the silence.
-      Thread.sleep(timeout);
+      jvm.sleep(timeout);
     } finally {
       notice.accept(false);
     }
@@ -85,15 +105,43 @@ public final class HeapKeeper {
   /** Collects, unless there is no good moment in some five seconds. */
   void collect() throws InterruptedException {
     for (int tries = 1; tries <= TRIES && !isNearlyFull(); tries++) {
-      if (calm.getAsBoolean() && SpareCore.isThere(System::nanoTime) && calm.getAsBoolean()) {
-        long beganNanos = System.nanoTime();
-        System.gc();
-        growth.collected(Runtime.getRuntime().totalMemory(), System.nanoTime() - beganNanos);
+      if (calm.getAsBoolean() && jvm.hasSpareCore() && calm.getAsBoolean()) {
+        long pauseNanos = jvm.collect();
+        growth.collected(jvm.heapBytes(), pauseNanos);
         return;
       }
       // By chance, or speakers that share a host would stand in one another's way each time.
-      Thread.sleep(Duration.ofMillis(ThreadLocalRandom.current().nextLong(tries * RETRY_MILLIS)));
+      jvm.sleep(Duration.ofMillis(ThreadLocalRandom.current().nextLong(tries * RETRY_MILLIS)));
     }
     growth.putOff();
+  }
+
+  private static final class ThisJvm implements Jvm {
+    @Override
+    public long heapBytes() {
+      return Runtime.getRuntime().totalMemory();
+    }
+
+    @Override
+    public long heapBytesMax() {
+      return Runtime.getRuntime().maxMemory();
+    }
+
+    @Override
+    public boolean hasSpareCore() {
+      return SpareCore.isThere(System::nanoTime);
+    }
+
+    @Override
+    public long collect() {
+      long beganNanos = System.nanoTime();
+      System.gc();
+      return System.nanoTime() - beganNanos;
+    }
+
+    @Override
+    public void sleep(Duration time) throws InterruptedException {
+      Thread.sleep(time);
+    }
   }
 }
