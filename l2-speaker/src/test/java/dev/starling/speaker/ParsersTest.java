@@ -79,6 +79,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "config.Durations", "LiteralsFuzzTest"),
           Map.entry(SPEAKER + "config.Values", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.YamlTree", "ConfigFileFuzzTest"),
+          Map.entry(SPEAKER + "core.ExtensionFields", "PeerMessageFuzzTest"),
           Map.entry(SPEAKER + "core.PeerMessage", "PeerMessageFuzzTest"),
           Map.entry(SPEAKER + "http.HttpEndpoint", "HttpEndpointFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.ApiStatus", "InputsFuzzTest"),

@@ -91,6 +91,12 @@ final class StatusTable {
               + age(key.number("ageMillis"))
               + (laggards.isEmpty() ? "" : ", not yet at " + String.join(" ", laggards)));
     }
+    for (JsonTree capability : membership.objects("capabilities")) {
+      if (!capability.flag("active")) {
+        String nodes = String.join(" ", capability.texts("waitingFor"));
+        line("upgrade", capability.text("name") + " is off until supported by " + nodes);
+      }
+    }
     JsonTree drops = membership.object("drops");
     String dropped =
         drops.names().stream()

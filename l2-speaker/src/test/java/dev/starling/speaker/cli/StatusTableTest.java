@@ -100,6 +100,19 @@ class StatusTableTest {
   }
 
   @Test
+  void aCapabilityIsShownWhileItWaitsForMembers() throws IOException {
+    String json =
+        """
+        {"membership":{"capabilities":[
+        {"name":"one","active":true,"waitingFor":[]},
+        {"name":"two","active":false,"waitingFor":["n2","n3"]}]}}
+        """;
+    assertThat(table(json.getBytes(UTF_8)))
+        .containsOnlyOnce("upgrade")
+        .contains("upgrade    two is off until supported by n2 n3\n");
+  }
+
+  @Test
   void whatAnOtherSpeakerDoesNotTellIsLeftOut() throws IOException {
     assertThat(table("{}".getBytes(UTF_8)))
         .contains("view       none yet")

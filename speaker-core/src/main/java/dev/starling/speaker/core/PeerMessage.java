@@ -11,8 +11,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A relayed message has, after version and kind, its origin and its destination (node and
  * incarnation: 8 bytes each), and then a whole message of one of the other kinds.
+ *
+ * <p>An extended description has, after version and kind (4), the number of its fields (1 byte),
+ * each field in order as type (1 byte), length (2 bytes) and value, and then a whole description.
  */
 public sealed interface PeerMessage {
   /** Links in a description, and hardware addresses beside it, at most. */
@@ -41,7 +47,7 @@ public sealed interface PeerMessage {
    * This is what I am, from {@code sequence} on, said in {@code view}.
    *
    * @param established whether the group has finished forming
-   * @param macs the hardware addresses that its claims come from
+   * @param macs the hardware addresses that its claims come from, and its {@link Capability} bits
    */
   record Described(
       long sequence,
@@ -53,6 +59,22 @@ public sealed interface PeerMessage {
     /** Copies the set. */
     public Described {
       macs = Collections.unmodifiableSortedSet(new TreeSet<>(macs));
+    }
+  }
+
+  /**
+   * A description with further fields. A speaker may send it only to members that have {@link
+   * Capability#EXTENSION_FIELDS}. A receiver skips the types that it does not know, and a relay
+   * passes them on.
+   *
+   * @param fields the values by type, from 0 to 255
+   */
+  @Internal
+  record Extended(Described described, SortedMap<Integer, List<Byte>> fields)
+      implements PeerMessage {
+    /** Copies the fields, and checks their limits. */
+    public Extended {
+      fields = ExtensionFields.checkedCopy(fields);
     }
   }
 
@@ -78,6 +100,12 @@ public sealed interface PeerMessage {
         yield bytes;
       }
       case Described described -> encode(described);
+      case Extended(Described described, SortedMap<Integer, List<Byte>> fields) -> {
+        byte[] head = ExtensionFields.encode(fields);
+        byte[] tail = encode(described);
+        ByteBuffer out = ByteBuffer.allocate(2 + head.length + tail.length);
+        yield out.put((byte) 1).put((byte) 4).put(head).put(tail).array();
+      }
       case Relayed(MemberId origin, MemberId destination, PeerMessage inner) -> {
         byte[] bytes = encode(inner);
         ByteBuffer out = ByteBuffer.allocate(Relayed.HEADER_BYTES + bytes.length);
@@ -162,12 +190,24 @@ public sealed interface PeerMessage {
       return null;
     }
     ByteBuffer in = ByteBuffer.wrap(bytes, 2, bytes.length - 2);
+    if (bytes[1] == 4) {
+      return extended(in);
+    }
     long sequence = in.getLong();
     return switch (bytes[1]) {
       case 1 -> described(sequence, in);
       case 2 -> in.hasRemaining() ? null : new Applied(sequence);
       default -> null;
     };
+  }
+
+  private static @Nullable Extended extended(ByteBuffer in) {
+    SortedMap<Integer, List<Byte>> fields = ExtensionFields.read(in);
+    if (fields == null || in.remaining() < 10 || in.get() != 1 || in.get() != 1) {
+      return null;
+    }
+    Described described = described(in.getLong(), in);
+    return described == null ? null : new Extended(described, fields);
   }
 
   private static ByteBuffer header(byte[] bytes, int kind, long sequence) {

@@ -9,10 +9,13 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -34,6 +37,9 @@ class PeerMessageTest {
 
   /** Settled, and cut off from 10.0.0.0/16. */
   private static final String CUT_OFF = HEAD + "09 00 00 04 0a000000 10";
+
+  /** An empty field of type 1, and two bytes of type 255. */
+  private static final String EXTENDED = "01 04 02 01 0000 ff 0002 abcd" + DESCRIBED;
 
   private static final PeerMessage.Described MESSAGE =
       described(new Description(true, true, new TreeSet<>(List.of("lo", "eth0"))));
@@ -95,7 +101,16 @@ class PeerMessageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {APPLIED, DESCRIBED, CUT_OFF, RELAYED + APPLIED, RELAYED + DESCRIBED})
+  @ValueSource(
+      strings = {
+        APPLIED,
+        DESCRIBED,
+        CUT_OFF,
+        RELAYED + APPLIED,
+        RELAYED + DESCRIBED,
+        EXTENDED,
+        RELAYED + EXTENDED
+      })
   void prefixIsNoMessage(String text) {
     byte[] whole = bytes(text);
     for (int length = 0; length < whole.length; length++) {
@@ -104,13 +119,31 @@ class PeerMessageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {APPLIED, DESCRIBED, CUT_OFF, RELAYED + APPLIED, RELAYED + DESCRIBED})
+  @ValueSource(
+      strings = {
+        APPLIED,
+        DESCRIBED,
+        CUT_OFF,
+        RELAYED + APPLIED,
+        RELAYED + DESCRIBED,
+        EXTENDED,
+        RELAYED + EXTENDED
+      })
   void trailingByteIsNoMessage(String text) {
     assertThat(PeerMessage.parse(bytes(text + "00"))).isNull();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {APPLIED, DESCRIBED, CUT_OFF, RELAYED + APPLIED, RELAYED + DESCRIBED})
+  @ValueSource(
+      strings = {
+        APPLIED,
+        DESCRIBED,
+        CUT_OFF,
+        RELAYED + APPLIED,
+        RELAYED + DESCRIBED,
+        EXTENDED,
+        RELAYED + EXTENDED
+      })
   void flippedBitGivesAnotherMessageOrNone(String text) {
     PeerMessage unchanged = PeerMessage.parse(bytes(text));
     for (int bit = 0; bit < bytes(text).length * 8; bit++) {
@@ -129,6 +162,13 @@ class PeerMessageTest {
         "01 03 0102030405060708",
         "01 ff 0102030405060708",
         RELAYED + RELAYED + APPLIED,
+        "01 04 00" + APPLIED,
+        "01 04 00" + EXTENDED,
+        "01 04 00" + RELAYED + DESCRIBED,
+        "01 04 02 02 0000 01 0000" + DESCRIBED,
+        "01 04 02 01 0000 01 0000" + DESCRIBED,
+        "01 04 01 01 ffff" + DESCRIBED,
+        "01 04 21" + DESCRIBED,
         HEAD + "08 00 00",
         HEAD + "01 00 00 04 0a000000 10",
         HEAD + "09 00 00 04 0a000001 10",
@@ -195,6 +235,29 @@ class PeerMessageTest {
     assertThatThrownBy(() -> PeerMessage.encode(message))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("65 hardware addresses");
+  }
+
+  @Test
+  void extendedDescriptionHasTheseBytesAndKeepsItsFieldsWhenRelayed() {
+    Map<Integer, List<Byte>> fields = Map.of(1, List.of(), 255, List.of((byte) 0xab, (byte) 0xcd));
+    var message = new PeerMessage.Extended(MESSAGE, new TreeMap<>(fields));
+    var relayed = new PeerMessage.Relayed(new MemberId(1, 2), new MemberId(3, 4), message);
+
+    assertThat(PeerMessage.encode(message)).isEqualTo(bytes(EXTENDED));
+    assertThat(PeerMessage.parse(bytes(EXTENDED))).isEqualTo(message);
+    assertThat(PeerMessage.parse(bytes(RELAYED + EXTENDED))).isEqualTo(relayed);
+  }
+
+  @Test
+  void oneFieldByteTooManyIsNeitherWrittenNorRead() {
+    String most = "00".repeat(ExtensionFields.BYTES_MAX);
+    assertThat(PeerMessage.parse(bytes("01 04 01 01 4000" + most + DESCRIBED))).isNotNull();
+    assertThat(PeerMessage.parse(bytes("01 04 02 01 4000" + most + "02 0001 00" + DESCRIBED)))
+        .isNull();
+
+    List<Byte> value = Collections.nCopies(ExtensionFields.BYTES_MAX + 1, (byte) 0);
+    assertThatThrownBy(() -> new PeerMessage.Extended(MESSAGE, new TreeMap<>(Map.of(1, value))))
+        .hasMessage("1 fields of 16385 bytes exceed the limit");
   }
 
   @Test

@@ -54,6 +54,8 @@ public final class DescriptionExchange {
           send(origin, hop, new PeerMessage.Applied(said.sequence()), out);
         }
       }
+      // This build defines no field, so it skips all of them.
+      case PeerMessage.Extended extended -> handle(origin, hop, extended.described(), out);
       case PeerMessage.Applied(long sequence) -> own.confirmed(origin, sequence);
       case PeerMessage.Relayed relayed -> relayed(hop, relayed, out);
       case null -> out.note(new Note.BadMessage(memberTable.nameOf(origin), "unreadable"));

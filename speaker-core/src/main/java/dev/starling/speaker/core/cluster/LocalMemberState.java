@@ -6,6 +6,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.time.Instants;
@@ -154,7 +155,7 @@ public final class LocalMemberState {
       ViewId view, boolean established, SortedSet<MacAddress> macs) {
     saidEstablished = established;
     saidMacs = macs;
-    return new PeerMessage.Described(sequence, view, wanted, established, macs);
+    return new PeerMessage.Described(sequence, view, wanted, established, Capability.addTo(macs));
   }
 
   /**

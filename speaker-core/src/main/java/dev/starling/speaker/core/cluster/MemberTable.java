@@ -5,6 +5,7 @@ import dev.starling.election.NodeFacts;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.PeerMessage;
@@ -241,6 +242,16 @@ public final class MemberTable {
       }
     }
     return notes;
+  }
+
+  /** Returns the other members that have not described themselves with {@code capability}. */
+  public List<String> nodesLacking(Capability capability) {
+    return names(others().stream().filter(member -> !supports(member, capability)).toList());
+  }
+
+  private boolean supports(MemberId member, Capability capability) {
+    PeerMessage.Described last = told.get(member);
+    return last != null && capability.isIn(last);
   }
 
   /** Whether this speaker is the first of the view. */

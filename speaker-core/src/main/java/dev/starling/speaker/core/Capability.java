@@ -1,0 +1,79 @@
+package dev.starling.speaker.core;
+
+import dev.starling.arpndp.wire.MacAddress;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * A protocol feature that a speaker may use only when every member of its view supports it.
+ *
+ * <p>Wire protocol 1 rejects unknown flags, fields and messages, so the capabilities travel in the
+ * list of MAC addresses of a description, as one multicast address that no link can have (decision
+ * 33). Its first byte is {@code 0x53}, and each of the other 40 bits is one capability.
+ */
+@Internal
+public enum Capability {
+  /** The speaker reads {@link PeerMessage.Extended}, and skips the fields that it does not know. */
+  EXTENSION_FIELDS(0, "extension-fields");
+
+  private static final int BITS = 40;
+  private static final long PREFIX = 0x53;
+  private static final MacAddress OF_THIS_BUILD = ofThisBuild();
+
+  private final long mask;
+  private final String word;
+
+  /** A bit and a word are released, and never get another meaning. */
+  Capability(int bit, String word) {
+    mask = 1L << bit;
+    this.word = word;
+  }
+
+  /**
+   * How far the view supports a capability.
+   *
+   * @param waitingFor the members that lack it, or whose description has not arrived
+   */
+  public record Support(Capability capability, List<String> waitingFor) {
+    /** Copies the list. */
+    public Support {
+      waitingFor = List.copyOf(waitingFor);
+    }
+
+    /** Whether every member supports it. */
+    public boolean isActive() {
+      return waitingFor.isEmpty();
+    }
+  }
+
+  /** Returns the name in the status. */
+  public String word() {
+    return word;
+  }
+
+  /** Returns the MAC list of a description: the links' addresses and this build's capabilities. */
+  public static SortedSet<MacAddress> addTo(SortedSet<MacAddress> links) {
+    SortedSet<MacAddress> all = new TreeSet<>(links);
+    while (all.size() >= PeerMessage.LINKS_MAX) {
+      all.removeLast();
+    }
+    all.add(OF_THIS_BUILD);
+    return all;
+  }
+
+  /** Whether the sender of a description supports this capability. */
+  public boolean isIn(PeerMessage.Described description) {
+    return description.macs().stream()
+        .anyMatch(mac -> mac.value() >>> BITS == PREFIX && (mac.value() & mask) != 0);
+  }
+
+  private static MacAddress ofThisBuild() {
+    long value = PREFIX << BITS;
+    for (Capability capability : values()) {
+      value |= capability.mask;
+    }
+    return new MacAddress(value);
+  }
+}
