@@ -134,7 +134,8 @@ final class ModuleRulesTest {
           "dev.starling.membership",
           "java.net",
           "java.nio",
-          "java.nio.charset");
+          "java.nio.charset",
+          "java.util.regex");
 
   @ArchTest
   static final ArchRule THE_MODEL_OF_KUBERNETES_USES_ONLY_THE_LANGUAGE_AND_THE_ELECTION =
@@ -262,6 +263,35 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_PARTS_OF_THE_CORE_FORM_NO_CYCLES =
       slices().matching("dev.starling.speaker.core.(*)").should().beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule OWNERSHIP_DOES_NOT_KNOW_HOW_AN_IP_IS_ANNOUNCED =
+      noClasses()
+          .that()
+          .resideInAPackage("dev.starling.speaker.core.ownership")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("dev.starling.speaker.core.l2", ARP_NDP);
+
+  @ArchTest
+  static final ArchRule ONLY_THE_ENTRY_POINT_USES_THE_WIRING =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.starling.speaker.app")
+          .and()
+          .doNotHaveSimpleName("SpeakerRun")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("dev.starling.speaker.app");
+
+  @ArchTest
+  static final ArchRule PLAN_SOURCES_DO_NOT_REACH_THE_LINK_THREAD =
+      noClasses()
+          .that()
+          .resideInAPackage("dev.starling.speaker.source")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(".*\\.link\\.(LinkWorker|Ports?|PortTable)");
 
   private ModuleRulesTest() {}
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 class TidyTest {
   private static final int METHOD_LINES_MAX = 60;
   private static final int FILE_LINES_MAX = 600;
+  private static final int PACKAGE_FILES_MAX = 26;
   private static final int LINE_LENGTH_MAX = 100;
 
   /** What is not written, and what is written instead. */
@@ -101,6 +103,20 @@ class TidyTest {
             .filter(folder -> !Files.exists(folder.resolve("package-info.java")))
             .toList();
     assertThat(undescribed).isEmpty();
+  }
+
+  @Test
+  void packagesStaySmall() throws IOException {
+    Map<Path, Long> types =
+        sources().stream()
+            .filter(file -> file.toString().contains("/src/main/"))
+            .filter(file -> !file.endsWith("package-info.java"))
+            .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
+
+    assertThat(types)
+        .allSatisfy(
+            (folder, count) ->
+                assertThat(count).as("%s", folder).isLessThanOrEqualTo(PACKAGE_FILES_MAX));
   }
 
   /** What is imported or quoted is as long as it is: the formatter breaks neither. */

@@ -3,7 +3,6 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeNode;
@@ -72,7 +71,7 @@ class LostPodSimTest {
       cluster.timeline.in(
           random.nextLong(30 * MS),
           () ->
-              cluster.whenAwake(node, () -> cluster.step(node, new Event.Configured(plan, false))));
+              cluster.whenAwake(node, () -> cluster.step(node, Configuration.change(node, plan))));
     }
   }
 

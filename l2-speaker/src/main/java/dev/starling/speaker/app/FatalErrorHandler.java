@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Handles a broken invariant: it stops all answers, logs the cause and halts with exit code {@link
  * #EXIT_CODE}, so that peers take over and a supervisor restarts the speaker.
  */
-public final class FatalErrorHandler implements Consumer<Throwable> {
+final class FatalErrorHandler implements Consumer<Throwable> {
   /** The exit code. */
   static final int EXIT_CODE = 3;
 
@@ -28,7 +28,7 @@ public final class FatalErrorHandler implements Consumer<Throwable> {
    *
    * @param halt ends the process with a code, without another word
    */
-  public FatalErrorHandler(IntConsumer halt) {
+  FatalErrorHandler(IntConsumer halt) {
     this.halt = halt;
   }
 

@@ -1,6 +1,5 @@
 package dev.starling.speaker.app;
 
-import dev.starling.arpndp.link.Interfaces;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
@@ -9,14 +8,14 @@ import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Speaker;
+import dev.starling.speaker.core.cluster.KeyConvergence;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.WarmUps;
 import dev.starling.speaker.link.Gateways;
-import dev.starling.speaker.link.Intent;
+import dev.starling.speaker.link.HostInterfaces;
 import dev.starling.speaker.link.LinkWorker;
 import dev.starling.speaker.link.MulticastGroups;
 import dev.starling.speaker.link.PcapOpener;
@@ -24,7 +23,6 @@ import dev.starling.speaker.link.PeerSeeker;
 import dev.starling.speaker.link.Port;
 import dev.starling.speaker.link.PortTable;
 import dev.starling.speaker.link.Ports;
-import dev.starling.speaker.link.Wanted;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.FramePermit;
@@ -35,16 +33,11 @@ import dev.starling.speaker.loop.Watchdog;
 import dev.starling.speaker.metrics.SpeakerMetrics;
 import dev.starling.speaker.realtime.RealTime;
 import dev.starling.speaker.source.ConfigReloader;
-import dev.starling.speaker.source.KubernetesPlanSource;
-import dev.starling.speaker.source.KubernetesReport;
-import dev.starling.speaker.source.NodeAddressWatch;
-import dev.starling.speaker.status.MembershipReport;
+import dev.starling.speaker.source.FilePlanSource;
+import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.status.NoteReporter;
 import dev.starling.speaker.status.StatusProvider;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +49,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Wires the speaker's threads together, starts them and stops them. */
-public final class RunningSpeaker {
+final class RunningSpeaker {
   private static final Logger LOG = LoggerFactory.getLogger(RunningSpeaker.class);
   private static final long DRAIN_LIMIT_MILLIS = 1_500;
   private static final Duration LEAVE_LIMIT = Duration.ofMillis(1_500);
@@ -74,7 +67,7 @@ public final class RunningSpeaker {
   private final Watchdog watchdog;
   private final MulticastGroups groups;
   private final LinkWorker links;
-  private final @Nullable KubernetesPlanSource kube;
+  private final PlanSource plans;
   private @Nullable ConfigReloader reloader;
   private @Nullable HttpEndpoint http;
   private volatile @Nullable RealTime realTime;
@@ -85,7 +78,7 @@ public final class RunningSpeaker {
    * @param version of the program
    * @param executed when it was started
    */
-  public record Identity(String version, Instant executed) {}
+  record Identity(String version, Instant executed) {}
 
   /** Joins the group and opens the links, in the background. */
   private RunningSpeaker(
@@ -100,42 +93,26 @@ public final class RunningSpeaker {
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     fatalErrors.silencedBy(ports::silence);
-    Runnable join = () -> membership.start(new PeerSeeker(config.bind(), ports));
-    if (config.kubernetes() == null) {
-      // Without knowing who else there is, a speaker would be alone in its group, and claim: one
-      // of Kubernetes joins when it has heard of the others.
-      join.run();
-    }
-    reporter = new NoteReporter(identity.executed(), this::rehearse);
+    var targets =
+        new PlanSource.Targets(
+            membership::expect,
+            queue::post,
+            () -> membership.start(new PeerSeeker(config.bind(), ports)));
+    plans = PlanSource.of(config, targets, restart, fatalErrors);
+    plans.start();
+    groups = new MulticastGroups(fatalErrors);
+    var host =
+        new Ports.Host(
+            System::nanoTime, new PcapOpener(), groups, Gateways::read, new HostInterfaces());
+    links = new LinkWorker(thread -> new Ports(ports, queue, host, permit, thread), fatalErrors);
+    reporter = new NoteReporter(identity.executed(), this::warmUp);
+    reporter.forwardTo(plans::onNote);
     notifications = new NotificationDispatcher(reporter);
     loop = loop(config);
     heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
     loop.start();
     watchdog = new Watchdog(loop::turnNanos, fatalErrors);
     watchdog.start();
-    groups = new MulticastGroups(fatalErrors);
-    Ports.Host outside =
-        new Ports.Host(
-            System::nanoTime,
-            new PcapOpener(),
-            groups,
-            Gateways::read,
-            RunningSpeaker::bindLink,
-            Interfaces::ethernet,
-            Interfaces::likeliestFirst);
-    links = new LinkWorker(thread -> new Ports(ports, queue, outside, permit, thread), fatalErrors);
-    if (config.kubernetes() == null) {
-      kube = null;
-      links.configure(Intent.of(config));
-    } else {
-      kube =
-          new KubernetesPlanSource(
-              config,
-              new KubernetesPlanSource.Targets(membership::expect, links::configure, join),
-              new NodeAddressWatch(
-                  config.node(), config.bind(), ip -> bindLink(ip) != null, restart),
-              fatalErrors);
-    }
   }
 
   /**
@@ -144,7 +121,7 @@ public final class RunningSpeaker {
    * @param first what {@code source} has given
    * @param restart asks for the end of the process, where only a new one can go on
    */
-  public static RunningSpeaker start(
+  static RunningSpeaker start(
       FileSource source,
       FileSource.Outcome.Applied first,
       Identity identity,
@@ -172,16 +149,13 @@ public final class RunningSpeaker {
       Identity identity) {
     var refusals = new Refusals();
     var targets =
-        new ConfigReloader.Targets(membership, this::configure, refusals, heap::hint, fatalErrors);
+        new ConfigReloader.Targets(
+            membership, plans::reconfigure, refusals, heap::hint, fatalErrors);
     ConfigReloader reloading =
         new ConfigReloader(source, first, stretching, targets, InstantSource.system());
     reloader = reloading;
     reloading.start();
-    KubernetesPlanSource cluster = kube;
-    if (cluster != null) {
-      reporter.forwardTo(cluster::hear);
-      cluster.watch(first.config(), reloading::secretChanged, () -> isKeySettled(reloading));
-    }
+    plans.watch(reloading::secretChanged, () -> isKeySettled(reloading));
     StatusProvider statusProvider =
         new StatusProvider(
             new StatusProvider.Parts(
@@ -189,12 +163,12 @@ public final class RunningSpeaker {
                 queue,
                 ports,
                 links::lastPollNanos,
-                links::silences,
+                links::lastTickNanos,
                 membership,
                 reloading::status,
                 notifications,
                 this::scheduling,
-                this::kubeReport),
+                () -> plans.report(links.withheld())),
             identity.version(),
             identity.executed(),
             System::nanoTime);
@@ -204,33 +178,12 @@ public final class RunningSpeaker {
     http = HttpEndpoint.start(first.config().http(), statusProvider.http(metrics));
   }
 
-  private void rehearse() {
+  private void warmUp() {
     WarmUps.failover(loop::isCalm, heap);
   }
 
-  private @Nullable KubernetesReport kubeReport() {
-    KubernetesPlanSource cluster = kube;
-    return cluster == null ? null : cluster.report(links.barred());
-  }
-
-  private void configure(SpeakerConfig changed) {
-    KubernetesPlanSource cluster = kube;
-    if (cluster == null) {
-      links.configure(Intent.of(changed));
-    } else {
-      cluster.configure(changed);
-    }
-  }
-
   private boolean isKeySettled(ConfigReloader reloading) {
-    return reloading.followsSecret() && MembershipReport.isKeySettled(membership.status());
-  }
-
-  private void ownersChanged(Owners now) {
-    KubernetesPlanSource cluster = kube;
-    if (cluster != null) {
-      cluster.elected(now);
-    }
+    return reloading.followsSecret() && KeyConvergence.isComplete(membership.status());
   }
 
   private String scheduling() {
@@ -248,7 +201,7 @@ public final class RunningSpeaker {
             new InetSocketAddress(config.bind(), config.port()),
             DetectorSettings.of(detection.interval(), detection.timeout(), detection.observers()),
             keys,
-            Wanted.peers(config),
+            FilePlanSource.peers(config),
             Config.Policy.standard(),
             new SecureRandom()),
         listener);
@@ -265,25 +218,17 @@ public final class RunningSpeaker {
     EffectExecutor executor =
         new EffectExecutor(
             ports,
+            links::configure,
             membership,
             notifications,
             left::countDown,
-            this::ownersChanged,
+            plans::ownersChanged,
             System::nanoTime);
     return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
   }
 
-  private static @Nullable String bindLink(InetAddress address) {
-    try {
-      NetworkInterface found = NetworkInterface.getByInetAddress(address);
-      return found == null ? null : found.getName();
-    } catch (SocketException e) {
-      return null;
-    }
-  }
-
   /** Reads the files again, since a person asks. */
-  public void reload() {
+  void reload() {
     ConfigReloader reloading = reloader;
     if (reloading != null) {
       reloading.pollNow();
@@ -291,13 +236,13 @@ public final class RunningSpeaker {
   }
 
   /** Hands over, falls silent, leaves the group and closes everything, within four seconds. */
-  public void end() throws InterruptedException {
+  void end() throws InterruptedException {
     queue.post(new Event.DrainRequested());
     boolean drained = left.await(DRAIN_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
     ports.silence();
     watchdog.close();
     loop.stop();
-    Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(this::endKubernetes);
+    Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
     Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
     if (!leaving.join(LEAVE_LIMIT)) {
       LOG.warn("the group did not let this speaker leave in time; it will be found missing");
@@ -318,13 +263,6 @@ public final class RunningSpeaker {
       http.close();
     }
     LOG.info("ended{}", drained ? "" : ", not drained in time");
-  }
-
-  private void endKubernetes() {
-    KubernetesPlanSource cluster = kube;
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   /** Counts refused configurations, from when there are metrics. */

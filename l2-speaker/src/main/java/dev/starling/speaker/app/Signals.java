@@ -6,7 +6,7 @@ import java.lang.reflect.Proxy;
  * Signals of the operating system. The JDK's only way to them is {@code sun.misc.Signal}, which it
  * supports (module jdk.unsupported) but warns of when it is compiled against: hence by reflection.
  */
-public final class Signals {
+final class Signals {
   private Signals() {}
 
   /**
@@ -16,7 +16,7 @@ public final class Signals {
    * @param action must only hand over
    * @return false where this JVM cannot: the JVM's own way stays
    */
-  public static boolean handle(String signal, Runnable action) {
+  static boolean handle(String signal, Runnable action) {
     try {
       Class<?> signals = Class.forName("sun.misc.Signal");
       Class<?> handlers = Class.forName("sun.misc.SignalHandler");

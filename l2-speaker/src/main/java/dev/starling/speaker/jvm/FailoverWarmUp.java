@@ -20,8 +20,8 @@ import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.l2.LinkAddresses;
 import dev.starling.speaker.link.LinkOpener;
-import dev.starling.speaker.link.LinkWish;
 import dev.starling.speaker.link.Port;
 import dev.starling.speaker.link.PortTable;
 import dev.starling.speaker.loop.EffectExecutor;
@@ -67,17 +67,17 @@ final class FailoverWarmUp {
     events = new MembershipEvents(queue);
     FramePermit permit = new FramePermit(membership::permitUntilNanos, now);
     PortTable ports = new PortTable(this::now, permit);
-    Stage stage = new Stage();
+    InMemoryOpener opener = new InMemoryOpener();
     Port port =
         new Port(
             LINK,
-            stage,
+            opener,
             new Responder(this::now, permit, Radar.DEAF, Responder.answerLimit()),
             (ended, end, detail) -> {});
     SortedSet<ServiceIp> ips = ips();
-    port.configure(new LinkWish(ips, ips, false), List.of());
-    port.seen(stage.info, now);
-    link = stage.opened.getFirst();
+    port.configure(new LinkAddresses(ips, ips, false), List.of());
+    port.seen(opener.info, now);
+    link = opener.opened.getFirst();
     ports.add(port);
     Speaker core =
         new Speaker(
@@ -86,7 +86,8 @@ final class FailoverWarmUp {
         new Loop(
             queue,
             core,
-            new EffectExecutor(ports, membership, notifications, () -> {}, _ -> {}, this::now),
+            new EffectExecutor(
+                ports, _ -> {}, membership, notifications, () -> {}, _ -> {}, this::now),
             this::now,
             permit,
             cause -> broken = cause);
@@ -112,16 +113,16 @@ final class FailoverWarmUp {
     return ips;
   }
 
-  /** Plays, in some hundred milliseconds; {@code giveWay} runs before each round. */
+  /** Runs, in some hundred milliseconds; {@code giveWay} runs before each round. */
   static SpeakerStatus run(Runnable giveWay) throws InterruptedException {
-    try (NotificationDispatcher notifications = new NotificationDispatcher(new Deaf())) {
+    try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
       FailoverWarmUp warmUp = new FailoverWarmUp(notifications);
       for (int round = 0; round < ROUNDS; round++) {
         giveWay.run();
         warmUp.runRound();
       }
       if (warmUp.broken != null) {
-        throw new IllegalStateException("in the rehearsal", warmUp.broken);
+        throw new IllegalStateException("in the failover warm-up", warmUp.broken);
       }
       return warmUp.loop.lastStatus();
     }
@@ -172,8 +173,8 @@ final class FailoverWarmUp {
     }
   }
 
-  /** A link without a wire. */
-  private static final class Stage implements LinkOpener {
+  /** Opens links that send nowhere. */
+  private static final class InMemoryOpener implements LinkOpener {
     private final LinkInfo info =
         new LinkInfo(LINK, true, 1, true, true, 1, MAC, false, "", 1_500, List.of());
     private final List<InMemoryLink> opened = new ArrayList<>();
@@ -190,8 +191,8 @@ final class FailoverWarmUp {
     public void refilter(Link of, Collection<InetAddress> named) {}
   }
 
-  /** Hears nothing. */
-  private static final class Deaf implements NotificationDispatcher.Listener {
+  /** Discards all notes. */
+  private static final class SilentListener implements NotificationDispatcher.Listener {
     @Override
     public void onNote(Note note, long nanos) {}
 

@@ -1,102 +1,68 @@
 package dev.starling.speaker.link;
 
 import dev.starling.arpndp.link.LinkWatcher;
-import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.l2.ReservedAddresses;
+import dev.starling.speaker.loop.GuardedExecutor;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Runs {@link Ports} on the link thread, and watches their interfaces. */
 public final class LinkWorker implements AutoCloseable {
   private static final long TICK_MILLIS = 250;
 
-  private final ScheduledThreadPoolExecutor thread;
-  private final Consumer<Throwable> broken;
+  private final GuardedExecutor thread;
   private final LinkWatcher watcher;
   private final Ports ports;
-  private final AtomicReference<@Nullable Intent> wanted = new AtomicReference<>();
+  private volatile long lastTickNanos = System.nanoTime();
 
   /**
-   * Begins to work.
+   * Starts the thread.
    *
-   * @param maker makes the ports, given how to reach their thread
+   * @param factory creates the ports, given the executor of their thread
    */
-  public LinkWorker(Function<Executor, Ports> maker, Consumer<Throwable> broken) {
-    this.broken = broken;
-    thread =
-        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("links").factory());
-    // What comes while the process ends is of no use any more.
-    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-    ports = maker.apply(this::execute);
-    watcher = new LinkWatcher(info -> execute(() -> ports.seen(info)));
-    var _ =
-        thread.scheduleWithFixedDelay(
-            guarded(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  public LinkWorker(Function<Executor, Ports> factory, Consumer<Throwable> fatalErrors) {
+    thread = new GuardedExecutor("links", fatalErrors);
+    ports = factory.apply(thread);
+    watcher = new LinkWatcher(info -> thread.execute(() -> ports.seen(info)));
+    thread.repeat(this::tick, TICK_MILLIS);
   }
 
   private void tick() {
     ports.tick();
     watcher.watch(ports.names());
+    lastTickNanos = System.nanoTime();
   }
 
-  /**
-   * Takes up what is to be done, and hands its plan to the core. Of several that come while one is
-   * taken up, the last one is.
-   */
-  public void configure(Intent intent) {
-    if (wanted.getAndSet(intent) == null) {
-      execute(this::takeUp);
-    }
+  /** Queues a request. The core sends the next one only after this one is confirmed. */
+  public void configure(Effect.ConfigureLinks request) {
+    thread.execute(
+        () -> {
+          ports.configure(request);
+          watcher.watch(ports.names());
+        });
   }
 
-  private void takeUp() {
-    Intent latest = wanted.getAndSet(null);
-    if (latest != null) {
-      ports.configure(latest);
-      watcher.watch(ports.names());
-    }
+  /** Returns the service IPs that the links leave out as reserved. */
+  public List<ReservedAddresses.Withheld> withheld() {
+    return ports.withheld();
   }
 
-  /** What is not announced on the links that are there. */
-  public List<Unplanned> barred() {
-    return ports.barred();
-  }
-
-  /** Why not, by the IP as text. */
-  public SortedMap<String, Silence> silences() {
-    return ports.silences();
-  }
-
-  /** When the watcher last looked. */
+  /** Returns when the watcher last polled the interfaces. */
   public long lastPollNanos() {
     return watcher.lastPollNanos();
   }
 
-  private void execute(Runnable task) {
-    thread.execute(guarded(task));
-  }
-
-  private Runnable guarded(Runnable task) {
-    return () -> {
-      try {
-        task.run();
-      } catch (RuntimeException | Error e) {
-        broken.accept(e);
-      }
-    };
+  /** Returns when the link thread last finished its periodic work. */
+  public long lastTickNanos() {
+    return lastTickNanos;
   }
 
   @Override
   public void close() {
     watcher.close();
-    thread.shutdownNow();
+    thread.close();
   }
 }

@@ -3,14 +3,12 @@ package dev.starling.speaker.link;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.SolicitedNodeGroups;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.loop.GuardedExecutor;
 import java.net.Inet6Address;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +23,7 @@ public final class MulticastGroups implements Ports.GroupKeeper, AutoCloseable {
   private static final long RETRY_MILLIS = 1_000;
 
   private final Map<String, Kept> links = new TreeMap<>();
-  private final ScheduledThreadPoolExecutor thread;
-  private final Consumer<Throwable> broken;
+  private final GuardedExecutor thread;
 
   /** The groups of one link. */
   private static final class Kept {
@@ -42,18 +39,13 @@ public final class MulticastGroups implements Ports.GroupKeeper, AutoCloseable {
   }
 
   public MulticastGroups(Consumer<Throwable> broken) {
-    this.broken = broken;
-    thread =
-        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("groups").factory());
-    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-    var _ =
-        thread.scheduleWithFixedDelay(
-            guarded(this::retry), RETRY_MILLIS, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    thread = new GuardedExecutor("groups", broken);
+    thread.repeat(this::retry, RETRY_MILLIS);
   }
 
   @Override
   public void keep(LinkInfo link, SortedSet<ServiceIp> ips, boolean anew) {
-    thread.execute(guarded(() -> update(link, ips, anew)));
+    thread.execute(() -> update(link, ips, anew));
   }
 
   private void update(LinkInfo link, SortedSet<ServiceIp> ips, boolean anew) {
@@ -102,19 +94,9 @@ public final class MulticastGroups implements Ports.GroupKeeper, AutoCloseable {
     }
   }
 
-  private Runnable guarded(Runnable task) {
-    return () -> {
-      try {
-        task.run();
-      } catch (RuntimeException | Error e) {
-        broken.accept(e);
-      }
-    };
-  }
-
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
     // The kernel ends the memberships with the process.
   }
 }

@@ -13,6 +13,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.l2.LinkAddresses;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class Port {
   private long openedNanos;
   private boolean seen;
 
-  private volatile LinkWish wish = LinkWish.NONE;
+  private volatile LinkAddresses addresses = LinkAddresses.NONE;
   private volatile LinkInfo info;
   private volatile List<InetAddress> witnesses = List.of();
   private volatile @Nullable AnnouncementFrames rounds;
@@ -77,8 +78,8 @@ public final class Port {
     return seen;
   }
 
-  LinkWish wish() {
-    return wish;
+  LinkAddresses addresses() {
+    return addresses;
   }
 
   public Responder responder() {
@@ -112,12 +113,12 @@ public final class Port {
   }
 
   /** What the link is for, and whom to ask whether it works, from now on. */
-  public void configure(LinkWish next, List<InetAddress> asked) {
+  public void configure(LinkAddresses next, List<InetAddress> asked) {
     List<InetAddress> others = asked.stream().filter(ip -> !info.addresses().contains(ip)).toList();
-    if (next.equals(wish) && others.equals(witnesses)) {
+    if (next.equals(addresses) && others.equals(witnesses)) {
       return;
     }
-    wish = next;
+    addresses = next;
     witnesses = others;
     answers.configure(next.ips(), others);
     prepareRounds();
@@ -213,7 +214,7 @@ public final class Port {
         now.index(),
         !questions(now, witnesses, now.addresses()).isEmpty(),
         now.carrierChanges(),
-        wish.general(),
+        addresses.general(),
         now.assigned().stream().map(Port::subnetOf).distinct().toList());
   }
 
@@ -245,7 +246,7 @@ public final class Port {
     if (open == null || frames == null) {
       return false;
     }
-    SortedSet<ServiceIp> wanted = wish.ips();
+    SortedSet<ServiceIp> wanted = addresses.ips();
     boolean any = false;
     for (AnnouncementSchedule.Due<ServiceIp> item : items) {
       if (!permit.getAsBoolean()) {
@@ -314,12 +315,12 @@ public final class Port {
 
   private void prepareRounds() {
     MacAddress mac = info.mac();
-    rounds = mac == null ? null : new AnnouncementFrames(mac, wish.ownable());
+    rounds = mac == null ? null : new AnnouncementFrames(mac, addresses.ownable());
   }
 
   private List<InetAddress> named() {
     List<InetAddress> named = new ArrayList<>(witnesses);
-    wish.ips().forEach(ip -> named.add(ip.address()));
+    addresses.ips().forEach(ip -> named.add(ip.address()));
     return named;
   }
 

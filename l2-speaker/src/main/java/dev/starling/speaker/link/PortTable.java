@@ -2,6 +2,7 @@ package dev.starling.speaker.link;
 
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.loop.LinkOutput;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The ports by name, for use by the loop. A port that is added later gets the IPs that are already
  * published.
  */
-public final class PortTable {
+public final class PortTable implements LinkOutput {
   private final SortedMap<String, Port> ports = new ConcurrentSkipListMap<>();
   private final LongSupplier clock;
   private final LongSupplier permitUntilNanos;
@@ -49,7 +50,7 @@ public final class PortTable {
     ports.remove(port.name());
   }
 
-  /** Answers, on each link, for these and no others. */
+  @Override
   public synchronized void publish(SortedMap<String, SortedSet<ServiceIp>> next) {
     answers = new TreeMap<>(next);
     for (Port port : ports.values()) {
@@ -63,13 +64,13 @@ public final class PortTable {
     ports.values().forEach(Port::silence);
   }
 
-  /** Sends announcements on a link; says whether any frame went out. */
+  @Override
   public boolean announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items) {
     Port port = ports.get(link);
     return port != null && port.announce(items, this::isPermitted);
   }
 
-  /** Asks the witnesses of a link. */
+  @Override
   public void askWitness(String link) {
     Port port = ports.get(link);
     if (port != null) {
@@ -77,7 +78,7 @@ public final class PortTable {
     }
   }
 
-  /** Asks on a link who has each of {@code ips}. */
+  @Override
   public void ask(String link, List<ServiceIp> ips) {
     Port port = ports.get(link);
     if (port != null) {

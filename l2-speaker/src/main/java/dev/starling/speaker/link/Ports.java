@@ -8,11 +8,12 @@ import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.LinkWatcher;
 import dev.starling.arpndp.responder.Responder;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkState;
-import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.speaker.core.l2.LinkAddresses;
+import dev.starling.speaker.core.l2.LinkPlan;
+import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.loop.EventQueue;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -22,9 +23,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,19 +40,19 @@ public final class Ports {
 
   private final PortTable table;
   private final EventQueue queue;
-  private final Host outside;
+  private final Host host;
   private final LongSupplier permitUntilNanos;
   private final Executor thread;
-  private final SortedMap<String, LinkState> told = new TreeMap<>();
+  private final SortedMap<String, LinkState> posted = new TreeMap<>();
   private final SortedMap<String, String> refusals = new TreeMap<>();
   private SortedMap<String, List<InetAddress>> gateways = new TreeMap<>();
   private final SortedMap<String, List<InetAddress>> lastGateways = new TreeMap<>();
-  private final Barred barred = new Barred();
+  private final ReservedAddresses reserved = new ReservedAddresses();
   private final SolicitedAddresses solicited;
-  private @Nullable Intent intent;
-  private @Nullable Wanted wanted;
-  private SortedSet<String> general = new TreeSet<>();
-  private boolean tooMany;
+  private volatile List<ReservedAddresses.Withheld> withheld = List.of();
+  private @Nullable LinkPlan plan;
+  private SortedMap<String, LinkAddresses> planned = new TreeMap<>();
+  private LinkPlan.Selection general = LinkPlan.Selection.NONE;
   private long routesNanos;
   private long interfacesNanos;
   private boolean fresh = true;
@@ -62,24 +61,20 @@ public final class Ports {
   private boolean neighboursChanged;
 
   /**
-   * The world of the ports.
+   * The parts of the host that the ports use.
    *
    * @param clock the time, as for the permit
    * @param opener opens links
    * @param groups joins multicast groups, on a thread of its own
    * @param routes reads the default gateways of each interface
-   * @param bindLinks finds the interface that has an address
-   * @param interfaces the names of all interfaces that could be links
-   * @param likeliestFirst puts those first that are likely to have service IPs on their segment
+   * @param interfaces looks up the network interfaces
    */
   public record Host(
       LongSupplier clock,
       LinkOpener opener,
       GroupKeeper groups,
       Gateways.Source routes,
-      BindLinks bindLinks,
-      Supplier<SortedSet<String>> interfaces,
-      Function<SortedSet<String>, List<String>> likeliestFirst) {}
+      LinkPlan.Interfaces interfaces) {}
 
   /** Joins the multicast groups that a link needs. */
   public interface GroupKeeper {
@@ -91,12 +86,6 @@ public final class Ports {
     void keep(LinkInfo link, SortedSet<ServiceIp> ips, boolean anew);
   }
 
-  /** Finds the interface that has an address. */
-  public interface BindLinks {
-    /** Its name, or null if there is none. */
-    @Nullable String of(InetAddress address);
-  }
-
   /**
    * No ports yet.
    *
@@ -105,15 +94,15 @@ public final class Ports {
   public Ports(
       PortTable table,
       EventQueue queue,
-      Host outside,
+      Host host,
       LongSupplier permitUntilNanos,
       Executor thread) {
     this.table = table;
     this.queue = queue;
-    this.outside = outside;
+    this.host = host;
     this.permitUntilNanos = permitUntilNanos;
     this.thread = thread;
-    solicited = new SolicitedAddresses(outside.clock);
+    solicited = new SolicitedAddresses(host.clock);
   }
 
   /** The interfaces to watch. */
@@ -123,96 +112,59 @@ public final class Ports {
     return names;
   }
 
-  /** Takes up what is to be done, and hands its plan to the core. */
-  public void configure(Intent next) {
-    intent = next;
+  /** Configures the ports for a plan, and confirms that to the core. */
+  public void configure(Effect.ConfigureLinks request) {
+    LinkPlan next = new LinkPlan(request.plan(), request.policy());
+    plan = next;
     neighboursChanged = true;
-    look(next);
+    selectGeneral(next);
     apply(next);
+    queue.post(new Event.LinksConfigured());
   }
 
-  /** Finds the interfaces that the intent does not name; true if they are others than before. */
-  private boolean look(Intent current) {
-    interfacesNanos = outside.clock.getAsLong();
-    SortedSet<String> found = general(current);
-    boolean changed = !found.equals(general);
-    general = found;
+  /** Selects the general links again, and returns whether they have changed. */
+  private boolean selectGeneral(LinkPlan current) {
+    interfacesNanos = host.clock.getAsLong();
+    LinkPlan.Selection before = general;
+    general = current.selectGeneral(host.interfaces, before, LinkWatcher.LIMIT);
+    if (general.isLimited() && !before.isLimited()) {
+      LOG.warn(
+          "{} interfaces are too many, {} are used: first that of the bind address, then those with"
+              + " an IP address, then those with a carrier",
+          general.found(),
+          general.links().size());
+    }
+    boolean changed = !general.links().equals(before.links());
     neighboursChanged |= changed;
     return changed;
   }
 
-  /**
-   * Where each service names its own interfaces, none but these are of interest: the others are to
-   * know beforehand that one of them would do for a service that names none.
-   */
-  private SortedSet<String> general(Intent current) {
-    if (current.needsBindLink()) {
-      String found = outside.bindLinks.of(current.config().bind());
-      return found == null ? general : new TreeSet<>(List.of(found));
-    }
-    SortedSet<String> named = current.named();
-    return named.contains(ServicePlan.ANY_LINK)
-        ? limited(current, current.general(outside.interfaces.get()), named.size())
-        : current.general(named);
-  }
-
-  /** As many of them as can be watched beside those that services name. */
-  private SortedSet<String> limited(Intent current, SortedSet<String> found, int named) {
-    int most = LinkWatcher.LIMIT - named;
-    boolean more = found.size() > most;
-    if (more && !tooMany) {
-      LOG.warn(
-          "{} interfaces are too many, {} are used: first that of the bind address, then those with"
-              + " an IP address, then those with a carrier",
-          found.size(),
-          most);
-    }
-    tooMany = more;
-    if (!more) {
-      return found;
-    }
-    List<String> links = new ArrayList<>(outside.likeliestFirst.apply(found));
-    String bound = outside.bindLinks.of(current.config().bind());
-    if (bound != null && links.remove(bound)) {
-      links.addFirst(bound);
-    }
-    return new TreeSet<>(links.subList(0, most));
-  }
-
-  private void apply(Intent current) {
-    if (current.needsBindLink() && general.isEmpty()) {
-      return;
-    }
-    readRoutes(outside.clock.getAsLong());
-    Wanted next = current.wanted(general);
-    wanted = next;
+  private void apply(LinkPlan current) {
+    readRoutes(host.clock.getAsLong());
+    planned = current.addressesByLink(general.links());
     List<Port> unwanted =
-        table.all().stream().filter(port -> !next.links().containsKey(port.name())).toList();
+        table.all().stream().filter(port -> !planned.containsKey(port.name())).toList();
     unwanted.forEach(this::drop);
-    lookForBarred();
-    next.links().forEach((name, wish) -> wish(name, barred.left(name, wish)));
-    barred.tell(next.links().keySet());
-    queue.post(new Event.Configured(next.plan(), current.plan() == null));
-    // Only now that no service names them: the core would take it for a failure.
+    updateReserved();
+    planned.keySet().forEach(this::configureOrCreate);
+    logWithheld();
     unwanted.forEach(this::postDropped);
   }
 
   private void configure(Port port) {
-    Wanted current = wanted;
-    LinkWish wish = current == null ? null : current.links().get(port.name());
-    LinkWish next = wish == null ? port.wish() : barred.left(port.name(), wish);
+    LinkAddresses all = planned.get(port.name());
+    LinkAddresses next = all == null ? port.addresses() : reserved.filter(port.name(), all);
     port.configure(next, witnesses(port.name(), next));
   }
 
-  /** Who wrote the services into a file knows the network; whoever may make a Service need not. */
-  private void lookForBarred() {
+  /**
+   * Posts a change of the reserved addresses. Callers do this before they post a link's state, so
+   * that the core knows the link's addresses before it can claim anything there.
+   */
+  private void updateReserved() {
+    LinkPlan current = plan;
     List<InetAddress> routers = new ArrayList<>();
     List<InetAddress> own = new ArrayList<>();
-    Intent current = intent;
-    if (current == null || current.plan() == null) {
-      barred.answered(routers, own);
-      return;
-    }
     for (Port port : table.all()) {
       routers.addAll(routers(port.name()));
       // On a dummy link a service proxy keeps the service IPs themselves: kube-dummy-if.
@@ -221,49 +173,59 @@ public final class Ports {
       }
     }
     gateways.values().forEach(routers::addAll);
-    barred.answered(routers, own);
+    if (current != null && reserved.update(current.policy(), routers, own)) {
+      // The ports first: they must know a freed IP before the core announces it.
+      table.all().forEach(this::configure);
+      queue.post(new Event.AddressesReserved(reserved.addresses()));
+    }
   }
 
-  /** What is not announced on a link, since somebody else answers for it. Of any thread. */
-  List<Unplanned> barred() {
-    return barred.told();
+  private void logWithheld() {
+    List<ReservedAddresses.Withheld> now = reserved.withheld();
+    for (ReservedAddresses.Withheld each : now) {
+      if (!withheld.contains(each)) {
+        LOG.warn("not announced: {}: {}", each.what(), each.reason());
+      }
+    }
+    withheld = now;
   }
 
-  /** Why not, by the IP as text. Of any thread. */
-  public SortedMap<String, Silence> silences() {
-    return barred.silences();
+  /** Returns the service IPs that the links leave out as reserved. Any thread may call it. */
+  List<ReservedAddresses.Withheld> withheld() {
+    return withheld;
   }
 
-  private void wish(String name, LinkWish wish) {
+  private void configureOrCreate(String name) {
     Port port = table.find(name);
     if (port == null) {
       port = create(name);
-      port.configure(wish, witnesses(name, wish));
+      configure(port);
       table.add(port);
       return;
     }
-    port.configure(wish, witnesses(name, wish));
-    outside.groups.keep(port.info(), solicited.of(port), false);
+    configure(port);
+    host.groups.keep(port.info(), solicited.of(port), false);
     postState(port);
   }
 
   private Port create(String name) {
     Responder responder =
         new Responder(
-            outside.clock, permitUntilNanos, new LinkRadar(name, queue), Responder.answerLimit());
-    return new Port(name, outside.opener, responder, this::linkEnded);
+            host.clock, permitUntilNanos, new LinkRadar(name, queue), Responder.answerLimit());
+    return new Port(name, host.opener, responder, this::linkEnded);
   }
 
   private void drop(Port port) {
     table.remove(port);
     refusals.remove(port.name());
     solicited.forget(port.name());
+    reserved.forget(port.name());
     port.close();
-    outside.groups.keep(LinkInfo.absent(port.name()), new TreeSet<>(), false);
+    host.groups.keep(LinkInfo.absent(port.name()), new TreeSet<>(), false);
   }
 
   private void postDropped(Port port) {
-    if (told.remove(port.name()) != null) {
+    if (posted.remove(port.name()) != null) {
       queue.post(
           new Event.LinkSeen(
               new LinkState(
@@ -276,7 +238,7 @@ public final class Ports {
                   0,
                   false,
                   0,
-                  port.wish().general(),
+                  port.addresses().general(),
                   List.of())));
     }
   }
@@ -287,19 +249,19 @@ public final class Ports {
     if (port == null) {
       return;
     }
-    long now = outside.clock.getAsLong();
+    long now = host.clock.getAsLong();
     boolean was = port.info().usable() && port.info().carrierChanges() == info.carrierChanges();
-    boolean back = !was && info.usable() && told.containsKey(info.name());
+    boolean back = !was && info.usable() && posted.containsKey(info.name());
     if (!info.addresses().equals(port.info().addresses())) {
       routesNanos = now - ROUTES_NANOS;
     }
     readRoutes(now);
     port.seen(info, now);
     neighboursChanged = true;
-    lookForBarred();
+    updateReserved();
     configure(port);
-    outside.groups.keep(info, solicited.of(port), back);
-    if (told.isEmpty()) {
+    host.groups.keep(info, solicited.of(port), back);
+    if (posted.isEmpty()) {
       // Failures first, and nothing before all were seen: a start must not take an IP for one card
       // that works, while the one with its subnet is down.
       table.all().stream()
@@ -315,7 +277,7 @@ public final class Ports {
         () -> {
           Port port = table.find(link.info().name());
           if (port != null) {
-            port.ended(link, end, detail, outside.clock.getAsLong());
+            port.ended(link, end, detail, host.clock.getAsLong());
             postState(port);
           }
         });
@@ -323,26 +285,24 @@ public final class Ports {
 
   /** Opens what is to be opened again, and looks for new gateways and interfaces. */
   void tick() {
-    long now = outside.clock.getAsLong();
-    Intent current = intent;
+    long now = host.clock.getAsLong();
+    LinkPlan current = plan;
     if (current == null) {
       return;
     }
-    if (now - interfacesNanos >= INTERFACES_NANOS && look(current)) {
+    if (now - interfacesNanos >= INTERFACES_NANOS && selectGeneral(current)) {
       apply(current);
     }
-    if (wanted != null) {
-      readRoutes(now);
-      if (neighboursChanged) {
-        lookForBarred();
-        table.all().forEach(this::configure);
-        barred.tell(names());
-        neighboursChanged = false;
-      }
-      for (Port port : table.all()) {
-        port.open(now);
-        postState(port);
-      }
+    readRoutes(now);
+    if (neighboursChanged) {
+      updateReserved();
+      table.all().forEach(this::configure);
+      logWithheld();
+      neighboursChanged = false;
+    }
+    for (Port port : table.all()) {
+      port.open(now);
+      postState(port);
     }
   }
 
@@ -350,9 +310,9 @@ public final class Ports {
     logObstacle(port);
     LinkState state = port.state();
     // Nothing is known of it until the watcher has looked.
-    boolean unseen = !told.containsKey(port.name()) && !state.present() && !port.isSeen();
-    boolean early = told.isEmpty() && !table.all().stream().allMatch(Port::isSeen);
-    if (!unseen && !early && !state.equals(told.put(port.name(), state))) {
+    boolean unseen = !posted.containsKey(port.name()) && !state.present() && !port.isSeen();
+    boolean early = posted.isEmpty() && !table.all().stream().allMatch(Port::isSeen);
+    if (!unseen && !early && !state.equals(posted.put(port.name(), state))) {
       queue.post(new Event.LinkSeen(state));
     }
   }
@@ -374,14 +334,14 @@ public final class Ports {
     if (fresh || now - routesNanos >= ROUTES_NANOS) {
       fresh = false;
       routesNanos = now;
-      gateways = outside.routes.read();
+      gateways = host.routes.read();
       neighboursChanged = true;
     }
   }
 
-  private List<InetAddress> witnesses(String link, LinkWish wish) {
-    Intent current = intent;
-    return current == null ? List.of() : current.witnesses(routers(link), wish.ips());
+  private List<InetAddress> witnesses(String link, LinkAddresses addresses) {
+    LinkPlan current = plan;
+    return current == null ? List.of() : current.witnesses(routers(link), addresses.ips());
   }
 
   private List<InetAddress> routers(String link) {

@@ -24,7 +24,7 @@ final class SolicitedAddresses {
   }
 
   SortedSet<ServiceIp> of(Port port) {
-    return of(port.name(), port.wish().ownable());
+    return of(port.name(), port.addresses().ownable());
   }
 
   /** The IPs to hear of on {@code link}, where {@code ownable} are wanted. */

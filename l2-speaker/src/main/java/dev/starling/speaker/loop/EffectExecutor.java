@@ -5,7 +5,6 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.PeerMessage;
-import dev.starling.speaker.link.PortTable;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -15,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Executes the core's effects in order, on the loop's thread. */
 @Internal
 public final class EffectExecutor {
-  private final PortTable ports;
+  private final LinkOutput ports;
+  private final Consumer<Effect.ConfigureLinks> configureLinks;
   private final Membership membership;
   private final NotificationDispatcher notifications;
   private final Runnable leave;
@@ -26,19 +26,22 @@ public final class EffectExecutor {
   private long announcedNanos;
 
   /**
-   * A performer of effects.
+   * Creates an executor.
    *
+   * @param configureLinks hands a request to the link thread
    * @param leave what {@link Effect.Leave} runs; must only hand over
    * @param owners hears who owns what whenever that has changed; must only hand over
    */
   public EffectExecutor(
-      PortTable ports,
+      LinkOutput ports,
+      Consumer<Effect.ConfigureLinks> configureLinks,
       Membership membership,
       NotificationDispatcher notifications,
       Runnable leave,
       Consumer<Owners> owners,
       LongSupplier clock) {
     this.ports = ports;
+    this.configureLinks = configureLinks;
     this.membership = membership;
     this.notifications = notifications;
     this.leave = leave;
@@ -51,6 +54,7 @@ public final class EffectExecutor {
     for (Effect effect : effects) {
       switch (effect) {
         case Effect.Publish publish -> ports.publish(publish.answers());
+        case Effect.ConfigureLinks request -> configureLinks.accept(request);
         case Effect.Announce announce -> announce(announce);
         case Effect.Broadcast(PeerMessage message) ->
             membership.broadcast(PeerMessage.encode(message));

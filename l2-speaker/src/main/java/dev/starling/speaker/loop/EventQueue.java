@@ -28,7 +28,7 @@ public final class EventQueue {
 
   private final BlockingQueue<Waiting> queue = new ArrayBlockingQueue<>(CAPACITY);
   private final SortedMap<String, LongAdder> lost = new ConcurrentSkipListMap<>();
-  private final AtomicReference<Event.@Nullable Configured> configured = new AtomicReference<>();
+  private final AtomicReference<Event.@Nullable PlanChanged> configured = new AtomicReference<>();
   private final LongSupplier clock;
   private final Consumer<Throwable> broken;
 
@@ -59,7 +59,7 @@ public final class EventQueue {
    * the first: however often they change, they never fill the queue.
    */
   public void post(Event event) {
-    if (event instanceof Event.Configured next
+    if (event instanceof Event.PlanChanged next
         && configured.getAndAccumulate(next, EventQueue::both) != null) {
       return;
     }
@@ -69,11 +69,11 @@ public final class EventQueue {
     }
   }
 
-  private static Event.Configured both(
-      Event.@Nullable Configured waiting, Event.@Nullable Configured next) {
-    Event.Configured later = Objects.requireNonNull(next);
+  private static Event.PlanChanged both(
+      Event.@Nullable PlanChanged waiting, Event.@Nullable PlanChanged next) {
+    Event.PlanChanged later = Objects.requireNonNull(next);
     boolean asked = later.asked() || (waiting != null && waiting.asked());
-    return new Event.Configured(later.plan(), asked);
+    return new Event.PlanChanged(later.plan(), later.linkPolicy(), asked);
   }
 
   /** Adds an event that may be lost; says whether it was taken. */
@@ -97,8 +97,8 @@ public final class EventQueue {
   /** Takes the next item; null if none has come within {@code waitNanos}. */
   public @Nullable Waiting poll(long waitNanos) throws InterruptedException {
     Waiting next = queue.poll(waitNanos, TimeUnit.NANOSECONDS);
-    if (next instanceof Happened(Event.Configured first, long sinceNanos)) {
-      Event.Configured latest = configured.getAndSet(null);
+    if (next instanceof Happened(Event.PlanChanged first, long sinceNanos)) {
+      Event.PlanChanged latest = configured.getAndSet(null);
       return new Happened(latest == null ? first : latest, sinceNanos);
     }
     return next;
@@ -120,6 +120,9 @@ public final class EventQueue {
   private static String kind(Event event) {
     return switch (event) {
       case Event.Configured _ -> "Configured";
+      case Event.PlanChanged _ -> "PlanChanged";
+      case Event.LinksConfigured _ -> "LinksConfigured";
+      case Event.AddressesReserved _ -> "AddressesReserved";
       case Event.ViewInstalled _ -> "ViewInstalled";
       case Event.Suspected _ -> "Suspected";
       case Event.Unsuspected _ -> "Unsuspected";

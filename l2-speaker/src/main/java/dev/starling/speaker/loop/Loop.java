@@ -1,10 +1,12 @@
 package dev.starling.speaker.loop;
 
 import dev.starling.membership.View;
+import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.SpeakerStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,7 @@ public final class Loop {
   private volatile long lagNanos;
   private volatile long turnNanos;
   private volatile Supplier<SpeakerStatus> lastStatus;
+  private volatile List<Capability.Support> capabilities = List.of();
 
   /**
    * A loop that has not begun.
@@ -124,10 +127,16 @@ public final class Loop {
     return lastStatus.get();
   }
 
+  /** Returns the negotiated capabilities at the time of the last status. */
+  public List<Capability.Support> capabilities() {
+    return capabilities;
+  }
+
   /** The state now, to be put into words later; for the loop's thread. */
   public Supplier<SpeakerStatus> captureNow() {
     Supplier<SpeakerStatus> captured = core.status(permit.ofGroupNanos(), clock.getAsLong());
     lastStatus = captured;
+    capabilities = core.capabilities();
     return captured;
   }
 

@@ -1,10 +1,6 @@
 /**
- * The speaker as a process: one thread and one bounded queue around the core, and the edges that
- * post events and perform effects: links, membership, files, signals, HTTP. Holds no policy.
- *
- * <p>Threads: {@code loop} alone touches the core; {@code links} opens and closes captures; {@code
- * groups} joins multicast groups; {@code teller} writes the log; {@code files} reads configuration.
- * The first never waits for the others.
+ * The event loop: one thread and one bounded queue around the core. Edges post events to the queue,
+ * and the loop executes the effects. It holds no policy, and never waits for another thread.
  */
 @NullMarked
 package dev.starling.speaker.loop;

@@ -19,12 +19,10 @@ import dev.starling.speaker.kube.writes.Ownership;
 import dev.starling.speaker.kube.writes.WriteNote;
 import dev.starling.speaker.kube.writes.WriterRules;
 import dev.starling.speaker.kube.writes.WriterStatus;
+import dev.starling.speaker.loop.GuardedExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +34,10 @@ import org.slf4j.event.Level;
  * The connection to the API server: the watches, the writer and the cache file, which start and
  * stop together.
  */
-public final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
+final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterConnection.class);
   private static final long RETRY_MILLIS = 2_000;
-  private static final long KEY_LOOK_MILLIS = 5_000;
+  private static final long KEY_CHECK_MILLIS = 5_000;
 
   /** How long the API server may be silent at the start before what was known last serves. */
   private static final long CACHE_AFTER_MILLIS = 2_000;
@@ -49,7 +47,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
   private final KubernetesConfig config;
   private final KubeAccess access;
   private final Listeners listeners;
-  private final ScheduledThreadPoolExecutor thread;
+  private final GuardedExecutor thread;
   private final SnapshotFallback known;
   private final Object life = new Object();
   private boolean told;
@@ -68,7 +66,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
   private record Latest(Members members, Ownership ownership) {}
 
   /**
-   * Who hears of what.
+   * The receivers of what the connection learns.
    *
    * @param snapshots take what the cluster is like
    * @param secret takes the text of the key
@@ -82,7 +80,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
       Consumer<Throwable> broken) {}
 
   /**
-   * An edge that has not begun.
+   * Creates a connection that has not started.
    *
    * @param pod the Pod that this speaker is, or null
    */
@@ -99,14 +97,11 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
     this.listeners = listeners;
     String file = config.cacheFile();
     known = new SnapshotFallback(file == null ? null : Path.of(file), listeners.snapshots);
-    thread =
-        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("kube").factory());
-    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    thread = new GuardedExecutor("kube", listeners.broken);
   }
 
   /** How to reach the API server, or null where neither the settings nor a Pod tell. */
-  public static @Nullable KubeAccess access(
-      KubernetesConfig config, Map<String, String> environment) {
+  static @Nullable KubeAccess access(KubernetesConfig config, Map<String, String> environment) {
     String file = config.kubeconfig();
     return file == null
         ? KubeAccess.inCluster(environment)
@@ -123,28 +118,14 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
   /** Begins. */
   void start() {
     known.start();
-    later(this::loadCacheIfNeeded, CACHE_AFTER_MILLIS);
-    thread.execute(guarded(this::connect));
+    thread.schedule(this::loadCacheIfNeeded, CACHE_AFTER_MILLIS);
+    thread.execute(this::connect);
   }
 
   private void loadCacheIfNeeded() {
     if (!known.loadIfUnanswered(status())) {
-      later(this::loadCacheIfNeeded, CACHE_AFTER_MILLIS);
+      thread.schedule(this::loadCacheIfNeeded, CACHE_AFTER_MILLIS);
     }
-  }
-
-  private void later(Runnable task, long millis) {
-    var _ = thread.schedule(guarded(task), millis, TimeUnit.MILLISECONDS);
-  }
-
-  private Runnable guarded(Runnable task) {
-    return () -> {
-      try {
-        task.run();
-      } catch (RuntimeException | Error e) {
-        listeners.broken.accept(e);
-      }
-    };
   }
 
   /** Begins all of it; does nothing after the end. */
@@ -161,7 +142,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
         told = true;
         LOG.error("no way to the API server, trying on: {}", e.getMessage());
       }
-      later(this::connect, RETRY_MILLIS);
+      thread.schedule(this::connect, RETRY_MILLIS);
     }
   }
 
@@ -198,7 +179,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
   private KubeWrites writes(ApiConnection api) {
     var rules = new WriterRules(node, config.status(), config.events(), config.autoRotate());
     var place = new WriterPlace(config.namespace(), config.secret(), SecretWatch.KEY);
-    return new KubeWrites(api, KubeTimes.DEFAULTS, rules, place, ClusterConnection::tell);
+    return new KubeWrites(api, KubeTimes.DEFAULTS, rules, place, ClusterConnection::log);
   }
 
   private void begin(KubeWrites writes) {
@@ -207,26 +188,24 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
     }
     Latest now = latest;
     if (now != null) {
-      tell(writes, now);
+      submit(writes, now);
     }
     writes.start();
     if (config.autoRotate() != null) {
-      var look =
+      thread.repeat(
           new KeyConvergenceCheck(
-              listeners.settled, writes.writer()::keysSettled, listeners.broken);
-      var _ =
-          thread.scheduleWithFixedDelay(
-              look, KEY_LOOK_MILLIS, KEY_LOOK_MILLIS, TimeUnit.MILLISECONDS);
+              listeners.settled, writes.writer()::keysSettled, listeners.broken),
+          KEY_CHECK_MILLIS);
     }
   }
 
-  private static void tell(WriteNote note) {
+  private static void log(WriteNote note) {
     LOG.atLevel(note.isWarning() ? Level.WARN : Level.INFO)
         .addKeyValue("event", note.event())
         .log(note.text());
   }
 
-  private static void tell(KubeWrites writes, Latest now) {
+  private static void submit(KubeWrites writes, Latest now) {
     writes.writer().members(now.members);
     writes.writer().owners(now.ownership);
   }
@@ -239,7 +218,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
       latest = now;
       Parts running = parts;
       if (running != null && running.writes != null) {
-        tell(running.writes, now);
+        submit(running.writes, now);
       }
     }
   }
@@ -269,7 +248,7 @@ public final class ClusterConnection implements ClusterPlanner.Records, AutoClos
    */
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
     Parts running;
     synchronized (life) {
       closed = true;

@@ -4,6 +4,8 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Peer;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.kube.model.NodeRules;
 import dev.starling.speaker.kube.model.ObjectName;
@@ -13,6 +15,7 @@ import dev.starling.speaker.kube.model.Resolver;
 import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.plan.Absence;
+import dev.starling.speaker.kube.plan.CheckedSnapshot;
 import dev.starling.speaker.kube.plan.OwnershipRecord;
 import dev.starling.speaker.kube.plan.Planned;
 import dev.starling.speaker.kube.plan.Planner;
@@ -21,7 +24,6 @@ import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.Ownership;
-import dev.starling.speaker.link.Intent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -34,7 +36,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,13 +55,15 @@ final class ClusterPlanner {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPlanner.class);
 
-  private final Targets targets;
+  private final PlanSource.Targets targets;
+  private final Consumer<List<dev.starling.speaker.kube.model.Peer>> located;
+  private final Records records;
   private final Executor thread;
   private final AtomicReference<@Nullable Snapshot> arrived = new AtomicReference<>();
   private SpeakerConfig config;
   private @Nullable Snapshot snapshot;
   private @Nullable Planned last;
-  private @Nullable Intent lastIntent;
+  private Event.@Nullable PlanChanged posted;
   private final AtomicReference<@Nullable Owners> elected = new AtomicReference<>();
   private @Nullable Owners owners;
   private @Nullable Ownership recorded;
@@ -70,24 +73,6 @@ final class ClusterPlanner {
   private volatile List<Unplanned> unplanned = List.of();
   private volatile String problem = "";
   private String countingPools = "";
-
-  /**
-   * Whom a plan concerns.
-   *
-   * @param expect takes the other speakers
-   * @param configure takes the rest
-   * @param begin is called once, after the first of both, when this speaker is one of the cluster's
-   * @param located takes where all speakers are said to be, this one too
-   * @param records takes who announces what, for the API server
-   * @param broken hears of mistakes of ours
-   */
-  record Targets(
-      Consumer<List<Peer>> expect,
-      Consumer<Intent> configure,
-      Runnable begin,
-      Consumer<List<dev.starling.speaker.kube.model.Peer>> located,
-      Records records,
-      Consumer<Throwable> broken) {}
 
   /** Takes what is to be written to the API server. */
   interface Records {
@@ -99,21 +84,30 @@ final class ClusterPlanner {
   }
 
   /**
-   * A feed that knows of no cluster yet.
+   * Creates a planner without a snapshot.
    *
-   * @param thread runs one task after the other
+   * @param located receives the addresses of all speakers, this one included
+   * @param thread runs one task after the other, and reports their exceptions
    * @param clock in nanoseconds
    */
-  ClusterPlanner(SpeakerConfig config, Targets targets, Executor thread, LongSupplier clock) {
+  ClusterPlanner(
+      SpeakerConfig config,
+      PlanSource.Targets targets,
+      Consumer<List<dev.starling.speaker.kube.model.Peer>> located,
+      Records records,
+      Executor thread,
+      LongSupplier clock) {
     this.config = config;
     this.targets = targets;
+    this.located = located;
+    this.records = records;
     this.thread = thread;
     log = new UnplannedLog(clock, (level, line) -> LOG.atLevel(level).log(line));
   }
 
   /** A changed file. */
   void configure(SpeakerConfig next) {
-    execute(
+    thread.execute(
         () -> {
           config = next;
           plan();
@@ -123,12 +117,12 @@ final class ClusterPlanner {
   /** What the cluster wants now. */
   void accept(Snapshot next) {
     arrived.set(next);
-    execute(
+    thread.execute(
         () -> {
           // Several may have come while the last one was planned: the latest says it all.
           Snapshot latest = arrived.getAndSet(null);
           if (latest != null) {
-            snapshot = believable(latest);
+            snapshot = check(latest);
             plan();
           }
         });
@@ -137,7 +131,7 @@ final class ClusterPlanner {
   /** Who owns what now. */
   void elected(Owners now) {
     elected.set(now);
-    execute(
+    thread.execute(
         () -> {
           Owners latest = elected.getAndSet(null);
           if (latest != null) {
@@ -149,25 +143,23 @@ final class ClusterPlanner {
 
   /** A stranger claims {@code ip}. */
   void conflict(String ip, Conflict heard) {
-    execute(
+    thread.execute(
         () -> {
           Planned current = last;
           if (current != null) {
             OwnershipRecord.having(current.verdicts(), ip)
-                .forEach(name -> targets.records.conflict(name, heard));
+                .forEach(name -> records.conflict(name, heard));
           }
         });
   }
 
-  /** With the speakers known last where {@code next} has none at all. */
-  private Snapshot believable(Snapshot next) {
-    Snapshot known = snapshot;
-    boolean failed = known != null && known.hasSpeakers() && !next.hasSpeakers();
-    if (failed && !doubting) {
+  private Snapshot check(Snapshot next) {
+    CheckedSnapshot checked = CheckedSnapshot.of(next, snapshot);
+    if (checked.speakersAreStale() && !doubting) {
       LOG.warn("no speaker has a Pod any more, {}: those known last still count", place());
     }
-    doubting = failed;
-    return known != null && failed ? next.withSpeakersOf(known) : next;
+    doubting = checked.speakersAreStale();
+    return checked.snapshot();
   }
 
   private String place() {
@@ -190,7 +182,7 @@ final class ClusterPlanner {
     uids.values().removeIf(String::isEmpty);
     Ownership next = OwnershipRecord.of(planned.verdicts(), uids, now, recorded);
     recorded = next;
-    targets.records.owners(new Members(now.nodes(), now.leader()), next);
+    records.owners(new Members(now.nodes(), now.leader()), next);
   }
 
   /** What is not announced as the cluster asks. */
@@ -203,17 +195,6 @@ final class ClusterPlanner {
     return problem;
   }
 
-  private void execute(Runnable task) {
-    thread.execute(
-        () -> {
-          try {
-            task.run();
-          } catch (RuntimeException | Error e) {
-            targets.broken.accept(e);
-          }
-        });
-  }
-
   private void plan() {
     Snapshot known = snapshot;
     KubernetesConfig kubernetes = config.kubernetes();
@@ -221,7 +202,7 @@ final class ClusterPlanner {
       return;
     }
     Resolution resolved = Resolver.resolve(known, rules(kubernetes), config.node());
-    targets.located.accept(resolved.peers());
+    located.accept(resolved.peers());
     Planned next =
         Planner.plan(
             resolved,
@@ -234,7 +215,7 @@ final class ClusterPlanner {
     log.update(unplanned);
     reportAbsence(next.absence(), resolved.peers().size());
     if (begun || next.absence() == null) {
-      accept(last == null ? next : next.after(last), kubernetes);
+      apply(last == null ? next : next.after(last), kubernetes);
     }
   }
 
@@ -261,30 +242,29 @@ final class ClusterPlanner {
     }
   }
 
-  private void accept(Planned next, KubernetesConfig kubernetes) {
+  private void apply(Planned next, KubernetesConfig kubernetes) {
     Planned before = last;
     last = next;
     boolean peersChanged = before == null || !before.peers().equals(next.peers());
     if (peersChanged) {
-      targets.expect.accept(peers(next));
+      targets.expect().accept(peers(next));
     }
-    Intent intent =
-        new Intent(
-            config,
-            next.plan(),
+    var policy =
+        new LinkPolicy(
+            config.node(),
+            config.bind(),
+            new LinkPolicy.AllExcept(kubernetes.excludeInterfaces()),
+            config.witness(),
             addresses(next),
-            kubernetes.excludeInterfaces().stream().map(Pattern::compile).toList());
-    if (before == null
-        || peersChanged
-        || !before.plan().equals(next.plan())
-        || lastIntent == null
-        || !lastIntent.config().equals(config)) {
-      lastIntent = intent;
-      targets.configure.accept(intent);
+            /* reservesHostAddresses= */ true);
+    var change = new Event.PlanChanged(next.plan(), policy, /* asked= */ false);
+    if (!change.equals(posted)) {
+      posted = change;
+      targets.plans().accept(change);
     }
     if (!begun) {
       begun = true;
-      targets.begin.run();
+      targets.join().run();
     }
     record();
   }

@@ -9,14 +9,11 @@ import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.kube.writes.KeyRotation;
-import dev.starling.speaker.link.Wanted;
+import dev.starling.speaker.loop.GuardedExecutor;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +33,7 @@ public final class ConfigReloader implements AutoCloseable {
   private final KeyStretching stretching;
   private final Targets targets;
   private final InstantSource clock;
-  private final ScheduledThreadPoolExecutor thread;
+  private final GuardedExecutor thread;
   private SpeakerConfig config;
   private List<KeyText> fileKeys;
   private List<KeyText> keys;
@@ -86,15 +83,11 @@ public final class ConfigReloader implements AutoCloseable {
     fileKeys = first.keys();
     keys = fileKeys;
     status = new ConfigStatus(source.name(), clock.instant(), List.of());
-    thread =
-        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("files").factory());
-    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    thread = new GuardedExecutor("files", targets.broken);
   }
 
   public void start() {
-    var _ =
-        thread.scheduleWithFixedDelay(
-            () -> poll(false), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    thread.repeat(() -> poll(false), POLL_MILLIS);
   }
 
   /** Looks at once, since a person asks. */
@@ -112,13 +105,9 @@ public final class ConfigReloader implements AutoCloseable {
     return status;
   }
 
-  /** Looks once. */
+  /** Polls the files once. */
   void poll(boolean asked) {
-    try {
-      handle(source.poll(asked), asked);
-    } catch (RuntimeException | Error e) {
-      targets.broken.accept(e);
-    }
+    handle(source.poll(asked), asked);
   }
 
   private void handle(FileSource.Outcome outcome, boolean asked) {
@@ -146,16 +135,9 @@ public final class ConfigReloader implements AutoCloseable {
     }
   }
 
-  /** Takes up the text of the Secret, which the key file may show a minute later. */
+  /** Applies the text of the Secret, which the key file may show only a minute later. */
   public void secretChanged(String text) {
-    thread.execute(
-        () -> {
-          try {
-            applySecret(KeyFile.single(text));
-          } catch (RuntimeException | Error e) {
-            targets.broken.accept(e);
-          }
-        });
+    thread.execute(() -> applySecret(KeyFile.single(text)));
   }
 
   /** Takes up what the Secret says, on the thread of all else. */
@@ -220,9 +202,6 @@ public final class ConfigReloader implements AutoCloseable {
     applyKeyFile(applied.keys());
     if (!applied.config().equals(config)) {
       config = applied.config();
-      if (config.kubernetes() == null) {
-        targets.membership.expect(Wanted.peers(config));
-      }
       targets.configure.accept(config);
     }
     status = new ConfigStatus(source.name(), clock.instant(), List.of());
@@ -230,6 +209,6 @@ public final class ConfigReloader implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
   }
 }

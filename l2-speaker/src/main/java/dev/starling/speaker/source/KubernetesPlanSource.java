@@ -1,10 +1,10 @@
 package dev.starling.speaker.source;
 
-import dev.starling.membership.Peer;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
@@ -12,14 +12,12 @@ import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.Ownership;
-import dev.starling.speaker.link.Intent;
+import dev.starling.speaker.link.HostInterfaces;
+import dev.starling.speaker.loop.GuardedExecutor;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,149 +25,127 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a running speaker has to do with Kubernetes: the thread that plans by what the cluster
- * wants, and from when it is watched the edge that asks the API server and writes to it.
+ * Takes the peers and the services from a Kubernetes cluster, and reports the owners to it. It
+ * connects a {@link ClusterConnection} to a {@link ClusterPlanner}.
  */
-public final class KubernetesPlanSource implements AutoCloseable {
+public final class KubernetesPlanSource implements PlanSource {
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesPlanSource.class);
   private static final long PLAN_LIMIT_MILLIS = 10_000;
 
-  private final ScheduledThreadPoolExecutor planning =
-      new ScheduledThreadPoolExecutor(
-          1,
-          Thread.ofPlatform().daemon().name("kube-plan").factory(),
-          // What comes while the process ends is of no use any more.
-          new ThreadPoolExecutor.DiscardPolicy());
-  private final Consumer<Throwable> broken;
-  private final ClusterPlanner feed;
-  private volatile @Nullable ClusterConnection edge;
+  private final SpeakerConfig first;
+  private final Consumer<Throwable> fatalErrors;
+  private final GuardedExecutor planning;
+  private final ClusterPlanner planner;
+  private volatile @Nullable ClusterConnection connection;
 
-  /**
-   * Whom a plan concerns.
-   *
-   * @param expect takes the other speakers
-   * @param configure takes the rest
-   * @param begin is called once, when this speaker is one of the cluster's
-   */
-  public record Targets(Consumer<List<Peer>> expect, Consumer<Intent> configure, Runnable begin) {}
-
-  /**
-   * A side that watches nothing yet.
-   *
-   * @param broken hears of mistakes of ours
-   */
-  public KubernetesPlanSource(
-      SpeakerConfig config,
-      Targets targets,
-      NodeAddressWatch addressWatch,
-      Consumer<Throwable> broken) {
-    this.broken = broken;
-    feed =
+  KubernetesPlanSource(
+      SpeakerConfig first, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
+    this.first = first;
+    this.fatalErrors = fatalErrors;
+    planning = new GuardedExecutor("kube-plan", fatalErrors);
+    var host = new HostInterfaces();
+    var addressWatch =
+        new NodeAddressWatch(
+            first.node(), first.bind(), ip -> host.withAddress(ip) != null, restart);
+    planner =
         new ClusterPlanner(
-            config,
-            new ClusterPlanner.Targets(
-                targets.expect,
-                targets.configure,
-                targets.begin,
-                addressWatch::check,
-                new Recorder(),
-                broken),
-            planning,
-            System::nanoTime);
+            first, targets, addressWatch::check, new Recorder(), planning, System::nanoTime);
   }
 
-  /**
-   * Begins to watch the cluster.
-   *
-   * @param secret takes the text of the key
-   * @param settled tells whether every member holds the key of the Secret as its newest
-   */
-  public void watch(SpeakerConfig config, Consumer<String> secret, BooleanSupplier settled) {
-    KubernetesConfig kubernetes = config.kubernetes();
+  /** Whether the settings or the Pod's environment name an API server. */
+  public static boolean hasApiServer(KubernetesConfig kubernetes) {
+    return ClusterConnection.access(kubernetes, System.getenv()) != null;
+  }
+
+  /** Nothing is known before the first snapshot, which {@link #watch} brings. */
+  @Override
+  public void start() {}
+
+  @Override
+  public void watch(Consumer<String> key, BooleanSupplier keyConverged) {
+    KubernetesConfig kubernetes = first.kubernetes();
     KubeAccess access =
         kubernetes == null ? null : ClusterConnection.access(kubernetes, System.getenv());
     if (kubernetes == null || access == null) {
       throw new IllegalStateException("the settings were not checked");
     }
-    var listeners = new ClusterConnection.Listeners(this::plan, secret, settled, broken);
-    ClusterConnection watching =
+    var listeners = new ClusterConnection.Listeners(this::plan, key, keyConverged, fatalErrors);
+    var opened =
         new ClusterConnection(
-            config.node(), kubernetes, access, ClusterConnection.pod(System.getenv()), listeners);
-    edge = watching;
-    watching.start();
+            first.node(), kubernetes, access, ClusterConnection.pod(System.getenv()), listeners);
+    connection = opened;
+    opened.start();
   }
 
-  /** Returns when it is planned: who hands it over leaves pauses by how long that takes. */
+  /** Blocks until the snapshot is planned: the caller paces its snapshots by that time. */
   private void plan(Snapshot snapshot) {
-    feed.accept(snapshot);
+    planner.accept(snapshot);
+    var planned = new CountDownLatch(1);
+    planning.execute(planned::countDown);
     try {
-      planning.submit(() -> {}).get(PLAN_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
+      if (!planned.await(PLAN_LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
+        LOG.debug("the plan takes long, or the process ends");
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (TimeoutException e) {
-      LOG.debug("the plan takes long, or the process ends", e);
-    } catch (ExecutionException e) {
-      broken.accept(e);
     }
   }
 
-  /** A changed file. */
-  public void configure(SpeakerConfig changed) {
-    feed.configure(changed);
+  @Override
+  public void reconfigure(SpeakerConfig changed) {
+    planner.configure(changed);
   }
 
-  /** Who owns what now. */
-  public void elected(Owners now) {
-    feed.elected(now);
+  @Override
+  public void ownersChanged(Owners owners) {
+    planner.elected(owners);
   }
 
-  /** What the speaker says of itself: claims of strangers are told to the cluster as well. */
-  public void hear(Note note) {
+  /** Address conflicts become Events on the Service. */
+  @Override
+  public void onNote(Note note) {
     if (note instanceof Note.ConflictHeard(String ip, String link, String mac, _)) {
-      feed.conflict(ip, new Conflict(ip, link, mac));
+      planner.conflict(ip, new Conflict(ip, link, mac));
     }
   }
 
-  /**
-   * How it does.
-   *
-   * @param barred what is not announced on this node's links
-   */
-  public KubernetesReport report(List<Unplanned> barred) {
-    ClusterConnection watching = edge;
-    List<Unplanned> all = new ArrayList<>(barred);
-    all.addAll(feed.unplanned());
+  @Override
+  public KubernetesReport report(List<ReservedAddresses.Withheld> withheld) {
+    List<Unplanned> all = new ArrayList<>();
+    withheld.forEach(each -> all.add(new Unplanned(each.what(), each.reason(), "", true)));
+    all.addAll(planner.unplanned());
+    ClusterConnection open = connection;
     return new KubernetesReport(
-        watching == null ? null : watching.status(),
-        watching == null ? null : watching.writerStatus(),
+        open == null ? null : open.status(),
+        open == null ? null : open.writerStatus(),
         all,
-        feed.problem());
+        planner.problem());
   }
 
   @Override
   public void close() {
-    planning.shutdownNow();
-    ClusterConnection watching = edge;
-    if (watching != null) {
-      watching.close();
+    planning.close();
+    ClusterConnection open = connection;
+    if (open != null) {
+      open.close();
     }
   }
 
-  /** Hands what is to be written to the edge that writes it, from when there is one. */
+  /** Forwards records to the connection, once it exists. */
   private final class Recorder implements ClusterPlanner.Records {
     @Override
     public void owners(Members members, Ownership ownership) {
-      ClusterConnection writing = edge;
-      if (writing != null) {
-        writing.owners(members, ownership);
+      ClusterConnection open = connection;
+      if (open != null) {
+        open.owners(members, ownership);
       }
     }
 
     @Override
     public void conflict(ObjectName service, Conflict conflict) {
-      ClusterConnection writing = edge;
-      if (writing != null) {
-        writing.conflict(service, conflict);
+      ClusterConnection open = connection;
+      if (open != null) {
+        open.conflict(service, conflict);
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.status;
 
 import dev.starling.membership.MembershipStatus;
+import dev.starling.speaker.core.Capability;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -9,19 +10,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Converts the membership status to status fields and metric values. */
-public final class MembershipReport {
-  private static final long LONG_GONE_MILLIS = 3_600_000;
+final class MembershipReport {
 
   private MembershipReport() {}
 
   /** As text, numbers, flags, lists and maps of such. */
-  static SortedMap<String, Object> fields(MembershipStatus status) {
+  static SortedMap<String, Object> fields(
+      MembershipStatus status, List<Capability.Support> capabilities) {
     SortedMap<String, Object> fields = new TreeMap<>();
     fields.put("cluster", status.cluster());
     fields.put("problem", status.problem());
     fields.put("strained", status.strained());
     fields.put("keys", status.keys().stream().map(MembershipReport::key).toList());
     fields.put("peers", status.peers().stream().map(MembershipReport::peer).toList());
+    fields.put("capabilities", capabilities.stream().map(MembershipReport::capability).toList());
     fields.put("counts", counts(status.counts()));
     fields.put("drops", drops(status));
     return fields;
@@ -46,25 +48,12 @@ public final class MembershipReport {
     return holders;
   }
 
-  /**
-   * Whether every member holds this one's newest key as its newest, and whoever is expected is a
-   * member, or has been silent for an hour: a speaker that is cut off for a while must not miss two
-   * keys. The hour of one that was never heard begins when it is first expected.
-   */
-  public static boolean isKeySettled(MembershipStatus status) {
-    boolean held =
-        status.keys().stream()
-            .filter(MembershipStatus.Key::newest)
-            .allMatch(key -> key.laggards().isEmpty());
-    return held
-        && status.peers().stream()
-            .filter(MembershipStatus.PeerState::expected)
-            .allMatch(peer -> peer.member() || isLongGone(peer));
-  }
-
-  private static boolean isLongGone(MembershipStatus.PeerState peer) {
-    boolean heard = peer.lastHeardMillis() != MembershipStatus.NEVER;
-    return (heard ? peer.lastHeardMillis() : peer.expectedMillis()) >= LONG_GONE_MILLIS;
+  private static Map<String, Object> capability(Capability.Support support) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("name", support.capability().word());
+    fields.put("active", support.isActive());
+    fields.put("waitingFor", support.waitingFor());
+    return fields;
   }
 
   private static Map<String, Object> key(MembershipStatus.Key key) {

@@ -5,7 +5,6 @@ import dev.starling.arpndp.responder.AnswerKind;
 import dev.starling.arpndp.responder.Counters;
 import dev.starling.arpndp.responder.DropReason;
 import dev.starling.membership.Membership;
-import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.http.Health;
@@ -41,6 +40,9 @@ public final class StatusProvider {
   private static final long STUCK_NANOS = 1_000_000_000L;
   private static final long WATCHER_STUCK_NANOS = 3_000_000_000L;
 
+  /** New IPs wait for the link thread. Opening 64 captures on a starved node takes many seconds. */
+  private static final long LINKS_STUCK_NANOS = 30_000_000_000L;
+
   private final Parts parts;
   private final String version;
   private final Instant executed;
@@ -52,7 +54,7 @@ public final class StatusProvider {
       EventQueue queue,
       PortTable ports,
       LongSupplier lastWatchNanos,
-      Supplier<SortedMap<String, Silence>> silences,
+      LongSupplier lastLinkTickNanos,
       Membership membership,
       Supplier<ConfigStatus> config,
       NotificationDispatcher notifications,
@@ -107,7 +109,7 @@ public final class StatusProvider {
   private SpeakerStatus status() {
     SortedMap<String, String> obstacles = new TreeMap<>();
     parts.ports.all().forEach(port -> obstacles.put(port.name(), port.obstacle()));
-    return parts.loop.status(PATIENCE).without(parts.silences.get()).explained(obstacles);
+    return parts.loop.status(PATIENCE).explained(obstacles);
   }
 
   private StatusReport report() {
@@ -116,7 +118,7 @@ public final class StatusProvider {
         NoteReporter.millisSince(executed),
         Instant.now(),
         status(),
-        MembershipReport.fields(parts.membership.status()),
+        MembershipReport.fields(parts.membership.status(), parts.loop.capabilities()),
         kubernetesFields(),
         parts.config.get(),
         parts.scheduling.get());
@@ -131,6 +133,10 @@ public final class StatusProvider {
     }
     if (now - parts.lastWatchNanos.getAsLong() > WATCHER_STUCK_NANOS) {
       reasons.add("the interfaces are not watched");
+    }
+    long linksIdleNanos = now - parts.lastLinkTickNanos.getAsLong();
+    if (linksIdleNanos > LINKS_STUCK_NANOS) {
+      reasons.add("the link thread has been stuck for " + millis(linksIdleNanos) + " ms");
     }
     for (Port port : parts.ports.all()) {
       Link link = port.link();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.link.InMemoryLink;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Silence;
@@ -12,20 +14,17 @@ import dev.starling.speaker.loop.Configs;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The links of a speaker whose services come from the cluster. */
 class PlannedPortsTest extends PortsCase {
   @Test
   void anInterfaceThatNoServiceNamesServesThoseThatNameNone() throws InterruptedException {
-    interfaces.addAll(List.of("eth0", "eth1", "veth7"));
+    interfaces.all.addAll(List.of("eth0", "eth1", "veth7"));
     var ip = ServiceIp.of("192.0.2.80");
     var service =
         ServicePlan.alike(
@@ -40,8 +39,8 @@ class PlannedPortsTest extends PortsCase {
     ports.seen(FakeOpener.up("eth1"));
     assertThat(links()).hasSize(2).allMatch(link -> link.general());
 
-    interfaces.remove("eth1");
-    interfaces.add("eth2");
+    interfaces.all.remove("eth1");
+    interfaces.all.add("eth2");
     now += 1_000_000_000L;
     ports.tick();
 
@@ -50,7 +49,7 @@ class PlannedPortsTest extends PortsCase {
 
   @Test
   void anInterfaceIsGeneralAlsoWhereEachServiceNamesItsOwn() throws InterruptedException {
-    interfaces.addAll(List.of("eth0", "eth1"));
+    interfaces.all.addAll(List.of("eth0", "eth1"));
     var service =
         ServicePlan.alike(
             "web",
@@ -64,11 +63,11 @@ class PlannedPortsTest extends PortsCase {
     assertThat(ports.names()).containsExactly("eth0");
     assertThat(links()).singleElement().satisfies(link -> assertThat(link.general()).isTrue());
 
-    interfaces.add("pod7");
+    interfaces.all.add("pod7");
     now += 1_000_000_000L;
     ports.tick();
     assertThat(events()).as("no service uses it").isEmpty();
-    assertThat(looks).isZero();
+    assertThat(interfaces.listings).isZero();
   }
 
   @Test
@@ -91,37 +90,42 @@ class PlannedPortsTest extends PortsCase {
       link.deliver(question(ip.text()));
     }
     assertThat(link.takeSent()).as("192.0.2.80 alone").hasSize(1);
-    assertThat(ports.barred())
-        .extracting(Object::toString)
+    assertThat(ports.withheld())
+        .extracting(each -> each.what() + ": " + each.reason())
         .containsExactly("192.0.2.1 on eth0: ipOfLink", "192.0.2.254 on eth0: ipOfGateway");
-    assertThat(ports.silences())
-        .containsExactlyInAnyOrderEntriesOf(
-            Map.of("192.0.2.1", Silence.IP_OF_LINK, "192.0.2.254", Silence.IP_OF_GATEWAY));
     assertThat(kept.getLast()).isEqualTo("eth0 1");
-    assertThat(events()).isNotEmpty();
+    assertThat(events())
+        .as("the core knows the addresses before the link is usable")
+        .endsWith(
+            new Event.AddressesReserved(
+                new TreeMap<>(
+                    Map.of(
+                        ServiceIp.of("192.0.2.1"), Silence.IP_OF_LINK,
+                        ServiceIp.of("192.0.2.254"), Silence.IP_OF_GATEWAY))),
+            new Event.LinkSeen(table.all().iterator().next().state()));
 
     routes.put("eth0", List.of(InetAddress.ofLiteral("192.0.2.80")));
     now += 5_000_000_000L;
     ports.tick();
     link.deliver(question("192.0.2.80"));
     assertThat(link.takeSent()).isEmpty();
-    assertThat(ports.barred()).hasSize(2);
+    assertThat(ports.withheld()).hasSize(2);
 
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     link.deliver(question("192.0.2.80"));
     assertThat(link.takeSent()).as("a file is its owner's word").hasSize(1);
-    assertThat(ports.barred()).isEmpty();
-    assertThat(ports.silences()).isEmpty();
+    assertThat(ports.withheld()).isEmpty();
+    assertThat(events()).contains(new Event.AddressesReserved(new TreeMap<>()));
   }
 
   @Test
   void ofTooManyInterfacesThoseAreUsedThatServicesNameOrAreLikelyToNeed() {
     for (int i = 0; i < 100; i++) {
-      interfaces.add("cali" + i);
+      interfaces.all.add("cali" + i);
     }
-    interfaces.addAll(List.of("wan0", "wan1", "wan2"));
-    likely.add("wan1");
-    bindLink = "wan2";
+    interfaces.all.addAll(List.of("wan0", "wan1", "wan2"));
+    interfaces.likely.add("wan1");
+    interfaces.bindLink = "wan2";
     SortedSet<ServiceIp> ips = new TreeSet<>(List.of(ServiceIp.of("192.0.2.80")));
     SortedSet<String> links = new TreeSet<>(List.of("bond0", ServicePlan.ANY_LINK));
     configure(ServicePlan.alike("web", ips, links, null, false));
@@ -134,7 +138,7 @@ class PlannedPortsTest extends PortsCase {
 
   @Test
   void theServiceIpsThatAProxyKeepsOnALinkWithoutArpAreNoneOfTheNode() {
-    interfaces.addAll(List.of("eth0", "kube-dummy-if"));
+    interfaces.all.addAll(List.of("eth0", "kube-dummy-if"));
     SortedSet<ServiceIp> ips = new TreeSet<>(List.of(ServiceIp.of("192.0.2.80")));
     SortedSet<String> all = new TreeSet<>(List.of(ServicePlan.ANY_LINK));
     configure(ServicePlan.alike("web", ips, all, null, false));
@@ -151,12 +155,11 @@ class PlannedPortsTest extends PortsCase {
     opener.opened.getFirst().deliver(question("192.0.2.80"));
 
     assertThat(opener.opened.getFirst().takeSent()).hasSize(1);
-    assertThat(ports.barred()).isEmpty();
+    assertThat(ports.withheld()).isEmpty();
   }
 
   private void configure(ServicePlan service, String... notGeneral) {
     Plan plan = new Plan(new TreeSet<>(List.of("n1")), List.of(service));
-    List<Pattern> patterns = Stream.of(notGeneral).map(Pattern::compile).toList();
-    ports.configure(new Intent(Configs.of(Configs.THREE), plan, Set.of(), patterns));
+    ports.configure(new Effect.ConfigureLinks(plan, Configs.clusterPolicy(notGeneral)));
   }
 }

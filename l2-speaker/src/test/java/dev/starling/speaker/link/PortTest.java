@@ -14,6 +14,7 @@ import dev.starling.arpndp.responder.WitnessProbe;
 import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.l2.LinkAddresses;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
@@ -25,8 +26,9 @@ class PortTest {
   private static final long SECOND = 1_000_000_000L;
   private static final ServiceIp IPV4 = ServiceIp.of("192.0.2.80");
   private static final ServiceIp IPV6 = ServiceIp.of("2001:db8::80");
-  private static final LinkWish WISH =
-      new LinkWish(new TreeSet<>(List.of(IPV4, IPV6)), new TreeSet<>(List.of(IPV4, IPV6)), false);
+  private static final LinkAddresses WISH =
+      new LinkAddresses(
+          new TreeSet<>(List.of(IPV4, IPV6)), new TreeSet<>(List.of(IPV4, IPV6)), false);
   private static final SortedSet<ServiceIp> ONE = new TreeSet<>(List.of(IPV4));
   private static final LinkInfo UP = FakeOpener.up("eth0");
 
@@ -169,7 +171,7 @@ class PortTest {
 
   @Test
   void nothingIsAnnouncedThatTheLinkIsNotFor() {
-    port.configure(new LinkWish(ONE, ONE, false), List.of());
+    port.configure(new LinkAddresses(ONE, ONE, false), List.of());
     port.seen(UP, 0);
 
     assertThat(port.announce(List.of(all(IPV6)), () -> true)).isFalse();

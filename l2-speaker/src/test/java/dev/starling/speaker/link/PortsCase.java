@@ -12,13 +12,9 @@ import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.loop.EventQueue;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** The ports of node n1, and the world that they are told of. */
 abstract class PortsCase {
@@ -31,10 +27,7 @@ abstract class PortsCase {
   final EventQueue queue = new EventQueue(() -> 0, broken::add);
   final FakeOpener opener = new FakeOpener();
   final PortTable table = new PortTable(this::now, () -> Long.MAX_VALUE);
-  @Nullable String bindLink;
-  final SortedSet<String> interfaces = new TreeSet<>();
-  final SortedSet<String> likely = new TreeSet<>();
-  int looks;
+  final FakeInterfaces interfaces = new FakeInterfaces();
   long now;
 
   final Ports ports =
@@ -46,23 +39,12 @@ abstract class PortsCase {
               opener,
               (link, ips, anew) -> kept.add(link.name() + " " + ips.size() + (anew ? " anew" : "")),
               () -> routes,
-              address -> bindLink,
-              this::interfaces,
-              this::likeliestFirst),
+              interfaces),
           () -> Long.MAX_VALUE,
           Runnable::run);
 
   private long now() {
     return now;
-  }
-
-  private SortedSet<String> interfaces() {
-    looks++;
-    return interfaces;
-  }
-
-  private List<String> likeliestFirst(SortedSet<String> names) {
-    return names.stream().sorted(Comparator.comparing(name -> !likely.contains(name))).toList();
   }
 
   List<LinkState> links() throws InterruptedException {

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Test;
 /** The links of a speaker whose services are in its file. */
 class PortsTest extends PortsCase {
   @Test
-  void aConfigurationReachesTheCoreAndItsLinksFollowOnceTheyAreSeen() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+  void aConfigurationIsConfirmedAndItsLinksFollowOnceTheyAreSeen() throws InterruptedException {
+    ports.configure(Configs.links(Configs.THREE));
 
     assertThat(ports.names()).containsExactly("eth0");
-    assertThat(events()).singleElement().isInstanceOf(Event.Configured.class);
+    assertThat(events()).containsExactly(new Event.LinksConfigured());
     ports.tick();
     assertThat(events()).isEmpty();
 
@@ -40,7 +40,7 @@ class PortsTest extends PortsCase {
 
   @Test
   void eachChangeIsToldOnce() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
     events();
 
@@ -54,7 +54,7 @@ class PortsTest extends PortsCase {
 
   @Test
   void aLinkThatComesBackJoinsItsGroupsAnew() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
     ports.seen(LinkInfo.absent("eth0"));
     ports.seen(UP);
@@ -64,7 +64,7 @@ class PortsTest extends PortsCase {
 
   @Test
   void aCaptureThatEndsIsToldAndOpenedAgainByATick() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
     events();
     InMemoryLink link = opener.opened.getFirst();
@@ -76,11 +76,11 @@ class PortsTest extends PortsCase {
   @Test
   void theDefaultGatewayOfTheLinkIsItsWitnessUnlessTheFileNamesOne() throws InterruptedException {
     routes.put("eth0", List.of(InetAddress.ofLiteral("192.0.2.254")));
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
     assertThat(links().getLast().witness()).isTrue();
 
-    ports.configure(Intent.of(Configs.of(Configs.THREE + "witness: [\"2001:db8::1\"]\n")));
+    ports.configure(Configs.links(Configs.THREE + "witness: [\"2001:db8::1\"]\n"));
     assertThat(links().getLast().witness()).isFalse();
   }
 
@@ -88,7 +88,7 @@ class PortsTest extends PortsCase {
   void aGatewayThatIsASpeakerOrAServiceIpIsNoWitness() throws InterruptedException {
     for (String gateway : List.of("192.0.2.2", "192.0.2.80")) {
       routes.put("eth0", List.of(InetAddress.ofLiteral(gateway)));
-      ports.configure(Intent.of(Configs.of(Configs.THREE)));
+      ports.configure(Configs.links(Configs.THREE));
       ports.seen(UP);
       now += 5_000_000_000L;
       ports.tick();
@@ -100,7 +100,7 @@ class PortsTest extends PortsCase {
 
   @Test
   void aGatewayThatComesLaterIsNoticedWithinFiveSeconds() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
     assertThat(links().getLast().witness()).isFalse();
     routes.put("eth0", List.of(InetAddress.ofLiteral("192.0.2.254")));
@@ -113,35 +113,40 @@ class PortsTest extends PortsCase {
 
   @Test
   void aServiceWithoutInterfaceWaitsForTheBindAddress() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE.replace("    interfaces: [eth0]\n", ""))));
-    assertThat(events()).isEmpty();
+    ports.configure(Configs.links(Configs.THREE.replace("    interfaces: [eth0]\n", "")));
+    assertThat(events()).containsExactly(new Event.LinksConfigured());
+    assertThat(ports.names()).isEmpty();
 
-    bindLink = "bond0";
+    interfaces.bindLink = "bond0";
     now += 1_000_000_000L;
     ports.tick();
 
     assertThat(ports.names()).containsExactly("bond0");
-    assertThat(events()).singleElement().isInstanceOf(Event.Configured.class);
+    assertThat(events()).isEmpty();
+
+    interfaces.bindLink = null;
+    now += 1_000_000_000L;
+    ports.tick();
+    assertThat(ports.names()).as("an address that is away for a while").containsExactly("bond0");
   }
 
   @Test
   void aLinkThatIsWantedNoLongerIsClosedAndGone() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
     events();
 
-    ports.configure(Intent.of(Configs.of(Configs.THREE.replace("[eth0]", "[eth1]"))));
+    ports.configure(Configs.links(Configs.THREE.replace("[eth0]", "[eth1]")));
 
     assertThat(ports.names()).containsExactly("eth1");
-    assertThat(events())
-        .as("first that no service uses it, so that it is no failure")
-        .extracting(event -> event instanceof Event.LinkSeen(var link) ? link.name() : "plan")
-        .containsExactly("plan", "eth0");
+    assertThat(links())
+        .extracting(link -> link.name() + " " + link.present())
+        .containsExactly("eth0 false");
   }
 
   @Test
   void whatIsOwnedIsAnsweredForAndNothingAfterTheSilence() {
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
     SortedMap<String, SortedSet<ServiceIp>> answers = new TreeMap<>();
     answers.put("eth0", new TreeSet<>(List.of(ServiceIp.of("192.0.2.80"))));
@@ -162,7 +167,7 @@ class PortsTest extends PortsCase {
     SortedMap<String, SortedSet<ServiceIp>> answers = new TreeMap<>();
     answers.put("eth0", new TreeSet<>(List.of(ServiceIp.of("192.0.2.80"))));
     table.publish(answers);
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
 
     opener.opened.getFirst().deliver(question("192.0.2.80"));
@@ -172,7 +177,7 @@ class PortsTest extends PortsCase {
 
   @Test
   void aStrangersClaimAndAWitnessesWordBecomeEvents() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE + "witness: [\"192.0.2.254\"]\n")));
+    ports.configure(Configs.links(Configs.THREE + "witness: [\"192.0.2.254\"]\n"));
     ports.seen(UP);
     events();
 
@@ -188,7 +193,7 @@ class PortsTest extends PortsCase {
   @Test
   void aLinkThatCannotBeOpenedIsNamedAsAFault() {
     opener.refusing = true;
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(UP);
 
     assertThat(table.all())
@@ -210,7 +215,7 @@ class PortsTest extends PortsCase {
 
   @Test
   void aGatewayWhoseRouteIsGoneIsStillTheWitness() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     routes.put("eth0", List.of(InetAddress.ofLiteral("192.0.2.254")));
     ports.seen(UP);
     assertThat(links()).last().matches(LinkState::witness);
@@ -222,7 +227,7 @@ class PortsTest extends PortsCase {
 
   @Test
   void atTheStartTheCoreHearsOfNoLinkThatWorksBeforeThoseThatDoNot() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE.replace("[eth0]", "[eth0, eth1]"))));
+    ports.configure(Configs.links(Configs.THREE.replace("[eth0]", "[eth0, eth1]")));
     ports.seen(UP);
     ports.tick();
     ports.seen(LinkInfo.absent("eth1"));

@@ -4,6 +4,13 @@ import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.source.FilePlanSource;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Set;
 
 /** Configurations for tests. */
 public final class Configs {
@@ -29,5 +36,18 @@ public final class Configs {
       case ConfigResult.Good(SpeakerConfig config) -> config;
       case ConfigResult.Bad bad -> throw new IllegalArgumentException(bad.toString());
     };
+  }
+
+  /** Returns what the core asks of the links for a settings file. */
+  public static Effect.ConfigureLinks links(String text) {
+    Event.PlanChanged change = FilePlanSource.plan(of(text));
+    return new Effect.ConfigureLinks(change.plan(), change.linkPolicy());
+  }
+
+  /** Returns the link policy of node n1 in a Kubernetes cluster. */
+  public static LinkPolicy clusterPolicy(String... excluded) {
+    var anyLink = new LinkPolicy.AllExcept(List.of(excluded));
+    InetAddress bind = InetAddress.ofLiteral("192.0.2.1");
+    return new LinkPolicy("n1", bind, anyLink, List.of(), Set.of(), true);
   }
 }

@@ -43,21 +43,25 @@ class EventQueueTest {
 
   @Test
   void ofConfigurationsTheLastOneWaitsInThePlaceOfTheFirst() throws InterruptedException {
-    queue.post(new Event.Configured(plan("n1"), true));
+    queue.post(new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), true));
     queue.post(new Event.DrainRequested());
     for (int i = 0; i < 2 * EventQueue.CAPACITY; i++) {
-      queue.post(new Event.Configured(plan("n" + i), false));
+      queue.post(new Event.PlanChanged(plan("n" + i), Configs.clusterPolicy(), false));
     }
 
     assertThat(broken).isEmpty();
     assertThat(queue.depth()).isEqualTo(2);
-    var last = new Event.Configured(plan("n" + (2 * EventQueue.CAPACITY - 1)), true);
+    var last =
+        new Event.PlanChanged(
+            plan("n" + (2 * EventQueue.CAPACITY - 1)), Configs.clusterPolicy(), true);
     assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(last, 42));
     assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(new Event.DrainRequested(), 42));
 
-    queue.post(new Event.Configured(plan("n1"), false));
+    queue.post(new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), false));
     assertThat(queue.poll(0))
-        .isEqualTo(new EventQueue.Happened(new Event.Configured(plan("n1"), false), 42));
+        .isEqualTo(
+            new EventQueue.Happened(
+                new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), false), 42));
     assertThat(queue.poll(0)).isNull();
   }
 

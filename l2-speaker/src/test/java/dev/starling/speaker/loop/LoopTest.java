@@ -8,6 +8,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
@@ -16,13 +17,17 @@ import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.link.FakeInterfaces;
 import dev.starling.speaker.link.FakeOpener;
-import dev.starling.speaker.link.Intent;
 import dev.starling.speaker.link.PortTable;
 import dev.starling.speaker.link.Ports;
+import dev.starling.speaker.source.FilePlanSource;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -39,6 +44,7 @@ class LoopTest {
   private final MemberId self = MemberId.of("n1", 1);
   private final MemberId other = MemberId.of("n2", 1);
   private final FakeOpener opener = new FakeOpener();
+  private final SortedMap<String, List<InetAddress>> routes = new TreeMap<>();
   private final List<Owners> owners = new ArrayList<>();
   private final EventQueue queue = new EventQueue(this::now, broken::add);
   private final ScriptedMembership membership =
@@ -64,7 +70,13 @@ class LoopTest {
           queue,
           new Speaker(self, "n1", new Speaker.Patience(SETTLE_NANOS, 0), 1, 0),
           new EffectExecutor(
-              table, membership, notifications, () -> left = true, owners::add, this::now),
+              table,
+              this::configureLinks,
+              membership,
+              notifications,
+              () -> left = true,
+              owners::add,
+              this::now),
           this::now,
           permit,
           broken::add);
@@ -73,15 +85,13 @@ class LoopTest {
           table,
           queue,
           new Ports.Host(
-              this::now,
-              opener,
-              (link, ips, anew) -> {},
-              TreeMap::new,
-              address -> null,
-              TreeSet::new,
-              List::copyOf),
+              this::now, opener, (link, ips, anew) -> {}, () -> routes, new FakeInterfaces()),
           permit,
           Runnable::run);
+
+  private void configureLinks(Effect.ConfigureLinks request) {
+    ports.configure(request);
+  }
 
   private long now() {
     return now;
@@ -133,6 +143,23 @@ class LoopTest {
             .reduce((first, second) -> second)
             .orElseThrow();
     assertThat(flight.firstFrameNanos()).isEqualTo(now);
+  }
+
+  @Test
+  void theGatewaysAddressIsNeitherClaimedNorReportedAsOwned() throws InterruptedException {
+    routes.put("eth0", List.of(InetAddress.ofLiteral("192.0.2.80")));
+    joinTwo();
+    var draining = new Description(true, true, new TreeSet<>(List.of("eth0")));
+    var said = new PeerMessage.Described(2, new ViewId(self, 1), draining, true, new TreeSet<>());
+    membership.receive(other, PeerMessage.encode(said), now);
+    turns(queue.depth());
+    notifications.close();
+
+    assertThat(owners.getLast().byIp())
+        .containsExactly(Map.entry(ServiceIp.of("2001:db8::80"), "n1"));
+    assertThat(notes.stream().filter(Note.Claimed.class::isInstance).map(Note.Claimed.class::cast))
+        .extracting(Note.Claimed::ip)
+        .containsExactly("2001:db8::80");
   }
 
   @Test
@@ -220,12 +247,17 @@ class LoopTest {
   /** Both members are settled, and n2 confirms whatever n1 says. */
   private InMemoryLink joinTwo() throws InterruptedException {
     membership.start(peer -> {});
-    ports.configure(
-        Intent.of(Configs.of(Configs.THREE.replace("  - {name: n3, address: 192.0.2.3}\n", ""))));
+    String two = Configs.THREE.replace("  - {name: n3, address: 192.0.2.3}\n", "");
+    Event.PlanChanged change = FilePlanSource.plan(Configs.of(two));
+    queue.post(
+        routes.isEmpty()
+            ? change
+            : new Event.PlanChanged(change.plan(), Configs.clusterPolicy(), false));
+    turns(2);
     ports.seen(FakeOpener.up("eth0"));
     ViewId first = new ViewId(self, 1);
     membership.install(new View(first, List.of(self, other), List.of()), now);
-    turns(3);
+    turns(queue.depth());
     Description description = new Description(true, false, new TreeSet<>(List.of("eth0")));
     membership.receive(
         other,

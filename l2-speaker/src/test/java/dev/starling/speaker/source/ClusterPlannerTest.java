@@ -9,6 +9,8 @@ import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
@@ -24,7 +26,6 @@ import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.OwnedService;
 import dev.starling.speaker.kube.writes.Owner;
 import dev.starling.speaker.kube.writes.Ownership;
-import dev.starling.speaker.link.Intent;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,7 +35,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,7 +51,7 @@ class ClusterPlannerTest {
 
   private final List<String> calls = new ArrayList<>();
   private final List<List<Peer>> expected = new ArrayList<>();
-  private final List<Intent> intents = new ArrayList<>();
+  private final List<Event.PlanChanged> changes = new ArrayList<>();
   private final List<Ownership> written = new ArrayList<>();
   private final List<String> conflicts = new ArrayList<>();
   private final ClusterPlanner.Records records =
@@ -66,7 +66,7 @@ class ClusterPlannerTest {
           conflicts.add(service + " " + conflict.mac());
         }
       };
-  private final List<Throwable> broken = new ArrayList<>();
+
   private final Set<String> here = new HashSet<>(Set.of("192.0.2.1"));
   private final NodeAddressWatch addressWatch =
       new NodeAddressWatch(
@@ -74,93 +74,88 @@ class ClusterPlannerTest {
           InetAddress.ofLiteral("192.0.2.1"),
           address -> here.contains(address.getHostAddress()),
           () -> calls.add("end"));
-  private final ClusterPlanner feed =
+  private final ClusterPlanner planner =
       new ClusterPlanner(
           config(POOLS),
-          new ClusterPlanner.Targets(
+          new PlanSource.Targets(
               peers -> {
                 calls.add("expect");
                 expected.add(peers);
               },
-              intent -> {
+              change -> {
                 calls.add("configure");
-                intents.add(intent);
+                changes.add(change);
               },
-              () -> calls.add("begin"),
-              addressWatch::check,
-              records,
-              broken::add),
+              () -> calls.add("begin")),
+          addressWatch::check,
+          records,
           Runnable::run,
           () -> 0);
 
-  @AfterEach
-  void end() {
-    assertThat(broken).isEmpty();
-  }
-
   @Test
   void nobodyIsJoinedBeforeTheOthersAreKnown() {
-    feed.configure(config(POOLS));
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.configure(config(POOLS));
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
     assertThat(calls).containsExactly("expect", "configure", "begin");
     assertThat(expected.getFirst())
         .extracting(peer -> peer.node() + " " + peer.address())
         .containsExactly("n2 /192.0.2.2:7946");
-    Intent intent = intents.getFirst();
-    assertThat(intent.speakers()).containsExactly(InetAddress.ofLiteral("192.0.2.2"));
-    assertThat(intent.named()).containsExactly(ServicePlan.ANY_LINK);
-    assertThat(intent.general(new TreeSet<>(List.of("eth0", "veth1")))).containsExactly("eth0");
+    Event.PlanChanged change = changes.getFirst();
+    assertThat(change.plan().links()).containsExactly(ServicePlan.ANY_LINK);
+    assertThat(change.linkPolicy().speakers()).containsExactly(InetAddress.ofLiteral("192.0.2.2"));
+    assertThat(change.linkPolicy().anyLink()).isEqualTo(new LinkPolicy.AllExcept(List.of("^veth")));
+    assertThat(change.linkPolicy().reservesHostAddresses()).isTrue();
   }
 
   @Test
   void whatChangesNothingReachesNobody() {
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
-    feed.accept(snapshot("192.0.2.131", "n1", "n2"));
-    assertThat(intents).hasSize(2);
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.accept(snapshot("192.0.2.131", "n1", "n2"));
+    assertThat(changes).hasSize(2);
     assertThat(calls).containsExactly("expect", "configure", "begin", "configure");
   }
 
   @Test
   void withoutAPodOfItsOwnASpeakerDoesNotBegin() {
-    feed.accept(snapshot("192.0.2.130"));
+    planner.accept(snapshot("192.0.2.130"));
     assertThat(calls).isEmpty();
-    assertThat(feed.problem())
+    assertThat(planner.problem())
         .contains("no Pod of ours", "of 0 nodes", "starling-system", "component=speaker", "n1");
-    feed.accept(snapshot("192.0.2.130", "n2"));
-    feed.configure(config(POOLS));
+    planner.accept(snapshot("192.0.2.130", "n2"));
+    planner.configure(config(POOLS));
     assertThat(calls).as("nor as one that nobody counts").isEmpty();
-    assertThat(feed.unplanned()).extracting(Unplanned::reason).contains("noOwnPod");
+    assertThat(planner.unplanned()).extracting(Unplanned::reason).contains("noOwnPod");
 
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
     assertThat(calls).containsExactly("expect", "configure", "begin");
-    assertThat(feed.problem()).isEmpty();
+    assertThat(planner.problem()).isEmpty();
   }
 
   @Test
   void onceBegunASpeakerWithoutAPodHandsOver() {
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
-    feed.accept(snapshot("192.0.2.130", "n2"));
-    Plan plan = Objects.requireNonNull(intents.getLast().plan());
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.accept(snapshot("192.0.2.130", "n2"));
+    Plan plan = changes.getLast().plan();
     assertThat(plan.drain()).isEqualTo("noOwnPod");
     assertThat(plan.expected()).containsExactly("n1", "n2");
-    assertThat(feed.problem()).contains("no Pod of ours", "of 1 nodes");
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
-    assertThat(Objects.requireNonNull(intents.getLast().plan()).drain()).isEmpty();
+    assertThat(planner.problem()).contains("no Pod of ours", "of 1 nodes");
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    assertThat(changes.getLast().plan().drain()).isEmpty();
     assertThat(calls).filteredOn("begin"::equals).hasSize(1);
   }
 
   @Test
   void aListWithoutAnySpeakerIsAFailedOne() {
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
-    feed.accept(snapshot("192.0.2.131"));
-    Plan plan = Objects.requireNonNull(intents.getLast().plan());
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.accept(snapshot("192.0.2.131"));
+    Plan plan = changes.getLast().plan();
     assertThat(plan.expected()).containsExactly("n1", "n2");
     assertThat(plan.drain()).isEmpty();
     assertThat(plan.services()).hasSize(1);
     assertThat(expected).hasSize(1);
-    feed.accept(snapshot("192.0.2.131", "n1"));
-    assertThat(Objects.requireNonNull(intents.getLast().plan()).expected()).containsExactly("n1");
+    planner.accept(snapshot("192.0.2.131", "n1"));
+    assertThat(changes.getLast().plan().expected()).containsExactly("n1");
   }
 
   @Test
@@ -172,11 +167,11 @@ class ClusterPlannerTest {
     String without = POOLS.lines().filter(line -> !line.contains("pools")).collect(joining("\n"));
     String in = " in namespace starling-system";
     try (LogLines lines = new LogLines(ClusterPlanner.class)) {
-      feed.accept(own);
-      feed.accept(snapshot("192.0.2.131", "n1", "n2"));
-      feed.accept(with);
-      feed.configure(config(without));
-      feed.accept(own);
+      planner.accept(own);
+      planner.accept(snapshot("192.0.2.131", "n1", "n2"));
+      planner.accept(with);
+      planner.configure(config(without));
+      planner.accept(own);
       assertThat(lines.all())
           .filteredOn(line -> line.contains("IPAddressPool"))
           .containsExactly(
@@ -189,19 +184,19 @@ class ClusterPlannerTest {
 
   @Test
   void aChangedFileIsPlannedAnew() {
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
-    feed.configure(config(POOLS.replace("192.0.2.128/25", "198.51.100.0/24")));
-    assertThat(feed.unplanned()).extracting(Unplanned::reason).containsExactly("ipNotAllowed");
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.configure(config(POOLS.replace("192.0.2.128/25", "198.51.100.0/24")));
+    assertThat(planner.unplanned()).extracting(Unplanned::reason).containsExactly("ipNotAllowed");
   }
 
   @Test
   void whoOwnsAServiceIsWrittenOnceItIsElectedByThePlan() {
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
-    Plan plan = Objects.requireNonNull(intents.getFirst().plan());
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    Plan plan = changes.getFirst().plan();
     SortedMap<ServiceIp, String> byIp = new TreeMap<>();
     byIp.put(ServiceIp.of("192.0.2.130"), "n2");
     var nodes = new TreeSet<>(List.of("n1", "n2"));
-    feed.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true));
+    planner.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true));
     assertThat(written)
         .singleElement()
         .satisfies(
@@ -216,31 +211,31 @@ class ClusterPlannerTest {
 
     byIp = new TreeMap<>();
     byIp.put(ServiceIp.of("192.0.2.130"), "n1");
-    feed.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true));
+    planner.elected(new Owners(byIp, new TreeSet<>(), plan, nodes, true));
     assertThat(written.getLast().services().get(new ObjectName("default", "web")))
         .extracting(OwnedService::owner)
         .isEqualTo(new Owner.Node("n1", "", "n2"));
 
-    feed.accept(snapshot("192.0.2.131", "n1", "n2"));
+    planner.accept(snapshot("192.0.2.131", "n1", "n2"));
     assertThat(written).as("nobody was elected for the new IP yet").hasSize(2);
   }
 
   @Test
   void aConflictIsToldOfTheServiceThatHasTheIp() {
-    feed.conflict("192.0.2.130", new Conflict("192.0.2.130", "eth0", "02:00:00:00:00:09"));
-    feed.accept(snapshot("192.0.2.130", "n1", "n2"));
-    feed.conflict("192.0.2.130", new Conflict("192.0.2.130", "eth0", "02:00:00:00:00:09"));
-    feed.conflict("192.0.2.99", new Conflict("192.0.2.99", "eth0", "02:00:00:00:00:09"));
+    planner.conflict("192.0.2.130", new Conflict("192.0.2.130", "eth0", "02:00:00:00:00:09"));
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.conflict("192.0.2.130", new Conflict("192.0.2.130", "eth0", "02:00:00:00:00:09"));
+    planner.conflict("192.0.2.99", new Conflict("192.0.2.99", "eth0", "02:00:00:00:00:09"));
     assertThat(conflicts).containsExactly("default/web 02:00:00:00:00:09");
   }
 
   @Test
   void aSpeakerEndsOnceWhenTheClusterTellsOfItsNodesNewAddress() {
-    feed.accept(ownPodAt("192.0.2.1"));
+    planner.accept(ownPodAt("192.0.2.1"));
     here.add("192.0.2.9");
     try (LogLines lines = new LogLines(NodeAddressWatch.class)) {
-      feed.accept(ownPodAt("192.0.2.9"));
-      feed.accept(ownPodAt("192.0.2.9"));
+      planner.accept(ownPodAt("192.0.2.9"));
+      planner.accept(ownPodAt("192.0.2.9"));
       assertThat(lines.all())
           .singleElement()
           .asString()
@@ -253,25 +248,25 @@ class ClusterPlannerTest {
   void aSpeakerThatWasStartedWithTheAddressOfAMomentAgoEnds() {
     here.clear();
     here.add("192.0.2.9");
-    feed.accept(ownPodAt("192.0.2.9"));
+    planner.accept(ownPodAt("192.0.2.9"));
     assertThat(calls).contains("end");
   }
 
   @Test
   void anAddressThatIsMerelyAwayEndsNothing() {
-    feed.accept(ownPodAt("192.0.2.1"));
+    planner.accept(ownPodAt("192.0.2.1"));
     here.clear();
-    feed.accept(ownPodAt("192.0.2.1"));
-    feed.accept(snapshot("192.0.2.130", "n2"));
-    feed.accept(ownPodAt("192.0.2.9"));
+    planner.accept(ownPodAt("192.0.2.1"));
+    planner.accept(snapshot("192.0.2.130", "n2"));
+    planner.accept(ownPodAt("192.0.2.9"));
     assertThat(calls).as("nor one that this node does not have").doesNotContain("end");
   }
 
   @Test
   void whatWasKnownBeforeTheNewAddressDoesNotEndTheNextLife() {
     here.add("192.0.2.9");
-    feed.accept(ownPodAt("192.0.2.9"));
-    feed.accept(ownPodAt("192.0.2.1"));
+    planner.accept(ownPodAt("192.0.2.9"));
+    planner.accept(ownPodAt("192.0.2.1"));
     assertThat(calls).doesNotContain("end");
   }
 

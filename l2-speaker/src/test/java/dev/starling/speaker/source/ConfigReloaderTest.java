@@ -66,8 +66,8 @@ class ConfigReloaderTest {
         Configs.THREE.replace("  - {name: n3, address: 192.0.2.3}\n", ""));
     reloader.poll(true);
 
-    assertThat(membership.expected()).extracting(peer -> peer.node()).containsExactly("n2");
     assertThat(configured).hasSize(1);
+    assertThat(configured.getFirst().peers()).extracting(peer -> peer.name()).containsExactly("n2");
     assertThat(membership.installed()).isEmpty();
     assertThat(reloader.status().faults()).isEmpty();
   }

@@ -9,8 +9,8 @@ import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.kube.KindStatus;
 import dev.starling.speaker.kube.KubeStatus;
+import dev.starling.speaker.link.FakeInterfaces;
 import dev.starling.speaker.link.FakeOpener;
-import dev.starling.speaker.link.Intent;
 import dev.starling.speaker.link.Port;
 import dev.starling.speaker.link.PortTable;
 import dev.starling.speaker.link.Ports;
@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +52,8 @@ class StatusProviderTest {
       new Loop(
           queue,
           new Speaker(self, "n1", new Speaker.Patience(SETTLE_NANOS, 0), 1, 0),
-          new EffectExecutor(table, membership, notifications, () -> {}, _ -> {}, this::now),
+          new EffectExecutor(
+              table, _ -> {}, membership, notifications, () -> {}, _ -> {}, this::now),
           this::now,
           permit,
           broken::add);
@@ -62,16 +62,11 @@ class StatusProviderTest {
           table,
           queue,
           new Ports.Host(
-              this::now,
-              opener,
-              (link, ips, anew) -> {},
-              TreeMap::new,
-              address -> null,
-              TreeSet::new,
-              List::copyOf),
+              this::now, opener, (link, ips, anew) -> {}, TreeMap::new, new FakeInterfaces()),
           permit,
           Runnable::run);
   private long watched;
+  private long linksTicked;
   private @Nullable KubernetesReport report;
   private long now;
 
@@ -82,7 +77,7 @@ class StatusProviderTest {
               queue,
               table,
               () -> watched,
-              ports::silences,
+              () -> linksTicked,
               membership,
               () -> new ConfigStatus("starling.yaml", Instant.EPOCH, List.of()),
               notifications,
@@ -118,7 +113,7 @@ class StatusProviderTest {
   @Test
   void aWatcherThatIsStuckAndALinkThatIsNotCapturedAreNamed() throws InterruptedException {
     opener.refusing = true;
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     ports.seen(FakeOpener.up("eth0"));
     now = 4_000_000_000L;
     loop.turn();
@@ -128,8 +123,20 @@ class StatusProviderTest {
   }
 
   @Test
+  void aStuckLinkThreadFailsTheHealthCheck() throws InterruptedException {
+    now = 31_000_000_000L;
+    watched = now;
+    loop.turn();
+    assertThat(statusProvider.health().reasons())
+        .containsExactly("the link thread has been stuck for 31000 ms");
+
+    linksTicked = now;
+    assertThat(statusProvider.health().ok()).isTrue();
+  }
+
+  @Test
   void thePortOfABridgeIsExplainedAndNoReasonToRestart() throws InterruptedException {
-    ports.configure(Intent.of(Configs.of(Configs.THREE)));
+    ports.configure(Configs.links(Configs.THREE));
     LinkInfo up = FakeOpener.up("eth0");
     ports.seen(
         new LinkInfo("eth0", true, 7, true, true, 1, up.mac(), false, "br0", 1500, up.assigned()));
@@ -144,8 +151,7 @@ class StatusProviderTest {
   @Test
   void oneOfSeveralLinksThatIsNotCapturedIsNoReasonToRestart() throws InterruptedException {
     ports.configure(
-        Intent.of(
-            Configs.of(Configs.THREE.replace("interfaces: [eth0]", "interfaces: [eth0, eth1]"))));
+        Configs.links(Configs.THREE.replace("interfaces: [eth0]", "interfaces: [eth0, eth1]")));
     ports.seen(FakeOpener.up("eth0"));
     opener.refusing = true;
     ports.seen(FakeOpener.up("eth1"));

@@ -6,11 +6,19 @@ import dev.starling.membership.MemberId;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** What a speaker wants done, in this order. */
 public sealed interface Effect {
   /** From now on answer, on each link, for these IPs and no others, where the permit allows. */
   record Publish(SortedMap<String, SortedSet<ServiceIp>> answers) implements Effect {}
+
+  /**
+   * Configure the links for a plan, then post {@link Event.LinksConfigured}. Only {@link
+   * Event.PlanChanged} leads to this effect.
+   */
+  @Internal
+  record ConfigureLinks(Plan plan, LinkPolicy policy) implements Effect {}
 
   /** Send these announcements on {@code link}, in this order, while the permit is held. */
   record Announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items) implements Effect {

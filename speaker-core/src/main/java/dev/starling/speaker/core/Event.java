@@ -4,6 +4,10 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** What can happen to a speaker. */
@@ -17,6 +21,28 @@ public sealed interface Event {
     /** One that a person is told of. */
     public Configured(Plan plan) {
       this(plan, true);
+    }
+  }
+
+  /**
+   * A plan from a plan source. Unlike with {@link Configured}, the speaker has the links configured
+   * itself, by {@link Effect.ConfigureLinks}.
+   *
+   * @param asked whether an operator changed a file, so that the plan is logged in any case
+   */
+  @Internal
+  record PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) implements Event {}
+
+  /** The links are configured for the last {@link Effect.ConfigureLinks}. */
+  @Internal
+  record LinksConfigured() implements Event {}
+
+  /** The addresses that this node must not claim, each with the reason; replaces the last set. */
+  @Internal
+  record AddressesReserved(SortedMap<ServiceIp, Silence> addresses) implements Event {
+    /** Copies the map. */
+    public AddressesReserved {
+      addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
     }
   }
 

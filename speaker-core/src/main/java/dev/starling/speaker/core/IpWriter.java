@@ -8,8 +8,8 @@ import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Puts the IPs of one moment into the form that people and machines read. Holds only what does not
@@ -19,7 +19,7 @@ record IpWriter(
     String node,
     OwnerTable.Outcome outcome,
     SortedMap<String, NodeFacts> facts,
-    SortedMap<String, SortedSet<ServiceIp>> answers,
+    Predicate<ServiceIp> advertised,
     SortedMap<ServiceIp, Silence> others,
     QuorumStatus quorum) {
 
@@ -45,7 +45,7 @@ record IpWriter(
         wanted.service().policy(),
         owner,
         node.equals(owner),
-        permitHeld && answersFor(ip),
+        permitHeld && advertised.test(ip),
         owner == null ? silence(ip, wanted, ranking, permitHeld) : null,
         ranking.candidates(),
         excluded,
@@ -57,10 +57,6 @@ record IpWriter(
     return reason == Exclusion.NODE_NOT_LISTED
         ? wanted.service().why().getOrDefault(name, reason.name())
         : reason.name();
-  }
-
-  private boolean answersFor(ServiceIp ip) {
-    return answers.values().stream().anyMatch(ips -> ips.contains(ip));
   }
 
   private Silence silence(

@@ -3,6 +3,7 @@ package dev.starling.speaker.core;
 import dev.starling.election.Subnet;
 import java.util.List;
 import java.util.Objects;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,8 @@ public record LinkState(
   }
 
   /** Whether it may lead elsewhere than {@code before} did: the segment has to be told again. */
-  boolean isOtherWireThan(LinkState before) {
+  @Internal
+  public boolean isOtherWireThan(LinkState before) {
     return index != before.index || flaps != before.flaps || !Objects.equals(mac, before.mac);
   }
 
@@ -53,7 +55,8 @@ public record LinkState(
    * Whether it is there as {@code before}, but for what only elections look at: whether it has a
    * witness or an address, and what it is meant for.
    */
-  boolean isNoNewsAfter(@Nullable LinkState before) {
+  @Internal
+  public boolean isNoNewsAfter(@Nullable LinkState before) {
     if (before == null || !present) {
       return equals(before);
     }
@@ -65,7 +68,8 @@ public record LinkState(
   }
 
   /** What is different from {@code before}, in the words of the log. */
-  String changeFrom(@Nullable LinkState before) {
+  @Internal
+  public String changeFrom(@Nullable LinkState before) {
     if (!present) {
       return "gone";
     }

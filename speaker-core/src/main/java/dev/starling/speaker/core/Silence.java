@@ -1,9 +1,6 @@
 package dev.starling.speaker.core;
 
-/**
- * Why nobody on this side claims an IP, although there may be candidates; the last two, why its
- * owner does not answer for it.
- */
+/** Why no node on this side claims an IP, although there may be candidates. */
 public enum Silence {
   /** No node passed the election's filters. */
   NO_CANDIDATE,
@@ -29,8 +26,8 @@ public enum Silence {
   LOCAL_STALL,
   /** Others have to say first what they are. See {@link SpeakerState#SETTLING}. */
   SETTLING,
-  /** It is a default gateway's on this node, which owns it and does not announce it. */
+  /** This node has won it, but it is the address of one of its default gateways. */
   IP_OF_GATEWAY,
-  /** It is an address of this node's own, which owns it and does not announce it. */
+  /** This node has won it, but it is an address of one of its own links. */
   IP_OF_LINK
 }

@@ -12,7 +12,10 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.MergeHoldDown;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.cluster.Settling;
+import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.ownership.Advertiser;
+import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
@@ -20,18 +23,18 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /*
- * One step: the event changes what is known (take); then everything that follows from what is known
- * and from the time is derived anew, always in the same order (advance):
+ * A step handles the event, and then derives all state from what is known and from the time, always
+ * in this order:
  *
- *   yielding?  ->  the witness  ->  settled?  ->  what we tell of ourselves  ->  what of it is in
- *   effect  ->  owners, answers, announcements, questions  ->  the state as a word
+ *   merge hold-down -> isolation -> settling -> own description -> election -> advertisers -> state
  *
- * The effects go out in the order: stop or begin to answer, announce, messages, words. So what this
- * speaker gives up is given up before anybody is told, and what it takes over is on the wire before
- * it says so.
+ * Effects are ordered too: answer tables, announcements, messages, notes. So a speaker releases an
+ * IP before it informs its peers, and announces a claim before it acknowledges anything.
  */
 
 /**
@@ -66,7 +69,9 @@ public final class Speaker {
   private final MergeHoldDown holdDown = new MergeHoldDown();
   private final IsolationDetector isolation = new IsolationDetector();
   private final DrainState drainState = new DrainState();
-  private final OwnershipReconciler holdings;
+  private final OwnershipReconciler ownership;
+  private final L2Advertiser l2;
+  private final List<Advertiser> advertisers;
   private final StateClock clock;
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
@@ -91,9 +96,9 @@ public final class Speaker {
     memberTable = new MemberTable(self, node);
     exchange = new DescriptionExchange(self, memberTable, own);
     settling = new Settling(patience.settleNanos());
-    holdings =
-        new OwnershipReconciler(
-            node, seed, patience.leaseNanos(), memberTable::nodeWithMac, listening);
+    l2 = new L2Advertiser(node, memberTable, links, listening, seed);
+    advertisers = List.of(l2);
+    ownership = new OwnershipReconciler(node, patience.leaseNanos(), advertisers);
     // Half of a lease: whoever else comes to a majority waits for a whole one.
     keepNanos = Math.min(SPEAK_NANOS, patience.leaseNanos() / 2);
     clock = new StateClock(nowNanos);
@@ -102,7 +107,10 @@ public final class Speaker {
   /** Takes in one event, and returns what to do about it, in this order. */
   public List<Effect> step(Event event, long nowNanos) {
     StepEffects out = new StepEffects();
-    take(event, nowNanos, out);
+    handle(event, nowNanos, out);
+    for (Advertiser advertiser : advertisers) {
+      advertiser.handle(event, nowNanos, out);
+    }
     advance(nowNanos, out);
     return out.all();
   }
@@ -122,16 +130,19 @@ public final class Speaker {
     next = Instants.earlier(next, holdDown.deadlineNanos());
     next = Instants.earlier(next, listening.when(isolation.deadlineNanos()));
     next = Instants.earlier(next, drainState.deadlineNanos());
-    if (holdings.waitsForDescriptions()) {
+    if (ownership.waitsForDescriptions()) {
       next = Instants.earlier(next, viewNanos + DESCRIBE_NANOS);
     }
-    if (holdings.keepsForNow()) {
+    if (ownership.keepsForNow()) {
       next = Instants.earlier(next, viewNanos + keepNanos);
     }
-    if (holdings.mustAskSoon()) {
+    if (ownership.mustAskSoon()) {
       next = Instants.earlier(next, viewNanos + SPEAK_NANOS);
     }
-    return Instants.earlier(next, holdings.deadlineNanos(isolation.permitHeld()));
+    for (Advertiser advertiser : advertisers) {
+      next = Instants.earlier(next, advertiser.deadlineNanos());
+    }
+    return Instants.earlier(next, ownership.deadlineNanos());
   }
 
   /** Whether this speaker has settled: the readiness that a person or a probe asks for. */
@@ -147,37 +158,47 @@ public final class Speaker {
   /** The whole state of this moment; put into words when it is asked for, on any thread. */
   public Supplier<SpeakerStatus> status(long permitUntilNanos, long nowNanos) {
     var inputs = new StatusWriter.Inputs(quorum(nowNanos), links, viewNanos, permitUntilNanos);
-    return new StatusWriter(node, memberTable, own, holdings).capture(clock, inputs, nowNanos);
+    return new StatusWriter(node, memberTable, own, ownership, advertisers)
+        .capture(clock, inputs, nowNanos);
   }
 
-  private void take(Event event, long nowNanos, StepEffects out) {
+  /** Returns, for each capability of this build, the members that lack it. */
+  @Internal
+  public List<Capability.Support> capabilities() {
+    return Stream.of(Capability.values())
+        .map(each -> new Capability.Support(each, memberTable.nodesLacking(each)))
+        .toList();
+  }
+
+  private void handle(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.Configured(Plan next, boolean asked) -> configured(next, asked, out);
+      case Event.PlanChanged(Plan next, _, boolean asked) -> configured(next, asked, out);
       case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos, out);
       case Event.Suspected suspected -> suspected(suspected, nowNanos, out);
-      case Event.Unsuspected(MemberId member) ->
-          holdings.fencing().unsuspected(memberTable.nameOf(member));
+      case Event.Unsuspected(MemberId member) -> ownership.unsuspected(memberTable.nameOf(member));
       case Event.MessageReceived(MemberId from, PeerMessage message) ->
           exchange.received(from, message, out);
       case Event.OutsiderHeard heard -> outsiderHeard(heard, nowNanos);
-      case Event.PermitChanged(boolean held) -> permitChanged(held, nowNanos);
-      case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos, out);
+      case Event.PermitChanged(boolean held) -> isolation.permitChanged(held);
+      case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos);
       case Event.WitnessHeard _ -> isolation.witnessHeard(listening.at(nowNanos));
-      case Event.ForeignClaim claim -> foreignClaim(claim, nowNanos, out);
-      case Event.Announced _ -> holdings.announced(nowNanos, out);
+      case Event.Announced _ -> ownership.announced(nowNanos, out);
       case Event.DrainRequested _ -> drainState.leave();
-      case Event.TimePassed _ -> {}
+      case Event.ForeignClaim _,
+          Event.LinksConfigured _,
+          Event.AddressesReserved _,
+          Event.TimePassed _ -> {}
     }
   }
 
   private void configured(Plan next, boolean asked, StepEffects out) {
     plan = next.equals(plan) ? plan : next;
     memberTable.expect(next.expected());
-    links.plan(next);
-    holdings.plan(next, memberTable.knownNodes(), links);
+    ownership.plan(next, memberTable.knownNodes());
     var applied =
         new Note.ConfigurationApplied(
-            next.services().size(), holdings.ownership().wanted().size(), next.expected());
+            next.services().size(), ownership.table().wanted().size(), next.expected());
     // A large cluster changes every second, and little of that is news to a person.
     if (asked || !applied.equals(lastApplied)) {
       lastApplied = applied;
@@ -207,25 +228,16 @@ public final class Speaker {
       settling.doubt(nowNanos);
     }
     boolean complete = plan != null && memberTable.covers(plan.expected());
-    holdings.viewInstalled(view, leavers, complete, memberTable.names(view.members()), nowNanos);
+    ownership.viewInstalled(view, leavers, complete, memberTable.names(view.members()), nowNanos);
     memberTable.notesOf(view, before, leavers.keySet()).forEach(out::note);
     viewIsNew = true;
-  }
-
-  private void permitChanged(boolean held, long nowNanos) {
-    if (held && !isolation.permitHeld()) {
-      // Somebody who asked in the meantime was not answered, and may have claimed.
-      holdings.announcer().announceAgain(nowNanos);
-    }
-    isolation.permitChanged(held);
   }
 
   private void suspected(Event.Suspected suspected, long nowNanos, StepEffects out) {
     String name = memberTable.nameOf(suspected.member());
     long lastHeardNanos = suspected.lastHeardNanos();
     isolation.suspected(listening.at(nowNanos));
-    holdings.failovers().suspected(name, lastHeardNanos, nowNanos);
-    holdings.fencing().suspected(name, suspected);
+    ownership.suspected(name, suspected, nowNanos);
     long silent = lastHeardNanos == 0 ? -1 : Instants.millisBetween(lastHeardNanos, nowNanos);
     out.note(new Note.Suspected(name, silent));
   }
@@ -242,45 +254,10 @@ public final class Speaker {
     holdDown.outsiderHeard(heard.outsider(), view, majority, nowNanos);
   }
 
-  private void linkSeen(LinkState link, long nowNanos, StepEffects out) {
-    LinkState before = links.put(link);
-    boolean unnamed = !link.present() && plan != null && !links.isNamed(link.name());
-    if (unnamed) {
-      links.remove(link.name());
-    }
-    // One that services named, and name no longer, was let go and has not failed.
-    if (link.isNoNewsAfter(before) || (unnamed && (before == null || !link.general()))) {
-      return;
-    }
-    boolean hadNone = before != null && links.usable() == 1 && !before.usable();
-    if (link.usable() && hadNone && memberTable.view() != null) {
+  private void linkSeen(LinkState link, long nowNanos) {
+    // A node without links may have missed anything, so it settles again.
+    if (links.isFirstToRecover(link) && memberTable.view() != null) {
       settling.begin(nowNanos);
-    }
-    if (link.usable() && before != null && before.usable() && link.isOtherWireThan(before)) {
-      holdings.announcer().announceAgain(link.name(), nowNanos);
-    }
-    out.note(new Note.LinkChanged(link.name(), link.changeFrom(before), link.usable()));
-  }
-
-  private void foreignClaim(Event.ForeignClaim claim, long nowNanos, StepEffects out) {
-    LinkState link = links.get(claim.link());
-    if (link == null || links.hasMac(claim.mac())) {
-      return;
-    }
-    MemberId member = memberTable.claimant(claim.mac());
-    // Members do not tell the addresses of general links without one of their own.
-    boolean members = claim.states() && (member != null || (link.general() && !link.addressed()));
-    if (members) {
-      holdings.moves().claimed(claim, member, nowNanos);
-    }
-    // In a drain the claim is the next owner's, and as it should be.
-    if (own.wanted().draining()) {
-      return;
-    }
-    boolean stays = !claim.states() || holdings.heard(claim, link, nowNanos);
-    boolean wrong = !members || holdings.moves().isContested(claim.ip());
-    if (stays && wrong && isolation.permitHeld()) {
-      holdings.defend(claim, nowNanos, out);
     }
   }
 
@@ -296,10 +273,11 @@ public final class Speaker {
       return;
     }
     holdDown.update(nowNanos);
-    assure(nowNanos, out);
+    checkIsolation(nowNanos, out);
     describe(plan, view, nowNanos, out);
-    hold(plan, nowNanos, out);
-    if (own.updateAttributes(holdings.isCutShort(), links.macs(), memberTable.others(), nowNanos)) {
+    reconcile(plan, nowNanos, out);
+    if (own.updateAttributes(
+        ownership.isCutShort(), links.macs(), memberTable.others(), nowNanos)) {
       sendDescription(view.id(), out);
     }
     finishDrain(nowNanos, out);
@@ -308,7 +286,7 @@ public final class Speaker {
     clock.update(now.state(), now.why(), nowNanos).forEach(out::note);
   }
 
-  private void assure(long nowNanos, StepEffects out) {
+  private void checkIsolation(long nowNanos, StepEffects out) {
     var group =
         new IsolationDetector.GroupState(
             quorum(nowNanos).isAlone(),
@@ -340,11 +318,11 @@ public final class Speaker {
       exchange.relayToUnconfirmed(sendDescription(view.id(), out), out);
     }
     viewIsNew = false;
-    own.applyIfConfirmed(holdings.awaited(memberTable, own), nowNanos);
+    own.applyIfConfirmed(ownership.requiredAcks(memberTable, own), nowNanos);
   }
 
   private PeerMessage.Described sendDescription(ViewId view, StepEffects out) {
-    PeerMessage.Described said = own.message(view, holdings.isEstablished(), links.macs());
+    PeerMessage.Described said = own.message(view, ownership.isEstablished(), links.macs());
     // Before any confirmation of ours in this step, so that a newcomer knows us when it counts.
     out.sendFirst(new Effect.Broadcast(said));
     return said;
@@ -354,32 +332,36 @@ public final class Speaker {
     return memberTable.knowsAll() || nowNanos - viewNanos >= DESCRIBE_NANOS;
   }
 
-  private void hold(Plan current, long nowNanos, StepEffects out) {
+  private void reconcile(Plan current, long nowNanos, StepEffects out) {
     SortedMap<String, NodeFacts> facts = memberTable.facts(own.effective());
     if (memberTable.isReplaced()) {
       // What the others elect under our name is the younger speaker, and not us.
       facts.remove(node);
     }
-    var moment =
-        new OwnershipReconciler.Moment(
-            facts,
-            memberTable.isEstablished(),
-            quorum(nowNanos),
-            links.resolve(own.effective().usableLinks()),
-            knowsAll(nowNanos),
-            isolation.permitHeld(),
+    QuorumStatus quorum = quorum(nowNanos);
+    var conditions =
+        new Advertiser.Conditions(
+            facts.get(node),
+            own.effective().usableLinks(),
+            quorum,
             own.wanted().draining(),
             isolation.isHailing());
-    // What was claimed on other links meanwhile may be somebody else's on these.
-    List<String> back = links.pollRestored(own.effective().usableLinks());
-    back.forEach(link -> holdings.wire().probeAgain(holdings.ownership().wantedOn(node, link)));
-    holdings.update(moment, nowNanos, out);
-    owners = holdings.owners(owners, current, memberTable, own.effective().settled());
+    for (Advertiser advertiser : advertisers) {
+      advertiser.prepare(conditions, nowNanos);
+    }
+    var group =
+        new OwnershipReconciler.GroupState(
+            facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos));
+    Assignment assignment = ownership.reconcile(group, nowNanos, out);
+    for (Advertiser advertiser : advertisers) {
+      advertiser.reconcile(assignment, nowNanos, out);
+    }
+    owners = ownership.owners(owners, current, memberTable, own.effective().settled());
   }
 
   private void finishDrain(long nowNanos, StepEffects out) {
     if (drainState.isDraining() && own.effective().draining()) {
-      int unowned = holdings.ownership().unowned();
+      int unowned = ownership.table().unowned();
       drainState.handedOver(own.missing(), unowned, nowNanos).forEach(out::note);
     }
     if (drainState.leaveIfDue(memberTable.others().isEmpty(), nowNanos)) {
@@ -412,6 +394,6 @@ public final class Speaker {
         isolation.isHailing(),
         isolation.doubtsWitnessedLinks(),
         memberTable.isReplaced(),
-        holdings.wire().held());
+        l2.answeredElsewhere());
   }
 }

@@ -46,8 +46,7 @@ public record SpeakerStatus(
   }
 
   /**
-   * The same where this speaker does not answer for some IPs, whatever the core says: they are
-   * somebody else's on its links.
+   * Returns a copy in which this speaker does not answer for some of the IPs that it owns.
    *
    * @param taken by the IP as text
    */

@@ -1,15 +1,20 @@
 package dev.starling.speaker.core;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,14 +23,20 @@ final class StatusWriter {
   private final String node;
   private final MemberTable memberTable;
   private final LocalMemberState own;
-  private final OwnershipReconciler holdings;
+  private final OwnershipReconciler ownership;
+  private final List<Advertiser> advertisers;
 
   StatusWriter(
-      String node, MemberTable memberTable, LocalMemberState own, OwnershipReconciler holdings) {
+      String node,
+      MemberTable memberTable,
+      LocalMemberState own,
+      OwnershipReconciler ownership,
+      List<Advertiser> advertisers) {
     this.node = node;
     this.memberTable = memberTable;
     this.own = own;
-    this.holdings = holdings;
+    this.ownership = ownership;
+    this.advertisers = advertisers;
   }
 
   /** What the parts above do not hold. */
@@ -53,14 +64,22 @@ final class StatusWriter {
             view(in.viewNanos(), nowNanos),
             links(in.links()),
             List.of(),
-            holdings.failovers().last());
+            ownership.lastFailovers());
+    Predicate<ServiceIp> advertised = _ -> false;
+    SortedMap<ServiceIp, Silence> silences = new TreeMap<>();
+    for (Advertiser advertiser : advertisers) {
+      Advertiser.Status status = advertiser.status();
+      advertised = advertised.or(status.advertised());
+      silences.putAll(status.silences());
+    }
+    silences.putAll(ownership.silences());
     IpWriter ips =
         new IpWriter(
             node,
-            holdings.ownership().outcome(),
+            ownership.table().outcome(),
             memberTable.facts(own.effective()),
-            holdings.announcer().answers(),
-            holdings.silences(),
+            advertised,
+            silences,
             in.quorum());
     return () -> head.with(ips.write(held, nowNanos));
   }

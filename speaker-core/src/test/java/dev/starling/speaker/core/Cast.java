@@ -11,9 +11,11 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -118,5 +120,16 @@ public final class Cast {
 
   public static PeerMessage.Described said(long sequence, View view, Description description) {
     return new PeerMessage.Described(sequence, view.id(), description, true, MACS);
+  }
+
+  /** The link policy of a node whose one peer has the address 192.0.2.2. */
+  public static LinkPolicy linkPolicy(String node) {
+    return new LinkPolicy(
+        node,
+        InetAddress.ofLiteral("192.0.2.1"),
+        new LinkPolicy.AllExcept(List.of()),
+        List.of(),
+        Set.of(InetAddress.ofLiteral("192.0.2.2")),
+        true);
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.sim;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
@@ -35,6 +36,7 @@ final class Cluster {
   final Timeline timeline;
   final Faults faults;
   final Wires wires;
+  final SimLinks links;
   final List<SimNode> nodes = new ArrayList<>();
   final List<ServiceIp> ips;
   final ServiceIp uniqueIp = ServiceIp.of("192.0.2.200");
@@ -64,6 +66,7 @@ final class Cluster {
     timeline = new Timeline(random.nextLong());
     faults = new Faults(size);
     wires = new Wires(this, random.split());
+    links = new SimLinks(this, seed);
     groups = new Groups(this);
     segment = new Segment(this, size, random.split());
     this.check = check;
@@ -105,7 +108,7 @@ final class Cluster {
     SimNode node = nodes.get(index);
     say("start " + node.name);
     groups.start(node);
-    step(node, new Event.Configured(configuration.plan(node, false)));
+    step(node, configuration.change(node, false));
     link(node, true);
     look(node);
   }
@@ -151,7 +154,7 @@ final class Cluster {
           node,
           () -> {
             node.drainUntilNanos = nowNanos() + (draining ? DRAIN_NANOS : 0);
-            step(node, new Event.Configured(configuration.plan(node, draining)));
+            step(node, configuration.change(node, draining));
           });
     }
   }
@@ -196,8 +199,7 @@ final class Cluster {
           random.nextLong(withinNanos),
           () -> {
             say(node.name + " hears of " + allowed);
-            whenAwake(
-                node, () -> step(node, new Event.Configured(configuration.plan(node, false))));
+            whenAwake(node, () -> step(node, configuration.change(node, false)));
           });
     }
   }
@@ -234,6 +236,7 @@ final class Cluster {
             node.answers = sabotage == Sabotage.NEVER_CLAIM ? new TreeMap<>() : answers;
           }
         }
+        case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.Announce announce -> {
           SortedSet<ServiceIp> answered =
               node.answers.getOrDefault(announce.link(), new TreeSet<>());
@@ -241,7 +244,9 @@ final class Cluster {
               && sabotage == Sabotage.NONE) {
             throw new AssertionError(node.name + " announces what it does not answer for");
           }
-          segment.announce(node, announce.items().stream().map(item -> item.key()).toList());
+          List<ServiceIp> announced = announce.items().stream().map(item -> item.key()).toList();
+          links.requireConfigured(node, announced);
+          segment.announce(node, announced);
           timeline.in(MS / 10, () -> whenAwake(node, () -> step(node, new Event.Announced())));
         }
         case Effect.Broadcast(PeerMessage message) -> {
@@ -251,7 +256,10 @@ final class Cluster {
         }
         case Effect.Send(MemberId to, PeerMessage message) -> deliver(node, to, message);
         case Effect.AskWitness _ -> askWitness(node);
-        case Effect.Ask(_, List<ServiceIp> asked) -> segment.ask(node, asked);
+        case Effect.Ask(_, List<ServiceIp> asked) -> {
+          links.requireConfigured(node, asked);
+          segment.ask(node, asked);
+        }
         case Effect.Hail _ -> groups.helloNow(node);
         case Effect.Tell(Note note) -> conflicts += note instanceof Note.ConflictHeard ? 1 : 0;
         case Effect.Leave _ -> groups.leave(node);
@@ -264,8 +272,23 @@ final class Cluster {
     if (target == null || target == from) {
       return;
     }
-    PeerMessage copy = PeerMessage.parse(PeerMessage.encode(message));
+    PeerMessage copy = PeerMessage.parse(PeerMessage.encode(asSentBy(from, message)));
     wires.reliably(from, target, () -> arrive(from, target, copy, LOOKS_MAX));
+  }
+
+  private static PeerMessage asSentBy(SimNode node, PeerMessage message) {
+    return switch (message) {
+      case PeerMessage.Described said when node.legacy -> {
+        SortedSet<MacAddress> macs = new TreeSet<>(said.macs());
+        macs.removeIf(mac -> !mac.isUnicast());
+        yield new PeerMessage.Described(
+            said.sequence(), said.view(), said.description(), said.established(), macs);
+      }
+      case PeerMessage.Relayed relayed when relayed.origin().equals(node.id) ->
+          new PeerMessage.Relayed(
+              node.id, relayed.destination(), asSentBy(node, relayed.message()));
+      default -> message;
+    };
   }
 
   /* What comes before its view is kept back until the view is there. */

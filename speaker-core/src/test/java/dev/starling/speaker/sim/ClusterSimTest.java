@@ -42,6 +42,8 @@ class ClusterSimTest {
               cluster.timing = cluster.timing.withSettle(1_000_000L);
             } else if (sabotage == Sabotage.NO_SUCCESSION) {
               cluster.timing = cluster.timing.withLease(1);
+            } else if (sabotage == Sabotage.CONFIRM_LINKS_EARLY) {
+              cluster.links.delayMaxNanos = 3_000_000_000L;
             }
           });
       return false;

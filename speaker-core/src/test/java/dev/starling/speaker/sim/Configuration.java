@@ -1,9 +1,13 @@
 package dev.starling.speaker.sim;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +26,19 @@ final class Configuration {
     allowed = nodes;
   }
 
-  /** What {@code node} is told. */
-  Plan plan(SimNode node, boolean drain) {
+  /** Returns the event with which the plan source of {@code node} posts a plan. */
+  static Event change(SimNode node, Plan plan) {
+    InetAddress bind = InetAddress.ofLiteral("198.51.100." + (node.index + 1));
+    var policy =
+        new LinkPolicy(node.name, bind, new LinkPolicy.BindLink(), List.of(), Set.of(), true);
+    return new Event.PlanChanged(plan, policy, false);
+  }
+
+  Event change(SimNode node, boolean drain) {
+    return change(node, plan(node, drain));
+  }
+
+  private Plan plan(SimNode node, boolean drain) {
     var expected = new TreeSet<String>();
     for (int i = 0; i < cluster.nodes.size(); i++) {
       expected.add(SimNode.nameOf(i));

@@ -13,6 +13,7 @@ enum Sabotage {
   BREAK_BEFORE_MAKE("nobody answers"),
   DIFFERENT_PLAN("two answer in one segment"),
   NO_SUCCESSION("two answer for the unique"),
+  CONFIRM_LINKS_EARLY("its link does not know"),
   DEAF_RADAR("two answer in one segment");
 
   /** What an invariant says of it. */

@@ -38,9 +38,19 @@ final class SimNode {
   /** When a hello of each was answered last. */
   final SortedMap<MemberId, Long> repliedNanos = new TreeMap<>();
 
+  /** The IPs that its link is configured for. */
+  final SortedSet<ServiceIp> configured = new TreeSet<>();
+
+  /** Whether it sends its descriptions without capabilities, as the first release does. */
+  boolean legacy;
+
   final SortedSet<MemberId> suspected = new TreeSet<>();
   SortedMap<String, SortedSet<ServiceIp>> answers = new TreeMap<>();
   @Nullable View view;
+
+  /** The view that the speaker has handled; the detector gets a view first. */
+  @Nullable View speakersView;
+
   private long awaitsViewUntilNanos;
   private int awaitedViews;
   boolean alive = true;

@@ -5,6 +5,7 @@ import static dev.starling.speaker.core.time.Instants.NEVER;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.ownership.ClaimRequest;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.ArrayList;
@@ -60,16 +61,6 @@ public final class DuplicateAddressProbe {
   private static final long LATE_NANOS = 20_000_000L;
 
   private static final int LATE_MAX = 3;
-
-  /** Whose an IP was when it is to be claimed. */
-  public enum Past {
-    /** Nobody's that answers for it now, as far as is known. */
-    UNKNOWN,
-    /** This speaker's, and answered for without a break. */
-    OWN,
-    /** A member's that hands it over, and answers until then. */
-    HANDED_OVER
-  }
 
   private enum Phase {
     ASKING,
@@ -204,8 +195,9 @@ public final class DuplicateAddressProbe {
    *
    * @param claimable whether it would be claimed at once
    */
-  public boolean admits(ServiceIp ip, Past past, boolean claimable, long nowNanos) {
-    boolean goesOn = past != Past.UNKNOWN && claimable;
+  public boolean admits(
+      ServiceIp ip, ClaimRequest.Previous previous, boolean claimable, long nowNanos) {
+    boolean goesOn = previous != ClaimRequest.Previous.UNKNOWN && claimable;
     Check check = checks.get(ip);
     if (check == null) {
       check = new Check(ip);
@@ -226,7 +218,7 @@ public final class DuplicateAddressProbe {
     if (claims && !check.claimed) {
       check.claimedNanos = clock.when(nowNanos);
     }
-    if (claims && past == Past.HANDED_OVER) {
+    if (claims && previous == ClaimRequest.Previous.HANDED_OVER) {
       check.deafUntilNanos = clock.when(nowNanos) + LocalMemberState.DRAIN_NANOS;
       at(check, nowNanos + LocalMemberState.DRAIN_NANOS);
     }

@@ -163,4 +163,9 @@ public final class LinkTable {
   private static boolean isIt(LinkState link, String name) {
     return link.name().equals(name);
   }
+
+  /** Whether {@code link} is a known link that recovers while no other is usable. */
+  public boolean isFirstToRecover(LinkState link) {
+    return link.usable() && states.containsKey(link.name()) && usable() == 0;
+  }
 }

@@ -4,7 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,18 +124,16 @@ public final class PlannedMoves {
    *
    * @param next what this speaker owns now, and on which links
    * @param mayAnswer whether this speaker could go on with what it loses
-   * @param planned whether a change of the configuration may have moved something
    */
   public void elected(
       SortedMap<ServiceIp, SortedSet<String>> next,
-      OwnerTable ownership,
+      Assignment assignment,
       boolean mayAnswer,
-      boolean planned,
       long nowNanos) {
-    if (planned && mayAnswer) {
+    if (assignment.planChanged() && mayAnswer) {
       owned.forEach(
           (ip, links) -> {
-            String successor = ownership.owners().get(ip);
+            String successor = assignment.owners().get(ip);
             if (!next.containsKey(ip)
                 && successor != null
                 && !isClaimedBy(successor, ip, nowNanos)) {
@@ -148,12 +146,12 @@ public final class PlannedMoves {
     claims.keySet().retainAll(next.keySet());
     leftHasChanged |=
         left.keySet()
-            .removeIf(ip -> !mayAnswer || next.containsKey(ip) || !isAnothers(ip, ownership));
+            .removeIf(ip -> !mayAnswer || next.containsKey(ip) || !isAnothers(ip, assignment));
   }
 
-  private static boolean isAnothers(ServiceIp ip, OwnerTable ownership) {
-    ServicePlan service = ownership.serviceOf(ip);
-    return service != null && !service.unique() && ownership.owners().containsKey(ip);
+  private static boolean isAnothers(ServiceIp ip, Assignment assignment) {
+    ServicePlan service = assignment.services().apply(ip);
+    return service != null && !service.unique() && assignment.owners().containsKey(ip);
   }
 
   /* It heard of the change before us, or long ago. */

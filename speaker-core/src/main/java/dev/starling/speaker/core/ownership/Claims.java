@@ -12,7 +12,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,7 @@ final class Claims {
   record Outcome(
       List<Note> notes,
       Map<FlightRecord.Cause, SortedMap<String, List<ServiceIp>>> claims,
-      SortedMap<ServiceIp, SortedSet<String>> owned) {}
+      SortedMap<ServiceIp, ServicePlan> owned) {}
 
   private final String self;
 
@@ -59,14 +58,14 @@ final class Claims {
         });
     Map<FlightRecord.Cause, SortedMap<String, List<ServiceIp>>> claims =
         new EnumMap<>(FlightRecord.Cause.class);
-    SortedMap<ServiceIp, SortedSet<String>> owned = new TreeMap<>();
+    SortedMap<ServiceIp, ServicePlan> owned = new TreeMap<>();
     now.forEach(
         (ip, owner) -> {
           ServicePlan service = ownership.serviceOf(ip);
           if (!owner.equals(self) || service == null) {
             return;
           }
-          owned.put(ip, service.linksOf(self));
+          owned.put(ip, service);
           if (!self.equals(before.get(ip))) {
             String previous = before.getOrDefault(ip, ownership.lastOwnerBefore(ip));
             FlightRecord.Cause cause =

@@ -205,14 +205,6 @@ public final class OwnerTable {
     return lastBefore.get(ip);
   }
 
-  /** The IPs that {@code node} would answer for on a link of this name. */
-  public List<ServiceIp> wantedOn(String node, String link) {
-    return wanted.values().stream()
-        .filter(want -> want.service().linksOf(node).contains(link))
-        .map(Wanted::ip)
-        .toList();
-  }
-
   public @Nullable ServicePlan serviceOf(ServiceIp ip) {
     Wanted known = wanted.get(ip);
     return known == null ? null : known.service();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.responder.Radar;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.ownership.ClaimRequest.Previous;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.ArrayList;
@@ -125,7 +126,7 @@ class DuplicateAddressProbeTest {
 
   @Test
   void whoeverHandsOverIsNotYieldedToForASecond() {
-    assertThat(pass(IP, DuplicateAddressProbe.Past.HANDED_OVER, true)).isTrue();
+    assertThat(pass(IP, Previous.HANDED_OVER, true)).isTrue();
     runMillis(999);
     assertThat(hear(LOWER)).isTrue();
     assertThat(keep(IP)).isTrue();
@@ -140,7 +141,7 @@ class DuplicateAddressProbeTest {
     for (int seed = 0; seed < 2; seed++) {
       DuplicateAddressProbe one = new DuplicateAddressProbe(seed, new ListeningClock());
       one.begin();
-      one.admits(IP, DuplicateAddressProbe.Past.OWN, true, 0);
+      one.admits(IP, Previous.OWN, true, 0);
       one.end();
       one.heard(IP, LOWER, 0);
       waited[seed] = one.deadlineNanos();
@@ -158,13 +159,13 @@ class DuplicateAddressProbeTest {
       claimed.add(ServiceIp.of("10.0." + i / 250 + "." + (1 + i % 250)));
     }
     wire.begin();
-    claimed.forEach(ip -> wire.admits(ip, DuplicateAddressProbe.Past.OWN, true, nowNanos));
+    claimed.forEach(ip -> wire.admits(ip, Previous.OWN, true, nowNanos));
     wire.end();
     runMillis(130);
     asked.clear();
     wire.begin();
-    claimed.forEach(ip -> wire.admits(ip, DuplicateAddressProbe.Past.OWN, true, nowNanos));
-    wire.admits(IP, DuplicateAddressProbe.Past.UNKNOWN, true, nowNanos);
+    claimed.forEach(ip -> wire.admits(ip, Previous.OWN, true, nowNanos));
+    wire.admits(IP, Previous.UNKNOWN, true, nowNanos);
     wire.end();
     runMillis(1);
     assertThat(asked).contains(IP);
@@ -176,13 +177,12 @@ class DuplicateAddressProbeTest {
     wire.begin();
     for (int i = 0; i < 1500; i++) {
       ips.add(ServiceIp.of("10.0." + i / 250 + "." + (1 + i % 250)));
-      wire.admits(ips.getLast(), DuplicateAddressProbe.Past.UNKNOWN, true, nowNanos);
+      wire.admits(ips.getLast(), Previous.UNKNOWN, true, nowNanos);
     }
     wire.end();
     runMillis(2_000);
     wire.begin();
-    assertThat(ips)
-        .allMatch(ip -> wire.admits(ip, DuplicateAddressProbe.Past.UNKNOWN, true, nowNanos));
+    assertThat(ips).allMatch(ip -> wire.admits(ip, Previous.UNKNOWN, true, nowNanos));
     wire.end();
     // 500 at once, and the others within a second.
     assertThat(wire.changes())
@@ -207,18 +207,18 @@ class DuplicateAddressProbeTest {
   void whatWasClaimedAndIsNotAnsweredForIsAskedForAnew() {
     claim();
     asked.clear();
-    assertThat(pass(IP, DuplicateAddressProbe.Past.OWN, false)).isFalse();
+    assertThat(pass(IP, Previous.OWN, false)).isFalse();
     runMillis(0);
     assertThat(asked).containsExactly(IP);
     runMillis(30);
-    assertThat(pass(IP, DuplicateAddressProbe.Past.UNKNOWN, true)).isTrue();
+    assertThat(pass(IP, Previous.UNKNOWN, true)).isTrue();
   }
 
   @Test
   void whatIsClearBeforeItMayBeClaimedIsHeldWhenAnotherClaimsIt() {
-    pass(IP, DuplicateAddressProbe.Past.UNKNOWN, false);
+    pass(IP, Previous.UNKNOWN, false);
     runMillis(30);
-    assertThat(pass(IP, DuplicateAddressProbe.Past.UNKNOWN, false)).isTrue();
+    assertThat(pass(IP, Previous.UNKNOWN, false)).isTrue();
     hear(!LOWER);
     assertThat(seek(IP)).isFalse();
   }
@@ -253,7 +253,7 @@ class DuplicateAddressProbeTest {
     wire.begin();
     for (int i = 0; i < 1000; i++) {
       ips.add(ServiceIp.of("10.0." + i / 250 + "." + (1 + i % 250)));
-      wire.admits(ips.getLast(), DuplicateAddressProbe.Past.UNKNOWN, true, nowNanos);
+      wire.admits(ips.getLast(), Previous.UNKNOWN, true, nowNanos);
     }
     wire.end();
     look();
@@ -262,8 +262,7 @@ class DuplicateAddressProbeTest {
     assertThat(asked).containsExactlyElementsOf(ips);
     runMillis(30);
     wire.begin();
-    assertThat(ips)
-        .allMatch(ip -> wire.admits(ip, DuplicateAddressProbe.Past.UNKNOWN, true, nowNanos));
+    assertThat(ips).allMatch(ip -> wire.admits(ip, Previous.UNKNOWN, true, nowNanos));
     wire.end();
   }
 
@@ -298,15 +297,15 @@ class DuplicateAddressProbeTest {
 
   /** It is to be claimed. */
   private boolean seek(ServiceIp ip) {
-    return pass(ip, DuplicateAddressProbe.Past.UNKNOWN, true);
+    return pass(ip, Previous.UNKNOWN, true);
   }
 
   /** It is answered for and is to stay so. */
   private boolean keep(ServiceIp ip) {
-    return pass(ip, DuplicateAddressProbe.Past.OWN, true);
+    return pass(ip, Previous.OWN, true);
   }
 
-  private boolean pass(ServiceIp ip, DuplicateAddressProbe.Past past, boolean claimable) {
+  private boolean pass(ServiceIp ip, Previous past, boolean claimable) {
     wire.begin();
     boolean admitted = wire.admits(ip, past, claimable, nowNanos);
     wire.end();

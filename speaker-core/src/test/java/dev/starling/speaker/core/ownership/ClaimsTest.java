@@ -72,7 +72,7 @@ class ClaimsTest {
     assertThat(outcome.notes())
         .containsExactly(new Note.Claimed(ip.text(), "web", cause, previous));
     assertThat(outcome.claims()).isEqualTo(Map.of(cause, Map.of(previous, List.of(ip))));
-    assertThat(outcome.owned()).isEqualTo(Map.of(ip, setOf(ETH0)));
+    assertThat(outcome.owned()).isEqualTo(Map.of(ip, service(false, ip)));
   }
 
   @Test

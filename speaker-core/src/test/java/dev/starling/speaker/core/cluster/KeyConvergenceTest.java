@@ -1,4 +1,4 @@
-package dev.starling.speaker.status;
+package dev.starling.speaker.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class MembershipReportTest {
+class KeyConvergenceTest {
   private static final long HOUR = 3_600_000;
 
   @Test
@@ -26,7 +26,7 @@ class MembershipReportTest {
 
   private static boolean isSettledWith(boolean member, long expectedMillis, long heardMillis) {
     PeerState peer = new PeerState("n2", true, expectedMillis, member, "", heardMillis);
-    return MembershipReport.isKeySettled(
+    return KeyConvergence.isComplete(
         new MembershipStatus(
             "lab",
             "",

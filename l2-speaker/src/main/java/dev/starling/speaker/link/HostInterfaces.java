@@ -1,0 +1,33 @@
+package dev.starling.speaker.link;
+
+import dev.starling.arpndp.link.Interfaces;
+import dev.starling.speaker.core.l2.LinkPlan;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.List;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up the network interfaces of this host. */
+public final class HostInterfaces implements LinkPlan.Interfaces {
+  @Override
+  public @Nullable String withAddress(InetAddress address) {
+    try {
+      NetworkInterface found = NetworkInterface.getByInetAddress(address);
+      return found == null ? null : found.getName();
+    } catch (SocketException e) {
+      return null;
+    }
+  }
+
+  @Override
+  public SortedSet<String> names() {
+    return Interfaces.ethernet();
+  }
+
+  @Override
+  public List<String> likeliestFirst(SortedSet<String> names) {
+    return Interfaces.likeliestFirst(names);
+  }
+}

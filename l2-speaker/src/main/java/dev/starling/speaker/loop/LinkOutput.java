@@ -1,0 +1,24 @@
+package dev.starling.speaker.loop;
+
+import dev.starling.arpndp.responder.AnnouncementSchedule;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/** The frame operations that the loop performs on links. None of them may block. */
+@Internal
+public interface LinkOutput {
+  /** Answers for exactly these IPs on each link. */
+  void publish(SortedMap<String, SortedSet<ServiceIp>> answers);
+
+  /** Sends announcements on a link, and returns whether any frame went out. */
+  boolean announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items);
+
+  /** Probes the witnesses of a link. */
+  void askWitness(String link);
+
+  /** Probes a link for hosts that answer for these IPs. */
+  void ask(String link, List<ServiceIp> ips);
+}

@@ -1,0 +1,79 @@
+package dev.starling.speaker.source;
+
+import dev.starling.membership.Peer;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Takes the peers and the services from the settings file. */
+public final class FilePlanSource implements PlanSource {
+  private final SpeakerConfig first;
+  private final Targets targets;
+
+  FilePlanSource(SpeakerConfig first, Targets targets) {
+    this.first = first;
+    this.targets = targets;
+  }
+
+  /** The membership was created with the first peers, so the join can begin at once. */
+  @Override
+  public void start() {
+    targets.join().run();
+    targets.plans().accept(plan(first));
+  }
+
+  @Override
+  public void reconfigure(SpeakerConfig changed) {
+    targets.expect().accept(peers(changed));
+    targets.plans().accept(plan(changed));
+  }
+
+  /** Returns the peers that the file names. */
+  public static List<Peer> peers(SpeakerConfig config) {
+    return config.peers().stream().map(peer -> new Peer(peer.name(), peer.address())).toList();
+  }
+
+  /**
+   * Returns the plan of a file. The plan is equal on all nodes with the same services, whatever
+   * their interfaces with the bind address are called.
+   */
+  public static Event.PlanChanged plan(SpeakerConfig config) {
+    SortedSet<String> expected = new TreeSet<>();
+    expected.add(config.node());
+    Set<InetAddress> speakers = new HashSet<>();
+    for (SpeakerConfig.Peer peer : config.peers()) {
+      expected.add(peer.name());
+      speakers.add(peer.address().getAddress());
+    }
+    List<ServicePlan> services = config.services().stream().map(FilePlanSource::service).toList();
+    var policy =
+        new LinkPolicy(
+            config.node(),
+            config.bind(),
+            new LinkPolicy.BindLink(),
+            config.witness(),
+            speakers,
+            /* reservesHostAddresses= */ false);
+    var plan = new Plan(expected, services, config.drain() ? "drain: true" : "");
+    return new Event.PlanChanged(plan, policy, /* asked= */ true);
+  }
+
+  private static ServicePlan service(SpeakerConfig.Service service) {
+    return ServicePlan.alike(
+        service.name(),
+        new TreeSet<>(service.ips()),
+        service.interfaces().isEmpty()
+            ? new TreeSet<>(List.of(ServicePlan.ANY_LINK))
+            : service.interfaces(),
+        service.nodes(),
+        service.policy() == SpeakerConfig.Policy.UNIQUE);
+  }
+}

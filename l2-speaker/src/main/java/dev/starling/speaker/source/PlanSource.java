@@ -1,0 +1,68 @@
+package dev.starling.speaker.source;
+
+import dev.starling.membership.Peer;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.l2.ReservedAddresses;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies a speaker with its peers and its plan, from the settings file or from Kubernetes. A
+ * source posts each plan straight to the loop.
+ */
+public interface PlanSource extends AutoCloseable {
+  /**
+   * The receivers of a source.
+   *
+   * @param expect receives the other speakers
+   * @param plans receives each new plan
+   * @param join joins the group. It runs once, when the peers are known: a speaker that joined
+   *     earlier would be alone, and claim every IP
+   */
+  record Targets(Consumer<List<Peer>> expect, Consumer<Event.PlanChanged> plans, Runnable join) {}
+
+  /**
+   * Creates the source that the settings ask for.
+   *
+   * @param restart ends the process, so that its supervisor starts a new one
+   */
+  static PlanSource of(
+      SpeakerConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
+    return config.kubernetes() == null
+        ? new FilePlanSource(config, targets)
+        : new KubernetesPlanSource(config, targets, restart, fatalErrors);
+  }
+
+  /** Does the part of the start that needs no I/O. It runs first, so that the join begins early. */
+  void start();
+
+  /**
+   * Starts watching the source for changes, if it has its own.
+   *
+   * @param key receives the text of the cluster key, if the source holds one
+   * @param keyConverged tests whether every member has that key as its newest
+   */
+  default void watch(Consumer<String> key, BooleanSupplier keyConverged) {}
+
+  /** Applies a changed settings file. */
+  void reconfigure(SpeakerConfig changed);
+
+  /** Receives the owners after each change, on the loop's thread. It must not block. */
+  default void ownersChanged(Owners owners) {}
+
+  /** Receives each note of the core. */
+  default void onNote(Note note) {}
+
+  /** Returns the state of the Kubernetes connection, or null if the source has none. */
+  default @Nullable KubernetesReport report(List<ReservedAddresses.Withheld> withheld) {
+    return null;
+  }
+
+  @Override
+  default void close() {}
+}

@@ -1,0 +1,48 @@
+package dev.starling.speaker.core;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Set;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * The rules by which a plan is mapped to the interfaces of one node.
+ *
+ * @param node the name of this node
+ * @param bind the address that the speaker uses for the group
+ * @param anyLink what {@link ServicePlan#ANY_LINK} stands for
+ * @param witnesses the configured witnesses; if empty, a link's default gateways are used
+ * @param speakers the addresses of the other speakers, as far as they are known
+ * @param reservesHostAddresses whether the addresses of the node and its gateways are refused as
+ *     service IPs. The author of a settings file knows the network; a tenant who creates a Service
+ *     need not
+ */
+@Internal
+public record LinkPolicy(
+    String node,
+    InetAddress bind,
+    AnyLink anyLink,
+    List<InetAddress> witnesses,
+    Set<InetAddress> speakers,
+    boolean reservesHostAddresses) {
+
+  /** Copies the collections. */
+  public LinkPolicy {
+    witnesses = List.copyOf(witnesses);
+    speakers = Set.copyOf(speakers);
+  }
+
+  /** The interfaces that a service uses if it names none. */
+  public sealed interface AnyLink {}
+
+  /** The interface that has the bind address. */
+  public record BindLink() implements AnyLink {}
+
+  /** Every interface whose name matches none of these regular expressions. */
+  public record AllExcept(List<String> patterns) implements AnyLink {
+    /** Copies the list. */
+    public AllExcept {
+      patterns = List.copyOf(patterns);
+    }
+  }
+}

@@ -1,0 +1,342 @@
+package dev.starling.speaker.core.l2;
+
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.ownership.Advertiser;
+import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.ownership.ClaimRequest;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.ListeningClock;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Advertises the owned IPs by ARP and NDP. It publishes the answer tables, schedules gratuitous
+ * announcements, defends IPs against other hosts, and probes the segment before a claim without a
+ * quorum.
+ */
+public final class L2Advertiser implements Advertiser {
+  /** The inputs of {@link #admits} and of the answer tables that come from outside this class. */
+  private record Input(
+      SortedMap<String, SortedSet<String>> usableLinks,
+      boolean mustProbe,
+      boolean mayProbe,
+      long probeChanges) {}
+
+  private final String node;
+  private final MemberTable members;
+  private final LinkTable links;
+  private final ListeningClock listening;
+  private final LinkConfiguration configuration;
+  private final DuplicateAddressProbe probe;
+  private final Announcer announcer;
+  private final PlannedMoves moves = new PlannedMoves();
+
+  private @Nullable Plan plan;
+  private Input input = new Input(Collections.emptySortedMap(), false, false, 0);
+  private Assignment assignment = Assignment.NONE;
+  private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
+  private long revision;
+  private boolean permitHeld = true;
+  private boolean draining;
+  private boolean mayKeepAnswering;
+  private boolean probeAwaitsLinks;
+  private boolean answersAreStale;
+  private boolean answeredElsewhere;
+  private Event.@Nullable ForeignClaim lastClaim;
+
+  /**
+   * Creates an advertiser that answers for nothing.
+   *
+   * @param links the table that this advertiser keeps up to date; the speaker describes it to peers
+   * @param seed for the jitter of announcements and probes
+   */
+  public L2Advertiser(
+      String node, MemberTable members, LinkTable links, ListeningClock listening, long seed) {
+    this.node = node;
+    this.members = members;
+    this.links = links;
+    this.listening = listening;
+    configuration = new LinkConfiguration(node);
+    announcer = new Announcer(seed);
+    probe = new DuplicateAddressProbe(seed, listening);
+  }
+
+  /** Returns how many IPs are not claimed because a host outside the group answers for them. */
+  public int answeredElsewhere() {
+    return probe.held();
+  }
+
+  @Override
+  public void handle(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.Configured(Plan next, _) -> replacePlan(next);
+      case Event.PlanChanged(Plan next, LinkPolicy policy, _) -> {
+        replacePlan(next);
+        configuration.request(next, policy, out);
+      }
+      case Event.LinksConfigured _ -> linksConfigured(out);
+      case Event.AddressesReserved(SortedMap<ServiceIp, Silence> addresses) -> reserve(addresses);
+      case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos);
+      case Event.PermitChanged(boolean held) -> permitChanged(held, nowNanos);
+      case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos, out);
+      case Event.ForeignClaim claim -> foreignClaim(claim, nowNanos, out);
+      default -> {}
+    }
+  }
+
+  private void replacePlan(Plan next) {
+    plan = next;
+    links.plan(next);
+    announcer.forgetLinks(link -> !links.isNamed(link));
+  }
+
+  private void linksConfigured(StepEffects out) {
+    configuration.confirm(out);
+    answersAreStale = true;
+    if (probeAwaitsLinks) {
+      probeAwaitsLinks = false;
+      revision++;
+    }
+  }
+
+  private void reserve(SortedMap<ServiceIp, Silence> addresses) {
+    // A host's addresses change often, and an election goes through every IP.
+    if (hasServiceIp(reserved) || hasServiceIp(addresses)) {
+      revision++;
+    }
+    reserved = addresses;
+  }
+
+  private boolean hasServiceIp(SortedMap<ServiceIp, Silence> addresses) {
+    return addresses.keySet().stream().anyMatch(ip -> assignment.services().apply(ip) != null);
+  }
+
+  private void viewInstalled(View view, long nowNanos) {
+    if (view.isMerge()) {
+      announcer.announceAgain(nowNanos);
+    }
+    probe.viewInstalled(listening.at(nowNanos));
+  }
+
+  private void permitChanged(boolean held, long nowNanos) {
+    if (held && !permitHeld) {
+      // A peer whose probe went unanswered meanwhile may have claimed the IPs.
+      announcer.announceAgain(nowNanos);
+    }
+    permitHeld = held;
+  }
+
+  private void linkSeen(LinkState link, long nowNanos, StepEffects out) {
+    LinkState before = links.put(link);
+    boolean unnamed = !link.present() && plan != null && !links.isNamed(link.name());
+    if (unnamed) {
+      links.remove(link.name());
+    }
+    // A link that the services stopped naming was closed on purpose and has not failed.
+    if (link.isNoNewsAfter(before) || (unnamed && (before == null || !link.general()))) {
+      return;
+    }
+    if (link.usable() && before != null && before.usable() && link.isOtherWireThan(before)) {
+      announcer.announceAgain(link.name(), nowNanos);
+    }
+    out.note(new Note.LinkChanged(link.name(), link.changeFrom(before), link.usable()));
+  }
+
+  private void foreignClaim(Event.ForeignClaim claim, long nowNanos, StepEffects out) {
+    LinkState link = links.get(claim.link());
+    if (link == null || links.hasMac(claim.mac())) {
+      return;
+    }
+    MemberId member = members.claimant(claim.mac());
+    // Members do not send the MACs of general links that have no IP address.
+    boolean byMember = claim.states() && (member != null || (link.general() && !link.addressed()));
+    if (byMember) {
+      moves.claimed(claim, member, nowNanos);
+    }
+    // During a drain the claim comes from the next owner.
+    if (draining) {
+      return;
+    }
+    boolean keepsIp = !claim.states() || survivesClaim(claim, link, nowNanos);
+    boolean conflict = !byMember || moves.isContested(claim.ip());
+    if (keepsIp && conflict && permitHeld) {
+      defend(claim, nowNanos, out);
+    }
+  }
+
+  private boolean survivesClaim(Event.ForeignClaim claim, LinkState link, long nowNanos) {
+    boolean lower = link.mac() != null && claim.mac().compareTo(link.mac()) < 0;
+    lastClaim = claim;
+    return probe.heard(claim.ip(), lower, listening.at(nowNanos));
+  }
+
+  private void defend(Event.ForeignClaim claim, long nowNanos, StepEffects out) {
+    SortedSet<ServiceIp> answered = announcer.answers().get(claim.link());
+    if (answered != null && answered.contains(claim.ip()) && announcer.defend(claim, nowNanos)) {
+      noteConflict(claim, out);
+    }
+  }
+
+  private void noteConflict(Event.ForeignClaim claim, StepEffects out) {
+    String member = members.nodeWithMac(claim.mac());
+    out.note(new Note.ConflictHeard(claim.ip().text(), claim.link(), claim.mac(), member));
+  }
+
+  @Override
+  public void prepare(Conditions now, long nowNanos) {
+    // An IP that was claimed on other links meanwhile may have another owner on a restored one.
+    for (String link : links.pollRestored(now.usableLinks())) {
+      probe.probeAgain(ipsOn(link));
+    }
+    QuorumStatus quorum = now.quorum();
+    if (!quorum.mustAsk()) {
+      probe.forget();
+    }
+    probe.evaluate(quorum.isAlone(), listening.at(nowNanos));
+    draining = now.draining();
+    // Without a quorum the next owner probes first, and would hear this speaker's answers.
+    mayKeepAnswering = !quorum.mustAsk() && canServe(now.self());
+    // Without a lease no claim stands: peers may have probed and heard nothing.
+    boolean mayProbe = permitHeld && (quorum.silence(false) == null || now.hailing());
+    var next =
+        new Input(links.resolve(now.usableLinks()), quorum.mustAsk(), mayProbe, probe.changes());
+    if (!next.equals(input)) {
+      input = next;
+      revision++;
+    }
+  }
+
+  private static boolean canServe(@Nullable NodeFacts self) {
+    return self != null && self.settled() && !self.draining() && !self.usableLinks().isEmpty();
+  }
+
+  private List<ServiceIp> ipsOn(String link) {
+    List<ServicePlan> services = plan == null ? List.of() : plan.services();
+    return services.stream()
+        .filter(service -> service.linksOf(node).contains(link))
+        .flatMap(service -> service.ips().stream())
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public long revision() {
+    return revision;
+  }
+
+  @Override
+  public boolean admits(ClaimRequest request, long nowNanos) {
+    if (reserved.containsKey(request.ip())) {
+      return false;
+    }
+    if (request.service().unique() || !input.mustProbe()) {
+      return true;
+    }
+    // A capture that does not know the IP yet would miss the reply, and the IP would look free.
+    if (request.previous() != ClaimRequest.Previous.OWN
+        && !configuration.covers(request.ip(), request.service())) {
+      probeAwaitsLinks = true;
+      return false;
+    }
+    return input.mayProbe()
+        && probe.admits(
+            request.ip(), request.previous(), request.claimable(), listening.at(nowNanos));
+  }
+
+  @Override
+  public void reconcile(Assignment next, long nowNanos, StepEffects out) {
+    if (next.election() != assignment.election()) {
+      assignment = next;
+      probe.end();
+      probe.begin();
+      moves.elected(
+          ownedLinks((_, service) -> service.linksOf(node)), next, mayKeepAnswering, nowNanos);
+      answersAreStale = true;
+    }
+    if (answersAreStale) {
+      answersAreStale = false;
+      announcer.answer(
+          Announcer.byLink(input.usableLinks(), ownedLinks(configuration::linksOf)), nowNanos);
+    }
+    var answers = moves.publish(announcer.answers(), input.usableLinks(), nowNanos);
+    if (answers != null) {
+      out.frame(new Effect.Publish(answers));
+    }
+    moves.reminders(nowNanos).forEach(each -> announcer.remind(each, nowNanos));
+    if (permitHeld) {
+      announcer.defendLate(draining, nowNanos).forEach(claim -> noteConflict(claim, out));
+      announcer.due(nowNanos).forEach((link, due) -> out.frame(new Effect.Announce(link, due)));
+    }
+    sendProbes(nowNanos, out);
+    noteAnsweredElsewhere(out);
+  }
+
+  private SortedMap<ServiceIp, SortedSet<String>> ownedLinks(
+      BiFunction<ServiceIp, ServicePlan, SortedSet<String>> linksOf) {
+    SortedMap<ServiceIp, SortedSet<String>> owned = new TreeMap<>();
+    assignment.owned().forEach((ip, service) -> owned.put(ip, linksOf.apply(ip, service)));
+    return owned;
+  }
+
+  private void sendProbes(long nowNanos, StepEffects out) {
+    List<ServiceIp> due = probe.dueProbes(listening.at(nowNanos));
+    if (due.isEmpty()) {
+      return;
+    }
+    SortedMap<ServiceIp, SortedSet<String>> names = new TreeMap<>();
+    for (ServiceIp ip : due) {
+      ServicePlan service = assignment.services().apply(ip);
+      if (service != null) {
+        names.put(ip, configuration.linksOf(ip, service));
+      }
+    }
+    Announcer.byLink(input.usableLinks(), names)
+        .forEach((link, ips) -> out.frame(new Effect.Ask(link, List.copyOf(ips))));
+  }
+
+  private void noteAnsweredElsewhere(StepEffects out) {
+    boolean now = probe.held() > 0;
+    if (now == answeredElsewhere) {
+      return;
+    }
+    answeredElsewhere = now;
+    Event.ForeignClaim claim = lastClaim;
+    out.note(
+        now && claim != null
+            ? new Note.AnsweredElsewhere(true, claim.ip().text(), claim.mac())
+            : new Note.AnsweredElsewhere(false, "", ""));
+  }
+
+  @Override
+  public Status status() {
+    SortedMap<String, SortedSet<ServiceIp>> answers = announcer.answers();
+    SortedMap<ServiceIp, Silence> silences = probe.silences();
+    silences.putAll(reserved);
+    return new Status(ip -> answers.values().stream().anyMatch(ips -> ips.contains(ip)), silences);
+  }
+
+  @Override
+  public long deadlineNanos() {
+    long next = Instants.earlier(listening.when(probe.deadlineNanos()), moves.deadlineNanos());
+    return permitHeld ? Instants.earlier(next, announcer.deadlineNanos()) : next;
+  }
+}

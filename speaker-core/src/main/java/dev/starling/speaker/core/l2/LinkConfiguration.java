@@ -1,0 +1,77 @@
+package dev.starling.speaker.core.l2;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.StepEffects;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which plan the captures are configured for. A capture drops the announcements of an IP
+ * that it does not know, so an IP stays on the links of the last confirmed plan until the next one
+ * is confirmed. One request is in flight at a time, and only the latest plan waits behind it.
+ */
+final class LinkConfiguration {
+  private final String node;
+  private List<ServicePlan> confirmed = List.of();
+  private Effect.@Nullable ConfigureLinks inFlight;
+  private Effect.@Nullable ConfigureLinks waiting;
+
+  /** An index of {@link #confirmed}, which exists only while a request is in flight. */
+  private @Nullable Map<ServiceIp, ServicePlan> confirmedByIp;
+
+  LinkConfiguration(String node) {
+    this.node = node;
+  }
+
+  void request(Plan plan, LinkPolicy policy, StepEffects out) {
+    waiting = new Effect.ConfigureLinks(plan, policy);
+    if (inFlight == null) {
+      sendWaiting(out);
+    }
+  }
+
+  /** Handles the confirmation of the request in flight. */
+  void confirm(StepEffects out) {
+    if (inFlight != null) {
+      confirmed = inFlight.plan().services();
+      confirmedByIp = null;
+      sendWaiting(out);
+    }
+  }
+
+  private void sendWaiting(StepEffects out) {
+    inFlight = waiting;
+    waiting = null;
+    if (inFlight != null) {
+      out.frame(inFlight);
+    }
+  }
+
+  /** Returns the link names on which the captures know an IP of the current plan. */
+  SortedSet<String> linksOf(ServiceIp ip, ServicePlan current) {
+    ServicePlan service = inFlight == null ? current : confirmedService(ip);
+    return service == null ? Collections.emptySortedSet() : service.linksOf(node);
+  }
+
+  /** Whether the captures know an IP on all links of its current service. */
+  boolean covers(ServiceIp ip, ServicePlan current) {
+    return inFlight == null || linksOf(ip, current).containsAll(current.linksOf(node));
+  }
+
+  private @Nullable ServicePlan confirmedService(ServiceIp ip) {
+    if (confirmedByIp == null) {
+      Map<ServiceIp, ServicePlan> index = new HashMap<>();
+      confirmed.forEach(service -> service.ips().forEach(each -> index.put(each, service)));
+      confirmedByIp = index;
+    }
+    return confirmedByIp.get(ip);
+  }
+}

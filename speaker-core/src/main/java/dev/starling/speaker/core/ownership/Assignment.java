@@ -1,0 +1,30 @@
+package dev.starling.speaker.core.ownership;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.ServicePlan;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of one election. Its maps are not copied, and must not be modified.
+ *
+ * @param election the number of the election; the same number means the same result
+ * @param owned the IPs that this node owns, with their services
+ * @param owners the owner of each IP that has one
+ * @param services finds the service of an IP, or null
+ * @param planChanged whether a new plan caused the election
+ */
+public record Assignment(
+    long election,
+    SortedMap<ServiceIp, ServicePlan> owned,
+    SortedMap<ServiceIp, String> owners,
+    Function<ServiceIp, @Nullable ServicePlan> services,
+    boolean planChanged) {
+
+  /** The state before the first election. */
+  public static final Assignment NONE =
+      new Assignment(
+          0, Collections.emptySortedMap(), Collections.emptySortedMap(), _ -> null, false);
+}

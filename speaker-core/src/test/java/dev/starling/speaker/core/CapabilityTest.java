@@ -1,0 +1,102 @@
+package dev.starling.speaker.core;
+
+import static dev.starling.speaker.core.Cast.GOOD;
+import static dev.starling.speaker.core.Cast.MACS;
+import static dev.starling.speaker.core.Cast.member;
+import static dev.starling.speaker.core.Cast.setOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The speaker is a. Its peers b and c begin as speakers that know no capabilities. */
+class CapabilityTest {
+  private static final View VIEW = Cast.view(1, "a", "b", "c");
+  private static final ServiceIp IP = Cast.ipOf("b", "a", "c");
+
+  private final Hand hand =
+      Hand.settled(Cast.plan(setOf("a", "b", "c"), Cast.service(false, IP)), "a", "b", "c");
+
+  @Test
+  void theCapabilitiesOfThisBuildAreOneMulticastAddress() {
+    assertThat(Capability.addTo(MACS))
+        .extracting(MacAddress::toString)
+        .containsExactly(Cast.MEMBERS_MAC, "53:00:00:00:00:01");
+    assertThat(Capability.addTo(MACS).last().isUnicast()).isFalse();
+  }
+
+  @Test
+  void aFullListOfAddressesMakesRoom() {
+    SortedSet<MacAddress> full = new TreeSet<>();
+    for (int i = 0; i < PeerMessage.LINKS_MAX; i++) {
+      full.add(new MacAddress(0xfe00_0000_0000L + i));
+    }
+
+    var message = described(1, Capability.addTo(full));
+
+    assertThat(PeerMessage.parse(PeerMessage.encode(message))).isEqualTo(message);
+    assertThat(Capability.EXTENSION_FIELDS.isIn(message)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "53:00:00:00:00:01, true",
+    "53:ff:ff:ff:ff:ff, true",
+    "53:ff:ff:ff:ff:fe, false",
+    "52:00:00:00:00:01, false"
+  })
+  void unknownBitsAndOtherAddressesAreIgnored(String mac, boolean supported) {
+    var macs = new TreeSet<>(List.of(MacAddress.parse(mac).orElseThrow()));
+
+    assertThat(Capability.EXTENSION_FIELDS.isIn(described(1, macs))).isEqualTo(supported);
+  }
+
+  @Test
+  void aCapabilityIsActiveOnlyWhileEveryMemberHasIt() {
+    assertThat(support().waitingFor()).containsExactly("b", "c");
+
+    hand.receive(member("b"), described(2, Capability.addTo(MACS)));
+    assertThat(support().waitingFor()).containsExactly("c");
+    assertThat(support().isActive()).isFalse();
+
+    hand.receive(member("c"), described(2, Capability.addTo(MACS)));
+    assertThat(support().isActive()).isTrue();
+
+    MemberId restarted = MemberId.of("c", 8L << 32);
+    hand.step(
+        new Event.ViewInstalled(
+            Cast.viewOf(2, List.of(member("a"), member("b"), restarted), List.of())));
+    assertThat(support().waitingFor()).as("it may be a rollback").containsExactly("c");
+  }
+
+  @Test
+  void aDescriptionWithUnknownFieldsIsAppliedAndAcknowledged() {
+    var draining = new Description(true, true, GOOD.usableLinks());
+    var fields = new TreeMap<>(Map.of(200, List.of((byte) 1)));
+
+    hand.receive(member("b"), new PeerMessage.Extended(Cast.said(2, VIEW, draining), fields));
+
+    assertThat(hand.answered()).containsExactly(IP);
+    assertThat(hand.effects(Effect.Send.class))
+        .containsExactly(new Effect.Send(member("b"), new PeerMessage.Applied(2)));
+    assertThat(hand.notes(Note.BadMessage.class)).isEmpty();
+  }
+
+  private Capability.Support support() {
+    return hand.speaker.capabilities().getFirst();
+  }
+
+  private static PeerMessage.Described described(long sequence, SortedSet<MacAddress> macs) {
+    return new PeerMessage.Described(sequence, VIEW.id(), GOOD, true, macs);
+  }
+}
