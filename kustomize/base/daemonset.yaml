@@ -99,10 +99,10 @@ spec:
               drop: [ALL]
               # ARP and neighbour discovery, read and written as raw frames.
               add: [NET_RAW]
-          # No CPU limit: throttling is a pause, and a paused speaker loses its IPs. RSS is 110 MiB
-          # or so with 500 Services; the rest is for `starling status` beside it, and for more. At
-          # rest it takes 4 % of a core; the request is its weight where a node is short of CPU, and
-          # there with less a start among 500 Services was suspected by the others.
+          # No CPU limit: throttling is a pause, and a paused speaker loses its IPs. The memory
+          # request covers 500 Services (docs/measurements.md); the limit leaves room for more, and
+          # for `starling status`. The CPU request is the speaker's weight on a busy node: with
+          # 100m, its peers suspect it while it starts among 500 Services.
           resources:
             requests:
               cpu: 250m
