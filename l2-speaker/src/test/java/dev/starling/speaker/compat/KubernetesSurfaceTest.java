@@ -1,0 +1,98 @@
+package dev.starling.speaker.compat;
+
+import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.writer.ApiReply;
+import dev.starling.speaker.kube.writer.ApiRequest;
+import dev.starling.speaker.kube.writer.WriteExchange;
+import dev.starling.speaker.kube.writer.WriterPlace;
+import dev.starling.speaker.kube.writes.OwnerPod;
+import dev.starling.speaker.kube.writes.ServiceEvent;
+import dev.starling.speaker.kube.writes.StatusContent;
+import dev.starling.speaker.kube.writes.Write;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+
+class KubernetesSurfaceTest {
+  private static final ObjectName SERVICE = new ObjectName("shop", "web");
+
+  @Test
+  void writtenObjectsKeepTheirNamesLabelsAnnotationsAndFields() throws IOException {
+    var status = new StatusContent(SERVICE, "n1", Examples.set("eth0"), new OwnerPod("pod", "u1"));
+    var event =
+        new ServiceEvent(SERVICE, "u2", "web.1", ServiceEvent.Reason.NODE_ASSIGNED, "text", 1, 0);
+    List<String> lines = new ArrayList<>(requests("status", new Write.ApplyStatus(status)));
+    lines.addAll(requests("event", new Write.PostEvent("key", event)));
+    lines.addAll(requests("secret", new Write.RotateKey("7")));
+    Baseline.assertKept("kubernetes-writes.txt", lines);
+  }
+
+  @Test
+  void manifestsKeepTheirObjectsAndTheNamesInThem() throws IOException {
+    List<String> lines = new ArrayList<>();
+    try (Stream<Path> files = Files.list(Baseline.repository().resolve("manifests"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        String name = file.getFileName().toString();
+        String text = Files.readString(file);
+        if (name.endsWith(".yaml")) {
+          for (Object object : new Load(LoadSettings.builder().build()).loadAllFromString(text)) {
+            if (object instanceof Map<?, ?> fields
+                && fields.get("metadata") instanceof Map<?, ?> of) {
+              String id = name + " " + fields.get("kind") + " " + of.get("name");
+              flatten(id + " ", fields, lines);
+            }
+          }
+        } else {
+          text.lines().forEach(line -> lines.add(name + " " + line));
+        }
+      }
+    }
+    Baseline.assertKept("manifests.txt", lines);
+  }
+
+  /** List elements are told apart by name, so that their order is free. */
+  private static void flatten(String path, @Nullable Object value, List<String> lines) {
+    switch (value) {
+      case Map<?, ?> map -> map.forEach((key, item) -> flatten(path + "." + key, item, lines));
+      case List<?> list -> {
+        for (Object item : list) {
+          Object name = item instanceof Map<?, ?> map ? map.get("name") : null;
+          flatten(path + "[" + Objects.toString(name, "") + "]", item, lines);
+        }
+      }
+      case null, default -> lines.add(path + " = " + String.valueOf(value).replace('\n', ' '));
+    }
+  }
+
+  private static List<String> requests(String name, Write write) throws IOException {
+    List<ApiRequest> sent = new ArrayList<>();
+    var exchange =
+        new WriteExchange(
+            "n1",
+            new WriterPlace("starling-system", "memberlist", "secretkey"),
+            request -> {
+              sent.add(request);
+              return new ApiReply(
+                  200, "", "{\"metadata\":{\"uid\":\"u\",\"resourceVersion\":\"1\"}}");
+            },
+            () -> Instant.EPOCH,
+            () -> "key");
+    exchange.perform(write, 0);
+    List<String> lines = new ArrayList<>();
+    for (ApiRequest request : sent) {
+      lines.add(name + " " + request.method() + " " + request.path());
+      Lines.jsonValues(request.body()).forEach(line -> lines.add(name + " " + line));
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,97 @@
+package dev.starling.speaker.compat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Membership;
+import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.metrics.KubernetesNumbers;
+import dev.starling.speaker.metrics.MetricSources;
+import dev.starling.speaker.metrics.SpeakerMetrics;
+import java.io.IOException;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.MethodModel;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class MetricsSurfaceTest {
+  /** The label value {@code x} stands for those that the sources choose. */
+  @Test
+  void metricsKeepTheirNamesTypesLabelsAndBuckets() {
+    SortedMap<String, Long> one = new TreeMap<>(Map.of("x", 1L));
+    List<MetricSources.Count> frames = List.of(new MetricSources.Count("eth0", "x", 1));
+    var kubernetes =
+        new KubernetesNumbers(
+            new TreeMap<>(Map.of("x", true)),
+            one,
+            one,
+            one,
+            1,
+            new TreeMap<>(Map.of("x/x", 1L)),
+            one);
+    var metrics =
+        new SpeakerMetrics(
+            new MetricSources(
+                Examples::status,
+                () -> frames,
+                () -> frames,
+                () -> 1,
+                () -> false,
+                () -> one,
+                () -> one,
+                () -> false,
+                () -> one,
+                () -> 1,
+                () -> 1,
+                () -> kubernetes));
+    Examples.notes().forEach(metrics::note);
+    Baseline.assertKept("metrics.txt", Lines.series(metrics.scrape()));
+  }
+
+  /**
+   * These labels appear only when the event queue overflows. The test finds the function that names
+   * an event by its signature, wherever it is.
+   */
+  @Test
+  void lostEventsKeepTheirKinds() throws IOException, ReflectiveOperationException {
+    MemberId member = new MemberId(1, 2);
+    Map<String, Event> droppable =
+        Map.of(
+            "a foreign claim", new Event.ForeignClaim(ServiceIp.of("192.0.2.80"), "eth0", "", true),
+            "a witness's answer", new Event.WitnessHeard(),
+            "an outsider's greeting",
+                new Event.OutsiderHeard(new Membership.Outsider(member, new ViewId(member, 1), 1)));
+    List<String> lines = new ArrayList<>();
+    for (Method namer : eventNamers()) {
+      for (Map.Entry<String, Event> event : droppable.entrySet()) {
+        lines.add(event.getKey() + " is counted as " + namer.invoke(null, event.getValue()));
+      }
+    }
+    Baseline.assertKept("lost-kinds.txt", lines);
+  }
+
+  /** Every static method from {@link Event} to {@link String}. */
+  private static List<Method> eventNamers() throws IOException, ReflectiveOperationException {
+    MethodTypeDesc signature =
+        MethodTypeDesc.ofDescriptor("(" + Event.class.descriptorString() + ")Ljava/lang/String;");
+    List<Method> namers = new ArrayList<>();
+    for (ClassModel model : ProductClasses.all()) {
+      for (MethodModel method : model.methods()) {
+        if (method.flags().has(AccessFlag.STATIC) && method.methodTypeSymbol().equals(signature)) {
+          Class<?> owner = Class.forName(model.thisClass().asInternalName().replace('/', '.'));
+          Method namer = owner.getDeclaredMethod(method.methodName().stringValue(), Event.class);
+          namer.setAccessible(true);
+          namers.add(namer);
+        }
+      }
+    }
+    return namers;
+  }
+}

@@ -1,0 +1,62 @@
+package dev.starling.speaker.compat;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Starling's own classes on the class path, in any module, without those of the tests. */
+final class ProductClasses {
+  private ProductClasses() {}
+
+  static List<ClassModel> all() throws IOException {
+    List<ClassModel> classes = new ArrayList<>();
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      if (entry.endsWith("test-classes") || entry.endsWith("-tests.jar")) {
+        continue;
+      }
+      if (entry.endsWith(".jar")) {
+        try (FileSystem jar = FileSystems.newFileSystem(Path.of(entry))) {
+          read(jar.getPath("dev", "starling"), classes);
+        }
+      } else {
+        read(Path.of(entry, "dev", "starling"), classes);
+      }
+    }
+    return classes;
+  }
+
+  /** Every string constant of these classes. */
+  static Set<String> strings() throws IOException {
+    Set<String> strings = new HashSet<>();
+    for (ClassModel model : all()) {
+      for (PoolEntry entry : model.constantPool()) {
+        if (entry instanceof StringEntry string) {
+          strings.add(string.stringValue());
+        }
+      }
+    }
+    return strings;
+  }
+
+  private static void read(Path folder, List<ClassModel> classes) throws IOException {
+    if (Files.isDirectory(folder)) {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+          classes.add(ClassFile.of().parse(file));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package dev.starling.speaker.compat;
+
+import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.Setting;
+import dev.starling.speaker.config.Settings;
+import dev.starling.speaker.config.Surroundings;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SettingsSurfaceTest {
+  private static final Surroundings HOST = new Surroundings("n1", "192.0.2.1", "starling-system");
+
+  @Test
+  void settingsKeepTheirNamesFormsAndDefaults() {
+    List<String> lines = new ArrayList<>();
+    for (Setting setting : Settings.ALL) {
+      lines.add(setting.key() + " is " + setting.kind());
+      if (setting.defaultText() != null) {
+        lines.add((setting.key() + " defaults to " + setting.defaultText()).strip());
+      }
+      if (!setting.required()) {
+        lines.add(setting.key() + " is optional");
+      }
+      if (setting.live()) {
+        lines.add(setting.key() + " needs no restart");
+      }
+    }
+    Baseline.assertKept("settings.txt", lines);
+  }
+
+  @Test
+  void limitsOnlyWiden() {
+    List<String> narrowed =
+        Baseline.lines("settings-limits.txt").stream().filter(line -> !isAllowed(line)).toList();
+    Baseline.assertNoneMissing("settings-limits.txt", narrowed);
+  }
+
+  @Test
+  void theShortestFilesKeepTheirMeaning() {
+    String host =
+        """
+        keyFile: key
+        peers: [{name: n2, address: 192.0.2.2}]
+        services: [{name: web, ips: [192.0.2.80]}]
+        """;
+    String cluster =
+        """
+        keyFile: key
+        kubernetes: {pools: [{name: own, addresses: [192.0.2.0/24]}]}
+        """;
+    List<String> lines = new ArrayList<>(read("host", host));
+    lines.addAll(read("cluster", cluster));
+    Baseline.assertKept("settings-defaults.txt", lines);
+  }
+
+  @Test
+  void filesWithEverySettingOpenWhole() {
+    List<String> lines = new ArrayList<>();
+    for (String name : List.of("host", "one-node", "kubernetes")) {
+      lines.addAll(read(name, Baseline.text("files/" + name + ".yaml")));
+    }
+    Baseline.assertKept("settings-files.txt", lines);
+  }
+
+  private static boolean isAllowed(String keyMinMax) {
+    String[] words = keyMinMax.split(" ", -1);
+    return Settings.ALL.stream()
+        .anyMatch(
+            setting ->
+                setting.key().equals(words[0])
+                    && setting.min() <= Long.parseLong(words[1])
+                    && setting.max() >= Long.parseLong(words[2]));
+  }
+
+  private static List<String> read(String name, String yaml) {
+    return switch (ConfigFile.parse(yaml, HOST)) {
+      case ConfigResult.Good good -> Lines.values(name, good.config());
+      case ConfigResult.Bad bad -> throw new AssertionError(name + " is refused: " + bad.faults());
+    };
+  }
+}

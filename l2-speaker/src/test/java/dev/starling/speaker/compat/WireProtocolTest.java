@@ -1,0 +1,53 @@
+package dev.starling.speaker.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.PeerMessage;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** The messages of wire protocol 1. The membership's tests pin the layers below them. */
+class WireProtocolTest {
+  @Test
+  void messagesKeepTheirBytes() {
+    MemberId n1 = MemberId.of("n1", 0x1112131415161718L);
+    MemberId n2 = MemberId.of("n2", 0x2122232425262728L);
+    var lost =
+        List.of(
+            new Subnet(ServiceIp.of("192.0.2.0"), 24), new Subnet(ServiceIp.of("2001:db8::"), 64));
+    var described =
+        new PeerMessage.Described(
+            7,
+            new ViewId(n1, 9),
+            new Description(true, true, Examples.set("eth0", "eth1"), new TreeSet<>(lost)),
+            true,
+            new TreeSet<>(List.of(new MacAddress(0x020000000001L))));
+    Map<String, PeerMessage> messages =
+        Map.of(
+            "described", described,
+            "applied", new PeerMessage.Applied(7),
+            "relayed", new PeerMessage.Relayed(n1, n2, described));
+
+    Baseline.assertKept(
+        "wire-protocol.txt",
+        messages.entrySet().stream()
+            .map(
+                each ->
+                    each.getKey()
+                        + " "
+                        + HexFormat.of().formatHex(PeerMessage.encode(each.getValue())))
+            .toList());
+    messages.forEach(
+        (name, message) ->
+            assertThat(PeerMessage.parse(PeerMessage.encode(message))).as(name).isEqualTo(message));
+  }
+}

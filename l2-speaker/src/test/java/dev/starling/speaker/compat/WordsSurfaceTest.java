@@ -1,0 +1,81 @@
+package dev.starling.speaker.compat;
+
+import dev.starling.election.Exclusion;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.kube.KindStatus;
+import dev.starling.speaker.kube.model.FaultReason;
+import dev.starling.speaker.kube.model.NodeExclusion;
+import dev.starling.speaker.kube.model.ObjectFault;
+import dev.starling.speaker.kube.model.WithheldReason;
+import dev.starling.speaker.kube.plan.Absence;
+import dev.starling.speaker.kube.writes.DropReason;
+import dev.starling.speaker.kube.writes.KeyRotation;
+import dev.starling.speaker.kube.writes.Outcome;
+import dev.starling.speaker.kube.writes.ServiceEvent;
+import dev.starling.speaker.kube.writes.WriteKind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** The fixed words that appear as values in the status, metrics, log and Kubernetes objects. */
+class WordsSurfaceTest {
+  private final List<String> lines = new ArrayList<>();
+
+  @Test
+  void enumsKeepTheirWords() {
+    names("state", SpeakerState.values());
+    names("silence", Silence.values());
+    names("cause", FlightRecord.Cause.values());
+    names("policy", SpeakerConfig.Policy.values());
+    names("excluded", Exclusion.values());
+    names("excluded-by-kubernetes", NodeExclusion.values());
+    names("frame-dropped", dev.starling.arpndp.responder.DropReason.values());
+    names("datagram-dropped", dev.starling.membership.DropReason.values());
+    names("kind-state", KindStatus.State.values());
+    names("faulty-object", ObjectFault.Kind.values());
+    names("not-announced", FaultReason.values());
+    words("not-announced", WithheldReason.values(), WithheldReason::word);
+    words("not-announced", Absence.values(), Absence::word);
+    words("write-kind", WriteKind.values(), WriteKind::text);
+    words("write-dropped", DropReason.values(), DropReason::text);
+    words("rotation", KeyRotation.Verdict.values(), KeyRotation.Verdict::text);
+    words("event-reason", ServiceEvent.Reason.values(), each -> each.text() + " " + each.type());
+    for (Outcome outcome :
+        List.of(
+            new Outcome.Written("", ""),
+            new Outcome.Deleted(),
+            new Outcome.Unreachable(""),
+            new Outcome.Throttled(1, ""),
+            new Outcome.Forbidden(""),
+            new Outcome.NotServed(""),
+            new Outcome.Conflicted(""),
+            new Outcome.Refused(""))) {
+      lines.add("write-result " + outcome.getClass().getSimpleName() + " is " + outcome.text());
+    }
+    Baseline.assertKept("words.txt", lines);
+  }
+
+  /** No public type gives these words, and a speaker without a network card never says them. */
+  @Test
+  void otherWordsAreStillConstantsOfTheProduct() throws IOException {
+    Baseline.assertNoneMissing(
+        "constants.txt", Baseline.missing("constants.txt", ProductClasses.strings()));
+  }
+
+  private void names(String use, Enum<?>[] constants) {
+    for (Enum<?> constant : constants) {
+      lines.add(use + " " + constant.name());
+    }
+  }
+
+  private <E extends Enum<E>> void words(String use, E[] constants, Function<E, String> word) {
+    for (E constant : constants) {
+      lines.add(use + " " + constant.name() + " is " + word.apply(constant));
+    }
+  }
+}
