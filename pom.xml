@@ -186,6 +186,18 @@
         <artifactId>jazzer-junit</artifactId>
         <version>0.30.0</version>
       </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>0.27.0</version>
+        <exclusions>
+          <!-- Only its XML reports need it. -->
+          <exclusion>
+            <groupId>org.glassfish.jaxb</groupId>
+            <artifactId>jaxb-runtime</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <!-- GPL 2 with Classpath exception: for tests only, and part of nothing that is shipped. -->
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
