@@ -15,10 +15,10 @@ import java.util.Locale;
 public final class Speaker {
   private final String node;
   private final Namespace namespace;
-  private final Path launcher;
   private final SpeakerFiles files;
   private final SpeakerLog log;
 
+  private Path launcher;
   private Process process;
   private long startedNanos;
   private boolean retired;
@@ -64,6 +64,12 @@ public final class Speaker {
     process = launch();
     told = false;
     warm = false;
+  }
+
+  /** Starts it again after it has ended, with another program from now on. */
+  public void startAgain(Path otherLauncher) {
+    launcher = otherLauncher;
+    startAgain();
   }
 
   /** Sends a signal and returns the moment before; fails if the speaker is gone. */

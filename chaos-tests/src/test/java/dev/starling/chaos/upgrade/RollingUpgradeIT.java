@@ -1,0 +1,204 @@
+package dev.starling.chaos.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Bounds;
+import dev.starling.chaos.ChaosCase;
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.Watch;
+import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.observe.Connections;
+import dev.starling.chaos.observe.Probe;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Three baseline speakers are replaced one by one by the current build, and back, under probes to
+ * an IPv4 and an IPv6 service IP. The settings and key files are written once, before the start.
+ */
+@Tag("upgrade")
+class RollingUpgradeIT extends ChaosCase {
+  /** A drain is make-before-break, so both nodes answer briefly; the bound of any restart. */
+  private static final long HANDOVER_MILLIS = 2 * Bounds.HANDOVER_MILLIS;
+
+  /** Covers the four timeouts that speakers wait on a CPU-starved machine. */
+  private static final double TAKEOVER_MILLIS = 2 * Bounds.SILENCE_MILLIS;
+
+  /** How long a probe or its reply may be on the way. */
+  private static final long IN_FLIGHT_NANOS = 100_000_000L;
+
+  private static final Duration TCP_LIMIT = Duration.ofSeconds(5);
+
+  private final List<TcpNameServer> servers = new ArrayList<>();
+  private final List<Outage> outages = new ArrayList<>();
+  private final long createdNanos = System.nanoTime();
+  private long stepNanos;
+
+  /** From a power cut to the first probe that the next owner answered. */
+  private record Outage(String ip, long fromNanos, long toNanos) {
+    boolean excuses(String probed, Probe probe) {
+      long sent = probe.sentNanos();
+      return ip.equals(probed) && sent - fromNanos >= -IN_FLIGHT_NANOS && sent - toNanos < 0;
+    }
+  }
+
+  @Override
+  protected LabSetup setup() {
+    return LabSetup.of(3, Needs.lab()).withObserver().withLauncher(Build.baseline().launcher());
+  }
+
+  @AfterAll
+  void stopServers() throws IOException {
+    for (TcpNameServer server : servers) {
+      server.close();
+    }
+  }
+
+  @Test
+  void speakersCanBeUpgradedAndRolledBackOneByOne() throws IOException {
+    nodes.forEach(node -> servers.add(new TcpNameServer(lab.network().node(node), node)));
+    Build baseline = Build.baseline();
+    for (String node : nodes) {
+      assertRuns(node, baseline);
+    }
+    Watch all = Watch.start(lab);
+    stepNanos = all.nanos();
+    assertServesTcp(owner);
+
+    roll(Build.current());
+    roll(baseline);
+
+    all.overlapAtMost(HANDOVER_MILLIS);
+    assertNoProbeLostOutsideOutages(all.nanos());
+  }
+
+  /** The next owner goes first, so the power cut moves the IPs from one build to the other. */
+  private void roll(Build build) throws IOException {
+    replace(heir, build);
+    cutTheOwnersPower();
+    replace(owner, build);
+    replace(others(owner, heir).getFirst(), build);
+  }
+
+  private void replace(String node, Build build) throws IOException {
+    speaker(node).end(Posix.SIGTERM);
+    speaker(node).awaitEnd(EXIT_LIMIT);
+    speaker(node).startAgain(build.launcher());
+    Watch step = finishStep(nodes);
+    assertRuns(node, build);
+    if (node.equals(owner)) {
+      step.overlapAtMost(HANDOVER_MILLIS);
+    } else {
+      step.oneOwner().onlyFrom(owner);
+    }
+  }
+
+  private void cutTheOwnersPower() {
+    Watch cut;
+    try (Command cables = lab.network().armPorts()) {
+      cut = Watch.since(lab, cables.fire(Network.cut(owner)));
+      // Only after the cable is cut: else the node's kernel would report the crash.
+      cables.finish();
+      kill(owner);
+    }
+    finishStep(others(owner)).oneOwner();
+    cut.takenOverWithin(owner, TAKEOVER_MILLIS);
+    for (String ip : lab.plan().serviceIps()) {
+      Probe first =
+          lab.prober().log(ip).since(cut.nanos()).stream()
+              .filter(probe -> isAnsweredBy(heir, probe))
+              .findFirst()
+              .orElseThrow();
+      assertThat(Millis.between(cut.nanos(), first.sentNanos()))
+          .as("ms until %s was served again", ip)
+          .isLessThan(TAKEOVER_MILLIS);
+      outages.add(new Outage(ip, cut.nanos(), first.sentNanos()));
+    }
+
+    lab.network().heal();
+    speaker(owner).startAgain();
+    finishStep(nodes).overlapAtMost(HANDOVER_MILLIS);
+  }
+
+  /** Waits until the members agree and serve; returns all that was seen since the last step. */
+  private Watch finishStep(List<String> members) {
+    try {
+      Steadiness.await(lab, Steadiness.Expected.of(members));
+    } finally {
+      // A message that one build cannot read explains more than the timeout that it causes.
+      assertCleanLogs();
+    }
+    String serving = members.contains(owner) ? owner : heir;
+    assertServesTcp(serving);
+    Watch step = Watch.since(lab, stepNanos).clientEndsAt(serving);
+    stepNanos = System.nanoTime();
+    return step;
+  }
+
+  private void assertServesTcp(String node) {
+    for (String ip : lab.plan().serviceIps()) {
+      long since = System.nanoTime();
+      try (Connections client = new Connections(lab.network().client(), ip)) {
+        Patience.await(
+            "a TCP request to " + ip + " that " + node + " serves",
+            TCP_LIMIT,
+            () -> client.log().since(since).stream().anyMatch(each -> isAnsweredBy(node, each)),
+            () -> Steadiness.describe(lab));
+      }
+    }
+  }
+
+  private void assertCleanLogs() {
+    for (String node : nodes) {
+      assertThat(speaker(node).log().strangeLines()).as("errors of %s", node).isEmpty();
+      assertThat(speaker(node).log().eventsSince(createdNanos))
+          .as("bad messages and errors of %s", node)
+          .filteredOn(
+              event ->
+                  event.name().equals("bad-message")
+                      || event.fields().path("level").asText().equals("ERROR"))
+          .isEmpty();
+    }
+  }
+
+  private void assertNoProbeLostOutsideOutages(long since) {
+    long until = System.nanoTime() - IN_FLIGHT_NANOS;
+    for (String ip : lab.plan().serviceIps()) {
+      List<Probe> probes = lab.prober().log(ip).since(since);
+      List<Double> lost =
+          probes.stream()
+              .filter(probe -> probe.answer().isEmpty() && probe.sentNanos() - until < 0)
+              .filter(probe -> outages.stream().noneMatch(outage -> outage.excuses(ip, probe)))
+              .map(probe -> Millis.between(since, probe.sentNanos()))
+              .toList();
+      assertThat(probes).as("probes to %s", ip).isNotEmpty();
+      assertThat(lost).as("probes to %s lost outside the power cuts, in ms", ip).isEmpty();
+    }
+  }
+
+  /** Guards the test itself: two runs of one build would prove nothing. */
+  private void assertRuns(String node, Build build) throws IOException {
+    String command = Files.readString(Path.of("/proc/" + speaker(node).processId() + "/cmdline"));
+    assertThat(command)
+        .as("%s runs the %s build", node, build.name())
+        .contains(build.lib().toRealPath().toString());
+  }
+
+  private static boolean isAnsweredBy(String node, Probe probe) {
+    return probe.answer().map(Probe.Answer::node).equals(Optional.of(node));
+  }
+}
