@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.kube.lab.KubeLabSetup;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
@@ -54,9 +55,11 @@ class ImageIT {
     Needs.need(
         Files.exists(home.resolve("l2-speaker/target/bom.json")),
         "the list of the jars is missing: Maven makes it in l2-speaker when it is not offline");
-    image = OciImage.open(build(folder.resolve("image.tar")), folder.resolve("layout"));
-    withoutCache =
-        OciImage.open(build(folder.resolve("bare.tar"), "--no-aot"), folder.resolve("bare"));
+    // The Kubernetes tests use the same file, so one of the two saves the minute of a build.
+    Path shared = KubeLabSetup.imageIn(home);
+    image = OciImage.open(build(shared, folder, "--if-stale"), folder.resolve("layout"));
+    Path bare = build(folder.resolve("bare.tar"), folder, "--no-aot");
+    withoutCache = OciImage.open(bare, folder.resolve("bare"));
     root = folder.resolve("root");
     image.unpack(root);
   }
@@ -173,12 +176,13 @@ class ImageIT {
     }
   }
 
-  private Path build(Path output, String... options) throws IOException, InterruptedException {
+  private Path build(Path output, Path logs, String... options)
+      throws IOException, InterruptedException {
     List<String> words = new ArrayList<>();
     words.addAll(List.of(home.resolve("bin/image").toString(), "--no-build"));
     words.addAll(List.of("--output", output.toString()));
     words.addAll(List.of(options));
-    Path printed = output.resolveSibling(output.getFileName() + ".log");
+    Path printed = logs.resolve(output.getFileName() + ".log");
     Process process =
         new ProcessBuilder(words)
             .redirectErrorStream(true)

@@ -23,12 +23,17 @@ public record KubeLabSetup(KubeTools tools, Path image, boolean metalLb) {
    * @throws LabException with what is missing and how to get it
    */
   public static KubeLabSetup find(Path home) {
-    String arch = System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
-    Path image = home.resolve("target/image/starling-" + arch + ".tar");
+    Path image = imageIn(home);
     if (!Files.exists(image)) {
       throw new LabException("there is no image " + image + "; bin/image makes it");
     }
     return new KubeLabSetup(KubeTools.find(home, KubeTools.ALL), image, true);
+  }
+
+  /** Where {@code bin/image} puts the image for this machine by default. */
+  public static Path imageIn(Path home) {
+    String arch = System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
+    return home.resolve("target/image/starling-" + arch + ".tar");
   }
 
   /** The same without MetalLB's kinds. */
