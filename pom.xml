@@ -34,6 +34,11 @@
     <!-- For bin/chaos: only the tests on real links, and also the long ones. -->
     <skipUnitTests>false</skipUnitTests>
     <tests.excluded>long</tests.excluded>
+    <!--
+      The system tests: all *ITs of chaos-tests but LabIT, and those that need a real API server.
+      The profile "basic" excludes this pattern and "system" includes it, so each *IT runs in one.
+    -->
+    <tests.system>%regex[(dev/starling/chaos/(?!LabIT\.).*IT|.*/RealApiIT|.*/KubeWritesIT)\.class]</tests.system>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <jmh.version>1.37</jmh.version>
@@ -300,18 +305,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Compiles and tests on JDK 25 whichever JDK runs Maven: it looks in the usual folders. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,26)</version></configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -361,7 +354,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED</argLine>
+          <!-- The simulations allocate much and need no short pauses. -->
+          <argLine>--enable-native-access=ALL-UNNAMED -XX:+UseParallelGC</argLine>
           <skipTests>${skipUnitTests}</skipTests>
           <!-- Tests must not lean on each other; the seed is printed with a failure. -->
           <runOrder>random</runOrder>
@@ -381,7 +375,8 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <includes><include>**/*FuzzTest.java</include></includes>
-              <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</argLine>
+              <!-- This JVM ends before the second compiler would pay off. -->
+              <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             </configuration>
           </execution>
         </executions>
@@ -418,6 +413,77 @@
   </build>
 
   <profiles>
+    <!-- The two parts of the *ITs, for bin/test. -->
+    <profile>
+      <id>basic</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <excludes><exclude>${tests.system}</exclude></excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>system</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <includes><include>${tests.system}</include></includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Only packages and runs *ITs, on the classes of the last build.
+         New jars alone would make Maven compile again. -->
+    <profile>
+      <id>built</id>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <skipUnitTests>true</skipUnitTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration><skipMain>true</skipMain><skip>true</skip></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!--
+      Compiles and tests on JDK 25 when another JDK runs Maven: it looks in the usual folders. On
+      JDK 25 the plugin is left out, because each parallel build would warn about it.
+    -->
+    <profile>
+      <id>toolchain</id>
+      <activation><jdk>!25</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.3.0</version>
+            <executions>
+              <execution>
+                <goals><goal>select-jdk-toolchain</goal></goals>
+                <configuration><version>[25,26)</version></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The formatter parses with the javac of Maven's own JVM, so it needs Maven on JDK 25. -->
     <profile>
       <id>format</id>
