@@ -10,13 +10,16 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    # Of these, fifteen for a first build of Kubernetes, and more for MetalLB. Each week every chaos
-    # test runs instead, also the long ones.
+    # This runner has no micromamba, so Go builds Kubernetes and MetalLB: 15 minutes or more without
+    # the cache. The weekly run has every chaos test instead, and the long fuzz search.
     timeout-minutes: ${{ github.event_name == 'schedule' && 240 || 75 }}
     env:
       STARLING_KUBE_ASSETS: ${{ github.workspace }}/.kube
     steps:
+      # The upgrade tests build the baseline from the history, and .ci/lint compares with it.
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 public final class Watch {
   private static final long INTERVAL_NANOS = Asker.INTERVAL_MILLIS * 1_000_000L;
 
-  /** By these words {@code .ci/run} knows a failure that no second try makes good. */
+  /** Marks a split brain in a failure message, which a busy machine does not excuse. */
   private static final String TWO_OWNERS = "TWO OWNERS: ";
 
   private final Lab lab;
