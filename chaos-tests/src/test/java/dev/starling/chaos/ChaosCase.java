@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Tests on one lab, which is steady before each of them and made well after it. Both service IPs
  * belong to {@link #owner} while all is well, and to {@link #heir} without it.
  */
-@ExtendWith(KeepLogs.class)
+@ExtendWith({RaisedPriority.class, KeepLogs.class})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ChaosCase {
   /** How long a speaker that was told to end may take. */

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Small clusters, clusters that shrink to one, and cold starts: each test with a lab of its own.
  */
+@ExtendWith(RaisedPriority.class)
 class ClusterSizeChaosIT {
   /** So many JVMs that start on two processors hear one another late. */
   private static final int CROWD = 9;

@@ -8,8 +8,10 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Nodes with a gateway on their first card, and a second card that has none to ask. */
+@ExtendWith(RaisedPriority.class)
 class DeafCardIT {
   @Test
   void theCarrierOfOneCardDoesNotSpeakForAnotherThatHearsNothing() {

@@ -6,8 +6,10 @@ import dev.starling.chaos.netns.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Hosts whose cards have different names, and a service that names none: the one with `bind`. */
+@ExtendWith(RaisedPriority.class)
 class UnlikeCardsIT {
   private static final List<String> CARDS = List.of("eth0", "ens3", "enp1s0");
 

@@ -3,6 +3,7 @@ package dev.starling.chaos.kube;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Priority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,7 +148,7 @@ public final class ControlPlane implements AutoCloseable {
    * @param where the machine that it runs on
    */
   public Server program(String name, Namespace where, List<String> words) {
-    List<String> all = new ArrayList<>(List.of("setsid"));
+    List<String> all = new ArrayList<>(Priority.newSession());
     all.addAll(where.command(words));
     return new Server(name, all, folder);
   }

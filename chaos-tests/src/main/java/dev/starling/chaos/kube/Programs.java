@@ -1,5 +1,6 @@
 package dev.starling.chaos.kube;
 
+import dev.starling.chaos.netns.Priority;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,7 @@ final class Programs {
   private Server server(String name, List<String> flags) {
     // setsid: a terminal's Ctrl-C is for the test. It and ip replace themselves, so the process id
     // is the program's own.
-    List<String> words = new ArrayList<>(List.of("setsid"));
+    List<String> words = new ArrayList<>(Priority.newSession());
     List<String> program = new ArrayList<>(List.of(setup.tools().path(name)));
     program.addAll(flags);
     program.addAll(setup.flagsOf(name));

@@ -21,11 +21,11 @@ public final class BusyLoops implements AutoCloseable {
   /**
    * Starts them in {@code namespace}.
    *
-   * @param nice of each session, where the kernel has one (autogroup, sched(7)): -20 to 19, the
-   *     lower the larger its share; -15 is 28 times that of 0
+   * @param nice of each session, where the kernel has one (autogroup, sched(7)), relative to the
+   *     lab's {@link Priority}: the lower, the larger its share; -10 is nine times a speaker's
    */
   public BusyLoops(Namespace namespace, int nice) {
-    String script = "echo " + nice + " >/proc/self/autogroup; while :; do :; done";
+    String script = "echo " + Priority.ofSession(nice) + " >/proc/self/autogroup; while :; do :; done";
     List<String> words = new ArrayList<>(List.of("setsid"));
     words.addAll(namespace.command(List.of("sh", "-c", script)));
     for (int i = 0; i < count(); i++) {

@@ -44,6 +44,9 @@ public final class Posix {
   private static final MethodHandle KILL = call("kill", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
   private static final MethodHandle SETPRIORITY =
       call("setpriority", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
+  private static final MethodHandle GETPRIORITY =
+      call("getpriority", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
+  private static final MethodHandle SETSID = call("setsid");
   private static final MethodHandle ISATTY = call("isatty", ValueLayout.JAVA_INT);
 
   private Posix() {}
@@ -85,13 +88,39 @@ public final class Posix {
    * when it happens and not when the machine has time for it. Without the right to, it stays as is.
    */
   public static void hurry() {
+    renice(0, Priority.ofThread(-15));
+  }
+
+  /** Sets the nice value of a thread, 0 being the caller; false if the kernel refuses. */
+  static boolean renice(int thread, int nice) {
     try (Arena arena = Arena.ofConfined()) {
-      // On Linux the priority is the thread's own; 0 is the caller.
-      int ignored = (int) SETPRIORITY.invokeExact(arena.allocate(STATE), PRIO_PROCESS, 0, -15);
+      return (int) SETPRIORITY.invokeExact(arena.allocate(STATE), PRIO_PROCESS, thread, nice) == 0;
     } catch (RuntimeException | Error e) {
       throw e;
     } catch (Throwable e) {
       throw new LabException("setpriority(2)", e);
+    }
+  }
+
+  /** The nice value of the calling thread. */
+  static int nice() {
+    try (Arena arena = Arena.ofConfined()) {
+      return (int) GETPRIORITY.invokeExact(arena.allocate(STATE), PRIO_PROCESS, 0);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new LabException("getpriority(2)", e);
+    }
+  }
+
+  /** Moves this process into a new session; false if it leads a process group. */
+  static boolean newSession() {
+    try (Arena arena = Arena.ofConfined()) {
+      return (int) SETSID.invokeExact(arena.allocate(STATE)) >= 0;
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new LabException("setsid(2)", e);
     }
   }
 

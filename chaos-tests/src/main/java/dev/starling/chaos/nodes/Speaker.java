@@ -3,6 +3,7 @@ package dev.starling.chaos.nodes;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.netns.Priority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -157,7 +158,7 @@ public final class Speaker {
     }
     // setsid: a terminal's Ctrl-C is for the lab, and a kept speaker outlives the lab's terminal.
     // setsid, ip and the launcher each replace themselves, so the process id is the speaker's.
-    List<String> words = new ArrayList<>(List.of("setsid"));
+    List<String> words = new ArrayList<>(Priority.newSession());
     words.addAll(
         namespace.command(
             List.of(

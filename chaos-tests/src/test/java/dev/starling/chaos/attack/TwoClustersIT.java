@@ -6,6 +6,7 @@ import dev.starling.chaos.Bounds;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.netns.Patience;
@@ -20,8 +21,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Two speakers that are no members of one cluster are told to own the same service IPs. */
+@ExtendWith(RaisedPriority.class)
 class TwoClustersIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long WATCH_MILLIS = 25_500;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
@@ -13,9 +14,11 @@ import dev.starling.chaos.nodes.SpeakerSettings;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A speaker without a majority asks the segment for so many IPs that its steps are slow. */
 @Tag("long")
+@ExtendWith(RaisedPriority.class)
 class PartedSpeakerIT {
   private static final int IPS = 10_000;
 

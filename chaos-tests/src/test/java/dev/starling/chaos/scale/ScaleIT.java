@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.Keys;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.measure.Distribution;
 import dev.starling.chaos.measure.Millis;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Many speakers, and a thousand service IPs: the bounds are three times the goals. */
+@ExtendWith(RaisedPriority.class)
 class ScaleIT {
   private static final double FIRST_FRAME_MILLIS = 3 * 250;
   private static final double ANSWER_RATIO = 3 * 3;

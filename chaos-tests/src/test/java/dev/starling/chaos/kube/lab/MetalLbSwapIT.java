@@ -6,6 +6,7 @@ import dev.starling.chaos.Bounds;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.kube.ControlPlane;
@@ -38,12 +39,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The swap that {@code docs/kubernetes.md} describes, and the way back, with MetalLB's own
  * controller and speakers. No kubelet is there: what it would do is done here.
  */
+@ExtendWith(RaisedPriority.class)
 class MetalLbSwapIT {
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final Duration END_LIMIT = Duration.ofSeconds(8);

@@ -3,6 +3,7 @@ package dev.starling.chaos.kube.lab;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.kube.ControlPlane;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * is there: nodes, Pods and endpoints are objects that are made with kubectl.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(RaisedPriority.class)
 abstract class SpeakersCase {
   /** For what takes a moment of the API server and of the speakers. */
   static final Duration LIMIT = Duration.ofSeconds(20);
