@@ -25,21 +25,28 @@ final class Cluster implements AutoCloseable {
   final int port;
   final List<Peer> peers;
   private final String name;
+  private final DetectorSettings detector;
 
-  private Cluster(String name, int size) {
+  private Cluster(String name, int size, DetectorSettings detector) {
     this.name = name;
+    this.detector = detector;
     port = freePort();
     peers = IntStream.rangeClosed(1, size).mapToObj(i -> Speaker.peer(port, i)).toList();
   }
 
   /** A cluster of which {@code size} speakers are expected and none runs yet. */
   static Cluster expecting(String name, int size) {
-    return new Cluster(name, size);
+    return new Cluster(name, size, DetectorSettings.standard());
   }
 
   /** A cluster whose {@code size} speakers all run and see one another. */
   static Cluster of(String name, int size) {
-    Cluster cluster = expecting(name, size);
+    return of(name, size, DetectorSettings.standard());
+  }
+
+  /** The same with other settings of the failure detector. */
+  static Cluster of(String name, int size, DetectorSettings detector) {
+    Cluster cluster = new Cluster(name, size, detector);
     for (int index = 1; index <= size; index++) {
       cluster.start(index, KEYS);
       cluster.awaitViewOf(cluster.speakers);
@@ -71,7 +78,7 @@ final class Cluster implements AutoCloseable {
         Speaker.name(index),
         cluster,
         Speaker.address(port, index),
-        DetectorSettings.standard(),
+        detector,
         keys,
         peers,
         policy,

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 final class CrowdIT {
   private static final int RUNS = 5;
-  private static final int QUIET_SECONDS = 5;
+
+  /** The rate at rest is taken from this many datagrams of each member: about five seconds. */
+  private static final int SAMPLE_DATAGRAMS = 400;
 
   /** The goal is 1.3; all members share this machine's processors. */
   private static final double RATIO_MAX = 2;
@@ -52,8 +54,13 @@ final class CrowdIT {
       }
       awaitViews(cluster.speakers, members);
       long sealed = sealed(cluster);
-      await().pollDelay(Duration.ofSeconds(QUIET_SECONDS)).until(() -> true);
-      double datagrams = (sealed(cluster) - sealed) / (double) QUIET_SECONDS / members;
+      long start = System.nanoTime();
+      await()
+          .pollInterval(Duration.ofMillis(500))
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> sealed(cluster) - sealed >= (long) SAMPLE_DATAGRAMS * members);
+      double seconds = (System.nanoTime() - start) / 1e9;
+      double datagrams = (sealed(cluster) - sealed) / seconds / members;
       List<Double> suspected = new ArrayList<>();
       List<Double> last = new ArrayList<>();
       for (int run = 0; run < RUNS; run++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.detect.DetectorSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +15,13 @@ final class DetectionIT {
   private static final double CRASH_MILLIS_MAX = 200;
   private static final double SILENCE_MILLIS_MAX = 800;
 
+  /** With this timeout only the crash hint can meet the bound, however busy the machine is. */
+  private static final DetectorSettings LONG_TIMEOUT =
+      DetectorSettings.of(Duration.ofMillis(50), Duration.ofSeconds(2), 4);
+
   @Test
   void aKilledProcessIsOutWithinAFewKnocks() {
-    try (Cluster cluster = Cluster.of("crash", 5)) {
+    try (Cluster cluster = Cluster.of("crash", 5, LONG_TIMEOUT)) {
       List<Double> last = new ArrayList<>();
       for (int round = 0; round < 3; round++) {
         Speaker victim = cluster.speakers.get(round == 1 ? 0 : cluster.speakers.size() - 1);
@@ -29,6 +34,9 @@ final class DetectionIT {
         Measured.print("port closed to view", start, cluster.speakers);
         last.add(lastViewMillis(cluster, start));
         assertThat(cluster.speakers).anySatisfy(s -> assertThat(s.suspects).contains(gone));
+        assertThat(cluster.speakers)
+            .as("the crash hint made the suspicion, not the timeout")
+            .allSatisfy(s -> assertThat(s.suspectsBySilence).isEmpty());
         victim.close();
       }
       assertThat(Measured.median(last)).isLessThan(CRASH_MILLIS_MAX);
@@ -80,7 +88,10 @@ final class DetectionIT {
       int views = cluster.speakers.get(1).views.size();
       one.faults.part(List.of(other));
       other.faults.part(List.of(one));
-      await().during(Duration.ofSeconds(2)).atMost(Duration.ofSeconds(3)).until(() -> true);
+      // Ten timeouts: by then both have reported each other several times.
+      await()
+          .atMost(Duration.ofSeconds(10))
+          .until(() -> silentMillis(one, other) > 2_000 && silentMillis(other, one) > 2_000);
       assertThat(cluster.speakers).allSatisfy(s -> assertThat(s.viewSize()).isEqualTo(5));
       assertThat(cluster.speakers.get(1).views).hasSize(views);
     }
@@ -157,13 +168,14 @@ final class DetectionIT {
     }
   }
 
-  /** Until every speaker may answer by the last view that it was told of. */
+  /** Until every speaker may answer by the last view that it was told of, and none is strained. */
   static void awaitPermits(Cluster cluster) {
-    // In its first 0.4 s a speaker bears a silence for four timeouts (decision 28).
+    // In its first 0.4 s a speaker bears a silence for four timeouts (decision 28). So does a
+    // strained one, until ten seconds after its last pause (decision 24).
     await()
         .during(Duration.ofMillis(700))
         .pollInterval(Duration.ofMillis(5))
-        .atMost(Duration.ofSeconds(5))
+        .atMost(Duration.ofSeconds(60))
         .untilAsserted(
             () ->
                 assertThat(cluster.speakers)
@@ -173,7 +185,16 @@ final class DetectionIT {
                           assertThat(s.membership.permitUntilNanos() - System.nanoTime())
                               .as(s.node())
                               .isPositive();
+                          assertThat(s.membership.status().strained()).as(s.node()).isFalse();
                         }));
+  }
+
+  private static long silentMillis(Speaker observer, Speaker subject) {
+    return observer.membership.status().peers().stream()
+        .filter(peer -> peer.node().equals(subject.node()))
+        .findFirst()
+        .orElseThrow()
+        .lastHeardMillis();
   }
 
   private static double lastViewMillis(Cluster cluster, long start) {

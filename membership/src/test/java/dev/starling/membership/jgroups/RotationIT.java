@@ -30,7 +30,7 @@ final class RotationIT {
         Collections.shuffle(order, random);
         for (Speaker speaker : order) {
           speaker.membership.install(Cluster.ring(key));
-          await().pollDelay(Duration.ofMillis(random.nextInt(150))).until(() -> true);
+          awaitDatagrams(speaker, random.nextInt(10));
         }
         awaitNewest(cluster, key, 1);
       }
@@ -65,6 +65,15 @@ final class RotationIT {
           .atMost(Duration.ofSeconds(5))
           .untilAsserted(() -> assertThat(newest(first).laggards()).containsExactly("n3"));
     }
+  }
+
+  /** Lets {@code speaker} send {@code count} datagrams while the speakers hold different keys. */
+  private static void awaitDatagrams(Speaker speaker, int count) {
+    long wanted = speaker.membership.status().counts().sealed() + count;
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .atMost(Duration.ofSeconds(5))
+        .until(() -> speaker.membership.status().counts().sealed() >= wanted);
   }
 
   private static void awaitNewest(Cluster cluster, int seed, int held) {

@@ -26,6 +26,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
   final List<Seen> views = new CopyOnWriteArrayList<>();
   final List<Said> messages = new CopyOnWriteArrayList<>();
   final List<MemberId> suspects = new CopyOnWriteArrayList<>();
+  final List<MemberId> suspectsBySilence = new CopyOnWriteArrayList<>();
   final List<Long> suspectedNanos = new CopyOnWriteArrayList<>();
   final List<Membership.Outsider> outsiders = new CopyOnWriteArrayList<>();
   final List<InetAddress> sought = new CopyOnWriteArrayList<>();
@@ -129,6 +130,9 @@ final class Speaker implements Membership.Listener, AutoCloseable {
 
   @Override
   public void suspected(MemberId member, long lastHeardNanos, boolean silent, long nanos) {
+    if (silent) {
+      suspectsBySilence.add(member);
+    }
     suspects.add(member);
     suspectedNanos.add(nanos);
   }
