@@ -13,14 +13,21 @@ import java.util.stream.Collectors;
 
 /** Whether a lab is as it should be while nothing happens: one view, one owner, all replies. */
 public final class Steadiness {
-  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long HOLD_NANOS = 500_000_000L;
 
   /**
-   * A speaker that has just started rehearses, and pauses for a collection. The start of many may
-   * have strained them, which ends after ten calm seconds.
+   * A warm-up ends with a full garbage collection, which delays answers to heartbeats. An observer
+   * then uses four times the timeout, for up to eight more answers (decision 28). No status shows
+   * that, so the lab lets this time pass.
    */
-  private static final long STRAIN_NANOS_MAX = 12_000_000_000L;
+  private static final long AFTER_WARM_UP_NANOS = 1_000_000_000L;
+
+  /**
+   * A steady lab that is still not calm after this time is taken as it is: some are overloaded on
+   * purpose. A warm-up may take ten seconds, and a strain ends ten seconds after its last pause.
+   */
+  private static final long CALM_NANOS_MAX = 30_000_000_000L;
 
   /**
    * What is expected of one connected part of a lab.
@@ -64,7 +71,10 @@ public final class Steadiness {
     await(lab, Expected.of(lab.plan().nodes()));
   }
 
-  /** Waits until a part of {@code lab} has been as {@code expected} for half a second. */
+  /**
+   * Waits until a part of {@code lab} has been as {@code expected} for half a second, and is calm:
+   * its speakers would detect a failure within the ordinary timeout.
+   */
   public static void await(Lab lab, Expected expected) {
     long[] since = {Long.MIN_VALUE};
     Patience.await(
@@ -81,8 +91,8 @@ public final class Steadiness {
           }
           long steadyNanos = since[0] == Long.MIN_VALUE ? 0 : now - since[0];
           return steadyNanos >= HOLD_NANOS
-              && (steadyNanos >= STRAIN_NANOS_MAX
-                  || (isWarm(lab, expected) && !isStrained(lab, expected)));
+              && (steadyNanos >= CALM_NANOS_MAX
+                  || (isWarm(lab, expected, now) && !isStrained(lab, expected)));
         },
         () -> describe(lab));
   }
@@ -115,10 +125,11 @@ public final class Steadiness {
     return lab.status(node)
         .map(
             status ->
-                "%s: %s, view %s of %s, answers for %s"
+                "%s: %s%s, view %s of %s, answers for %s"
                     .formatted(
                         node,
                         status.state(),
+                        status.strained() ? " (strained)" : "",
                         status.epoch(),
                         status.members(),
                         lab.plan().serviceIps().stream().filter(status::answersFor).toList()))
@@ -146,8 +157,9 @@ public final class Steadiness {
                         && (!expected.withClient() || serves(lab, expected.ownerOf(ip), ip, now)));
   }
 
-  private static boolean isWarm(Lab lab, Expected expected) {
-    return expected.members().stream().allMatch(node -> lab.speaker(node).hasWarmedUp());
+  private static boolean isWarm(Lab lab, Expected expected, long now) {
+    return expected.members().stream()
+        .allMatch(node -> lab.speaker(node).hasWarmedUpBefore(now - AFTER_WARM_UP_NANOS));
   }
 
   private static boolean isStrained(Lab lab, Expected expected) {
