@@ -6,6 +6,7 @@ import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.Question;
 import java.util.Arrays;
 import java.util.List;
@@ -22,6 +23,20 @@ class NeighbourFloodIT extends AttackCase {
   /** Honest questions that may find the bucket of answers empty, or the ring full: a share. */
   private static final double UNANSWERED_MAX = 0.05;
 
+  /** The responder's token bucket. */
+  private static final double ANSWERS_PER_SECOND = 20_000;
+
+  private static final int ANSWER_BURST = 2_000;
+
+  /** Of the answers that the rate limit allows, the least share that must be given. */
+  private static final double ANSWERED_MIN = 0.75;
+
+  /** On top of the share that the rate limit refuses: for an uneven flood and a sample of 600. */
+  private static final double REFUSED_MARGIN = 0.1;
+
+  /** The rate that a flood reached, and the share of honest questions that nobody answered. */
+  private record Outcome(double perSecond, double unanswered) {}
+
   @Override
   protected LabSetup setup() {
     return speakers(3);
@@ -31,15 +46,15 @@ class NeighbourFloodIT extends AttackCase {
   @Tag("long")
   void questionsForOtherAddressesDoNotReachTheSpeaker() {
     Ledger before = Ledger.of(lab, owner);
-    double unanswered =
-        unansweredUnder(
+    Outcome outcome =
+        flood(
             "for other addresses",
             number ->
                 number % 2 == 0
                     ? question("10.77." + (1 + number / 250 % 200) + "." + (1 + number % 250))
                     : question("fd77::5:" + Integer.toHexString(number & 0xffff)));
 
-    assertThat(unanswered).isLessThan(UNANSWERED_MAX);
+    assertThat(outcome.unanswered()).isLessThan(UNANSWERED_MAX);
     assertThat(total(Ledger.of(lab, owner).framesSince(before)))
         .as("the kernel's filter keeps them out")
         .isLessThan(FLOOD_PER_SECOND / 10);
@@ -49,19 +64,21 @@ class NeighbourFloodIT extends AttackCase {
   void malformedQuestionsAreCountedAndNotAnswered() {
     Ledger before = Ledger.of(lab, owner);
     List<byte[]> kinds = malformed();
-    double unanswered = unansweredUnder("malformed", number -> kinds.get(number % kinds.size()));
+    Outcome outcome = flood("malformed", number -> kinds.get(number % kinds.size()));
 
-    assertThat(unanswered).isLessThan(UNANSWERED_MAX);
+    assertThat(outcome.unanswered()).isLessThan(UNANSWERED_MAX);
     assertThat(Ledger.of(lab, owner).framesSince(before).toString())
         .contains("bad_checksum", "hop_limit_not_255", "bad_sender_mac");
   }
 
   @Test
   void questionsForServiceIpsAreAnsweredUpToALimit() {
+    long start = System.nanoTime();
     Ledger before = Ledger.of(lab, owner);
     List<byte[]> asked = lab.plan().serviceIps().stream().map(this::question).toList();
-    double unanswered = unansweredUnder("for service IPs", number -> asked.get(number % 2));
+    Outcome outcome = flood("for service IPs", number -> asked.get(number % 2));
     Ledger after = Ledger.of(lab, owner);
+    double seconds = (System.nanoTime() - start) / 1e9;
     long answered =
         after.total("starling_frames_answered_total")
             - before.total("starling_frames_answered_total");
@@ -70,8 +87,12 @@ class NeighbourFloodIT extends AttackCase {
         "answered %d a second, not answered: %s",
         answered * 1_000 / FLOOD_MILLIS, after.framesSince(before));
     // Nothing tells an honest question from a stranger's: beyond the limit each has the same luck.
-    assertThat(unanswered).isLessThan(0.9);
-    assertThat(answered).isLessThan(22_000 * (FLOOD_MILLIS + 1_500) / 1_000);
+    double refused = Math.max(0, 1 - ANSWERS_PER_SECOND / outcome.perSecond());
+    assertThat(outcome.unanswered()).as("%s", outcome).isLessThan(refused + REFUSED_MARGIN);
+    double due = Math.min(outcome.perSecond(), ANSWERS_PER_SECOND) * FLOOD_MILLIS / 1_000;
+    assertThat((double) answered)
+        .as("answers under %s", outcome)
+        .isBetween(ANSWERED_MIN * due, ANSWERS_PER_SECOND * seconds + ANSWER_BURST);
   }
 
   @Test
@@ -88,12 +109,17 @@ class NeighbourFloodIT extends AttackCase {
     assertThat(flooded).isLessThan(RATIO_MAX * quiet);
   }
 
-  /** The share of the observer's questions that nobody answered during such a flood. */
-  private double unansweredUnder(String name, IntFunction<byte[]> frames) {
+  /**
+   * Floods the owner with such frames while the observer asks its honest questions. A broadcast
+   * would spend most of the CPU on the other nodes, and stay far below the rate limit.
+   */
+  private Outcome flood(String name, IntFunction<byte[]> frames) {
     Load before = Load.of(lab);
     Watch watch = Watch.start(lab);
+    String mac = Plan.macOf(owner);
     double rate;
-    try (Flood flood = stranger.flood(FLOOD_PER_SECOND, frames)) {
+    try (Flood flood =
+        stranger.flood(FLOOD_PER_SECOND, n -> NeighbourFrames.only(mac, frames.apply(n)))) {
       Patience.pause(FLOOD_MILLIS);
       rate = flood.perSecond();
     }
@@ -118,7 +144,7 @@ class NeighbourFloodIT extends AttackCase {
     assertThat(asked).hasSizeGreaterThan(100);
     assertThat(after.lines(before)).as("lines of log").isLessThan(10);
     assertThat(watch.events(owner)).isEmpty();
-    return unanswered;
+    return new Outcome(rate, unanswered);
   }
 
   private byte[] question(String target) {

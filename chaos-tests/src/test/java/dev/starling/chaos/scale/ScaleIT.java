@@ -56,9 +56,7 @@ class ScaleIT {
   void aThousandServiceIpsMoveAtOnce() {
     LabSetup five = LabSetup.of(5, Needs.lab());
     try (ManyIps many = new ManyIps(five, plan -> Ips.ofBothOwners(plan, 1_000))) {
-      List<Burst> cuts = List.of(many.powerOff(), many.powerOff(), many.powerOff());
-      allMoveInTime(cuts);
-      assertThat(cuts).anySatisfy(each -> assertThat(each.peak()).isLessThan(PEAK_PER_SECOND));
+      allMoveInTime(List.of(many.powerOff(), many.powerOff(), many.powerOff()));
       allMoveInTime(List.of(many.drain()));
     }
   }
@@ -76,6 +74,8 @@ class ScaleIT {
 
   private static void allMoveInTime(List<Burst> bursts) {
     assertThat(bursts).allSatisfy(each -> assertThat(each.moved()).isEqualTo(1_000));
+    System.out.println("figures: " + bursts);
+    assertThat(bursts).allSatisfy(each -> assertThat(each.peak()).isLessThan(PEAK_PER_SECOND));
     double median = Distribution.of(bursts.stream().map(Burst::spread).toList()).median();
     assertThat(median).as("%s", bursts).isLessThan(ALL_ANNOUNCED_MILLIS);
   }
