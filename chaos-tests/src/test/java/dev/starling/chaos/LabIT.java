@@ -89,8 +89,12 @@ class LabIT {
       value = Fault.class,
       names = {"KILL", "FREEZE", "CUT", "ONEWAY", "SPLIT"})
   void theNextOwnerTakesOver(Fault fault) {
+    Watch watch = Watch.start(lab);
     List<Failover> both = new Experiment(lab, fault).run();
 
+    if (fault == Fault.KILL) {
+      watch.suspectedByCrashHint(lab.plan().firstOwner());
+    }
     double goal = fault == Fault.KILL ? 80 : 250;
     for (Failover failover : both) {
       assertThat(failover.newOwner()).as("%s", failover).isEqualTo(lab.plan().nextOwner());

@@ -23,6 +23,12 @@ public final class Watch {
   /** Marks a split brain in a failure message, which a busy machine does not excuse. */
   private static final String TWO_OWNERS = "TWO OWNERS: ";
 
+  /** The default of {@code detection.timeout}. */
+  private static final long TIMEOUT_MILLIS = 200;
+
+  /** The default of {@code detection.interval}, and half as much for jitter. */
+  private static final long SKEW_MILLIS = 75;
+
   private final Lab lab;
   private final long since;
 
@@ -183,10 +189,35 @@ public final class Watch {
   public Watch takenOverWithin(String old, double millis) {
     for (String ip : lab.plan().serviceIps()) {
       assertThat(firstFrame(ip, old))
-          .as("first frame for %s", ip)
+          .as("first frame for %s; %s was suspected after %s ms", ip, old, silences(old))
           .hasValueSatisfying(after -> assertThat(after).isLessThan(millis));
     }
     return this;
+  }
+
+  /**
+   * The crash hint, and not the timeout, made the suspicion of {@code victim}. The timeout needs
+   * reports from all but at most one of its observers, each after a whole timeout of silence. So
+   * two shorter silences rule it out, and so does one that is shorter by more than the interval by
+   * which the observers' last heartbeats can differ.
+   */
+  public Watch suspectedByCrashHint(String victim) {
+    List<Long> silences = silences(victim);
+    long belowTimeout = silences.stream().filter(millis -> millis < TIMEOUT_MILLIS).count();
+    boolean farBelow = silences.stream().anyMatch(millis -> millis < TIMEOUT_MILLIS - SKEW_MILLIS);
+    assertThat(belowTimeout >= 2 || farBelow)
+        .as("the crash hint found %s, suspected after %s ms of silence", victim, silences)
+        .isTrue();
+    return this;
+  }
+
+  /** For each observer that suspected {@code victim}: the silence before its first suspicion. */
+  private List<Long> silences(String victim) {
+    return lab.plan().nodes().stream()
+        .flatMap(node -> events(node).stream().filter(event -> event.suspects(victim)).limit(1))
+        .map(LogEvent::silentMillis)
+        .filter(millis -> millis >= 0)
+        .toList();
   }
 
   /** The claims on the client's cable. */

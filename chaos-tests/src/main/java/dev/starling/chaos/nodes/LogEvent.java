@@ -42,6 +42,11 @@ public record LogEvent(long nanos, String name, JsonNode fields) {
     return name.equals(SUSPECTED) && fields.path("node").asText().equals(node);
   }
 
+  /** How long the suspected node had been silent; negative if this speaker did not observe it. */
+  public long silentMillis() {
+    return fields.path("silentMillis").asLong(-1);
+  }
+
   /** Whether a view without {@code node} came into force. */
   public boolean installsViewWithout(String node) {
     return name.equals(VIEW_INSTALLED) && !members().contains(node);

@@ -94,6 +94,9 @@ class KubeSpeakersIT extends SpeakersCase {
     assertThat(moved).as("somebody took over").isTrue();
     tell("%s, API server %s: first frame %s ms", fault, api, firstFrames(watch));
     watch.takenOverWithin(owner, fault == Fault.KILL ? KILL_LIMIT_MILLIS : Bounds.SILENCE_MILLIS);
+    if (fault == Fault.KILL) {
+      watch.suspectedByCrashHint(owner);
+    }
   }
 
   @Test
