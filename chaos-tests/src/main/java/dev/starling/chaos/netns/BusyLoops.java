@@ -25,7 +25,8 @@ public final class BusyLoops implements AutoCloseable {
    *     lab's {@link Priority}: the lower, the larger its share; -10 is nine times a speaker's
    */
   public BusyLoops(Namespace namespace, int nice) {
-    String script = "echo " + Priority.ofSession(nice) + " >/proc/self/autogroup; while :; do :; done";
+    String script =
+        "echo " + Priority.ofSession(nice) + " >/proc/self/autogroup; while :; do :; done";
     List<String> words = new ArrayList<>(List.of("setsid"));
     words.addAll(namespace.command(List.of("sh", "-c", script)));
     for (int i = 0; i < count(); i++) {
