@@ -21,7 +21,7 @@ public final class Steadiness {
    * then uses four times the timeout, for up to eight more answers (decision 28). No status shows
    * that, so the lab lets this time pass.
    */
-  private static final long AFTER_WARM_UP_NANOS = 1_000_000_000L;
+  public static final Duration AFTER_WARM_UP = Duration.ofSeconds(1);
 
   /**
    * A steady lab that is still not calm after this time is taken as it is: some are overloaded on
@@ -159,7 +159,7 @@ public final class Steadiness {
 
   private static boolean isWarm(Lab lab, Expected expected, long now) {
     return expected.members().stream()
-        .allMatch(node -> lab.speaker(node).hasWarmedUpBefore(now - AFTER_WARM_UP_NANOS));
+        .allMatch(node -> lab.speaker(node).hasWarmedUpBefore(now - AFTER_WARM_UP.toNanos()));
   }
 
   private static boolean isStrained(Lab lab, Expected expected) {

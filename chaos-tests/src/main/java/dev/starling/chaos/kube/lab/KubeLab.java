@@ -1,5 +1,6 @@
 package dev.starling.chaos.kube.lab;
 
+import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.kube.KubeClusterSetup;
 import dev.starling.chaos.kube.Kubectl;
@@ -15,6 +16,7 @@ import dev.starling.chaos.observe.Connections;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.Prober;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -172,11 +174,19 @@ public final class KubeLab implements AutoCloseable {
   }
 
   /**
-   * Waits until no speaker is short of processor time any more, as all are when many Pods have just
-   * started: a strained one bears a silence for four timeouts. Gives up after half a minute.
+   * Waits until the speakers would detect a failure within the ordinary timeout: each has warmed
+   * up, and none is short of CPU time, as all are when many Pods have just started. Each of the two
+   * waits gives up after half a minute.
    */
   void awaitCalm() {
+    Patience.within(CALM_LIMIT, () -> plan().nodes().stream().allMatch(this::hasWarmedUp));
+    Patience.pause(Steadiness.AFTER_WARM_UP.toMillis());
     Patience.within(CALM_LIMIT, () -> !isStrained());
+  }
+
+  private boolean hasWarmedUp(String node) {
+    return installation().log(node, Instant.EPOCH).stream()
+        .anyMatch(line -> line.contains("warmed up"));
   }
 
   private boolean isStrained() {
