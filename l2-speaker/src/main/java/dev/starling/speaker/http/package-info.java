@@ -20,7 +20,8 @@
  *              candidates [], excluded {node: reason}, links [], sinceMillis}]
  * failovers    [{cause, from, to, epoch, ips [], ipCount, agoMillis (or null), totalMillis (or
  *              null), phases [{name, millis}]}], newest last
- * membership   what the membership tells: keys by id, datagrams by reason
+ * membership   what the membership tells: keys by id, datagrams by reason, capabilities [{name,
+ *              active, waitingFor []}]
  * kubernetes   only with a cluster: {synced, connected, snapshots, problem (why this speaker takes
  *              no part, or empty), kinds [{name, state, since (ISO 8601), objects, lists, watches,
  *              lastError}], requests {verb: count}, writes {attempts {kind/result: count}, dropped

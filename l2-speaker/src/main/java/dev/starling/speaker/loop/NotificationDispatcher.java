@@ -36,7 +36,7 @@ public final class NotificationDispatcher implements AutoCloseable {
 
   public NotificationDispatcher(Listener audience) {
     this.audience = audience;
-    thread = Thread.ofPlatform().daemon().name("teller").start(this::run);
+    thread = Thread.ofPlatform().daemon().name("notifications").start(this::run);
   }
 
   /** Hands a note over. */
