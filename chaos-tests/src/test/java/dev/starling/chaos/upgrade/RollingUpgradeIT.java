@@ -2,12 +2,15 @@ package dev.starling.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Bounds;
 import dev.starling.chaos.ChaosCase;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
+import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
@@ -88,10 +91,30 @@ class RollingUpgradeIT extends ChaosCase {
 
   /** The next owner goes first, so the power cut moves the IPs from one build to the other. */
   private void roll(Build build) throws IOException {
+    boolean upgrade = build.equals(Build.current());
+    String last = others(owner, heir).getFirst();
     replace(heir, build);
     cutTheOwnersPower();
+    assertCapabilityWaitsFor(upgrade ? heir : last, upgrade ? List.of(owner, last) : List.of(heir));
     replace(owner, build);
-    replace(others(owner, heir).getFirst(), build);
+    replace(last, build);
+    if (upgrade) {
+      for (String node : nodes) {
+        assertCapabilityWaitsFor(node, List.of());
+      }
+    }
+  }
+
+  private void assertCapabilityWaitsFor(String node, List<String> baselineNodes)
+      throws IOException {
+    JsonNode capability =
+        new ObjectMapper()
+            .readTree(Ledger.page(lab, node, "/status"))
+            .at("/membership/capabilities/0");
+    assertThat(capability.path("name").asText()).isEqualTo("extension-fields");
+    assertThat(capability.path("active").asBoolean()).isEqualTo(baselineNodes.isEmpty());
+    assertThat(capability.path("waitingFor").valueStream().map(JsonNode::asText))
+        .containsExactlyInAnyOrderElementsOf(baselineNodes);
   }
 
   private void replace(String node, Build build) throws IOException {

@@ -123,6 +123,30 @@ class MetalLbServiceRowsIT extends SpeakersCase {
   }
 
   @Test
+  void aServiceWithTheGatewaysAddressHasNoAnnouncer() {
+    String node = Plan.order(lab.plan().nodes(), FOREIGN_IP).getFirst();
+    // A speaker remembers a gateway whose route is gone.
+    undo.add(() -> restart(List.of(node), Posix.SIGTERM));
+    undo.add(() -> cluster.removeServices("router"));
+    cluster.addService("router", FOREIGN_IP);
+    awaitStatuses("router", List.of(node), LIMIT);
+
+    lab.network().node(node).ip("route add default via " + FOREIGN_IP + " metric 7\n");
+    undo.add(() -> lab.network().node(node).ip("route del default via " + FOREIGN_IP + "\n"));
+
+    awaitStatuses("router", List.of(), LIMIT);
+    long since = System.nanoTime();
+    assertThat(lab.status(node).orElseThrow().ownerOf(FOREIGN_IP)).isEmpty();
+    assertThat(Ledger.page(lab, node, "/status")).contains("IP_OF_GATEWAY", "ipOfGateway");
+    Patience.await(
+        "the observer asks for the address",
+        LIMIT,
+        () -> second.since(since).stream().filter(each -> each.ip().equals(FOREIGN_IP)).count() > 3,
+        () -> Steadiness.describe(lab));
+    assertThat(answers(FOREIGN_IP, since)).isEmpty();
+  }
+
+  @Test
   void theNodeWithTheMostWeightOverAllAdvertisementsIsPreferred() {
     undo.add(() -> cluster.advertise(TO_ALL));
     undo.add(() -> cluster.removeAdvertisement("second"));
