@@ -69,7 +69,7 @@ beside() {
   openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out accounts.key 2>/dev/null
   echo "bench,bench,bench,system:masters" >tokens
   "$tools/etcd" --data-dir=etcd --unsafe-no-fsync --log-level=error \
-    --experimental-watch-progress-notify-interval=500ms --listen-peer-urls=http://127.0.0.1:0 &
+    --listen-peer-urls=http://127.0.0.1:0 &
   "$tools/kube-apiserver" --etcd-servers=http://127.0.0.1:2379 --cert-dir=certificates \
     --secure-port=6443 --advertise-address="$BENCH_ADDRESS" --token-auth-file=tokens \
     --authorization-mode=AlwaysAllow --disable-admission-plugins=ServiceAccount \

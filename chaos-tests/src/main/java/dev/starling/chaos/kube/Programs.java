@@ -57,9 +57,6 @@ final class Programs {
             // Nobody calls it, so that any free port will do.
             "--listen-peer-urls=http://127.0.0.1:0",
             "--unsafe-no-fsync",
-            // The API server cannot ask etcd before 3.4.31 for progress. Without these reports, a
-            // watch that starts at the newest version times out.
-            "--experimental-watch-progress-notify-interval=500ms",
             "--log-level=warn"));
   }
 

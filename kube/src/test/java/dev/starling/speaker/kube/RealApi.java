@@ -121,8 +121,6 @@ final class RealApi {
         "etcd",
         "--data-dir=" + folder.resolve("etcd"),
         "--unsafe-no-fsync",
-        // Without it, a watch that starts at the newest version times out on etcd before 3.4.31.
-        "--experimental-watch-progress-notify-interval=500ms",
         "--log-level=error",
         "--listen-client-urls=" + url,
         "--advertise-client-urls=" + url,
