@@ -145,7 +145,7 @@ public final class MemberTable {
     return 2 * along <= members().size() && 2 * expected <= nodes.size();
   }
 
-  /* The largest group goes on; of two alike, the one with the lower coordinator, as in MergeHoldDown. */
+  /* The largest group stays; a tie goes to the lower coordinator, as in MergeHoldDown. */
   private static List<MemberId> stayingGroup(View merged) {
     return merged.subgroups().stream()
         .filter(group -> !group.isEmpty())
