@@ -40,9 +40,10 @@ class ColdStartSimTest {
 
   private static void check(Cluster cluster) {
     for (ServiceIp ip : cluster.ips) {
-      assertThat(answering(cluster, ip))
-          .as("%s%n%s", ip, cluster.story())
-          .isSubsetOf(first(cluster, ip));
+      List<String> answering = answering(cluster, ip);
+      if (!answering.isEmpty() && !answering.equals(List.of(first(cluster, ip)))) {
+        throw new AssertionError(answering + " answer for " + ip + "\n" + cluster.story());
+      }
     }
   }
 
