@@ -195,6 +195,7 @@ class ClusterSizeChaosIT {
   }
 
   @Test
+  @Tag("long")
   void nineMayStartAtOnce() {
     try (Lab lab = new Lab(LabSetup.of(9, Needs.lab()).withObserver())) {
       Watch watch = Watch.start(lab);

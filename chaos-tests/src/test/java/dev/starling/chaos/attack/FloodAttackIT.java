@@ -56,6 +56,7 @@ class FloodAttackIT extends AttackCase {
   }
 
   @Test
+  @Tag("long")
   void aFloodAtOneSpeakerOrAtAllHoldsUpNoFailover() {
     Runs quiet = run("quiet", Flooding.NONE);
     Runs atOne = run("flood at the next owner", () -> flood(to(heir, overheard)));

@@ -9,6 +9,7 @@ import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import java.time.Duration;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -18,6 +19,7 @@ class SoakIT {
   private static final long SEED = 20_261_130;
 
   @Test
+  @Tag("long")
   void halfAMinuteOfFailuresLeavesOneOwnerAllTheTime() {
     long seed = Long.getLong("seed", SEED);
     StringBuilder story = new StringBuilder(String.format(Locale.ROOT, "seed %d", seed));
