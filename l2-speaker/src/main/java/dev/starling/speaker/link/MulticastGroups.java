@@ -44,11 +44,11 @@ public final class MulticastGroups implements Ports.GroupKeeper, AutoCloseable {
   }
 
   @Override
-  public void keep(LinkInfo link, SortedSet<ServiceIp> ips, boolean anew) {
-    thread.execute(() -> update(link, ips, anew));
+  public void keep(LinkInfo link, SortedSet<ServiceIp> ips, boolean rejoin) {
+    thread.execute(() -> update(link, ips, rejoin));
   }
 
-  private void update(LinkInfo link, SortedSet<ServiceIp> ips, boolean anew) {
+  private void update(LinkInfo link, SortedSet<ServiceIp> ips, boolean rejoin) {
     if (!link.present()) {
       Kept gone = links.remove(link.name());
       if (gone != null) {
@@ -64,7 +64,7 @@ public final class MulticastGroups implements Ports.GroupKeeper, AutoCloseable {
             .filter(Inet6Address.class::isInstance)
             .map(Inet6Address.class::cast)
             .toList();
-    if (anew) {
+    if (rejoin) {
       kept.groups.close();
     }
     join(kept);

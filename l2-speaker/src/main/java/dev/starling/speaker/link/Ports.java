@@ -81,9 +81,9 @@ public final class Ports {
     /**
      * The link is to hear solicitations for these from now on.
      *
-     * @param anew whether switches may have forgotten it: join once more
+     * @param rejoin whether switches may have forgotten it: join once more
      */
-    void keep(LinkInfo link, SortedSet<ServiceIp> ips, boolean anew);
+    void keep(LinkInfo link, SortedSet<ServiceIp> ips, boolean rejoin);
   }
 
   /**
