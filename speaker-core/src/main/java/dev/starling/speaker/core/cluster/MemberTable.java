@@ -246,7 +246,11 @@ public final class MemberTable {
 
   /** Returns the other members that have not described themselves with {@code capability}. */
   public List<String> nodesLacking(Capability capability) {
-    return names(others().stream().filter(member -> !supports(member, capability)).toList());
+    return others().stream()
+        .filter(member -> !supports(member, capability))
+        .map(this::nameOf)
+        .sorted()
+        .toList();
   }
 
   private boolean supports(MemberId member, Capability capability) {
