@@ -99,7 +99,7 @@ public final class Speaker {
     l2 = new L2Advertiser(node, memberTable, links, listening, seed);
     advertisers = List.of(l2);
     ownership = new OwnershipReconciler(node, patience.leaseNanos(), advertisers);
-    // Half of a lease: whoever else comes to a majority waits for a whole one.
+    // Half of a lease: any other side that reaches a quorum waits for a whole one.
     keepNanos = Math.min(SPEAK_NANOS, patience.leaseNanos() / 2);
     clock = new StateClock(nowNanos);
   }
