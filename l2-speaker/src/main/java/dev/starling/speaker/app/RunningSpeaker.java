@@ -3,6 +3,7 @@ package dev.starling.speaker.app;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
+import dev.starling.membership.Problem;
 import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
@@ -36,14 +37,17 @@ import dev.starling.speaker.source.ConfigReloader;
 import dev.starling.speaker.source.FilePlanSource;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.status.NoteReporter;
+import dev.starling.speaker.status.ProblemMonitor;
 import dev.starling.speaker.status.StatusProvider;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +72,7 @@ final class RunningSpeaker {
   private final MulticastGroups groups;
   private final LinkWorker links;
   private final PlanSource plans;
+  private final ProblemMonitor problems;
   private @Nullable ConfigReloader reloader;
   private @Nullable HttpEndpoint http;
   private volatile @Nullable RealTime realTime;
@@ -113,6 +118,11 @@ final class RunningSpeaker {
     loop.start();
     watchdog = new Watchdog(loop::turnNanos, fatalErrors);
     watchdog.start();
+    problems = new ProblemMonitor(problemSources());
+  }
+
+  private List<Supplier<List<Problem>>> problemSources() {
+    return List.of();
   }
 
   /**
@@ -172,10 +182,12 @@ final class RunningSpeaker {
             identity.version(),
             identity.executed(),
             System::nanoTime);
-    SpeakerMetrics metrics = new SpeakerMetrics(statusProvider.numbers());
+    problems.start();
+    SpeakerMetrics metrics = new SpeakerMetrics(statusProvider.numbers(), problems::current);
     reporter.count(metrics);
     refusals.count(metrics);
-    http = HttpEndpoint.start(first.config().http(), statusProvider.http(metrics));
+    http =
+        HttpEndpoint.start(first.config().http(), statusProvider.http(metrics), problems::current);
   }
 
   private void warmUp() {
@@ -237,6 +249,7 @@ final class RunningSpeaker {
 
   /** Hands over, falls silent, leaves the group and closes everything, within four seconds. */
   void end() throws InterruptedException {
+    problems.close();
     queue.post(new Event.DrainRequested());
     boolean drained = left.await(DRAIN_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
     ports.silence();

@@ -39,6 +39,10 @@ final class StatusTable {
     String why = state.text("why").isEmpty() ? "" : " (" + state.text("why") + ")";
     line("node", status.text("node") + ", starling " + status.text("version"));
     line("state", state.text("name") + " for " + age(state.number("ageMillis")) + why);
+    for (JsonTree problem : status.objects("problems")) {
+      line("problem", problem.text("message"));
+      line("  remedy", problem.text("remedy"));
+    }
     line(
         "view",
         view.names().isEmpty()

@@ -2,15 +2,19 @@ package dev.starling.speaker.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.starling.membership.Problem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,11 +46,14 @@ public final class HttpEndpoint implements AutoCloseable {
 
   private final InetSocketAddress wanted;
   private final HttpSources sources;
+  private final Supplier<List<Problem>> problems;
   private final ThreadPoolExecutor threads = threads();
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable HttpServer server;
 
-  private HttpEndpoint(InetSocketAddress wanted, HttpSources sources) {
+  private HttpEndpoint(
+      InetSocketAddress wanted, HttpSources sources, Supplier<List<Problem>> problems) {
+    this.problems = problems;
     this.wanted = wanted;
     this.sources = sources;
   }
@@ -58,8 +65,15 @@ public final class HttpEndpoint implements AutoCloseable {
    * @param address port 0 takes any free one
    */
   public static HttpEndpoint start(InetSocketAddress address, HttpSources sources) {
+    return start(address, sources, List::of);
+  }
+
+  /** Like {@link #start(InetSocketAddress, HttpSources)}, with the problems for the status. */
+  @Internal
+  public static HttpEndpoint start(
+      InetSocketAddress address, HttpSources sources, Supplier<List<Problem>> problems) {
     limit();
-    HttpEndpoint endpoint = new HttpEndpoint(address, sources);
+    HttpEndpoint endpoint = new HttpEndpoint(address, sources, problems);
     try {
       endpoint.bind();
     } catch (IOException e) {
@@ -110,7 +124,7 @@ public final class HttpEndpoint implements AutoCloseable {
     }
     HttpServer bound = HttpServer.create(wanted, WAITING);
     bound.setExecutor(threads);
-    bound.createContext("/", exchange -> answer(exchange, sources));
+    bound.createContext("/", this::answer);
     bound.start();
     server = bound;
   }
@@ -155,7 +169,7 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
-  private static void answer(HttpExchange exchange, HttpSources sources) throws IOException {
+  private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       String method = exchange.getRequestMethod();
       if (!method.equals("GET") && !method.equals("HEAD")) {
@@ -163,14 +177,14 @@ public final class HttpEndpoint implements AutoCloseable {
         send(exchange, Answer.text(405, "only GET and HEAD\n"));
         return;
       }
-      send(exchange, answerTo(exchange.getRequestURI().getPath(), sources));
+      send(exchange, answerTo(exchange.getRequestURI().getPath()));
     } catch (RuntimeException e) {
       LOG.atError().setCause(e).addKeyValue("path", exchange.getRequestURI()).log("no answer");
       throw e;
     }
   }
 
-  private static Answer answerTo(String path, HttpSources sources) {
+  private Answer answerTo(String path) {
     return switch (path) {
       case "/" -> Answer.text(200, INDEX);
       case "/healthz" -> health(sources.health().get());
@@ -179,7 +193,8 @@ public final class HttpEndpoint implements AutoCloseable {
       case "/status" -> {
         // Sent as it is made: a few readers of 20,000 IPs would fill the heap otherwise.
         StatusReport report = sources.status().get();
-        yield new Answer(200, "application/json", CHUNKED, out -> StatusJson.write(report, out));
+        yield new Answer(
+            200, "application/json", CHUNKED, out -> StatusJson.write(report, problems.get(), out));
       }
       default -> Answer.text(404, "no such page; / lists them\n");
     };

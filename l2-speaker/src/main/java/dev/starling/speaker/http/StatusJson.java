@@ -2,13 +2,16 @@ package dev.starling.speaker.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.starling.membership.Problem;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.log.FlightStory;
 import dev.starling.speaker.log.JsonValues;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.OptionalDouble;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a status as the JSON that the package's description promises. */
@@ -20,6 +23,13 @@ public final class StatusJson {
 
   /** Writes {@code report} and leaves {@code out} open. */
   public static void write(StatusReport report, OutputStream out) throws IOException {
+    write(report, List.of(), out);
+  }
+
+  /** Writes {@code report} with the current {@code problems}, and leaves {@code out} open. */
+  @Internal
+  public static void write(StatusReport report, List<Problem> problems, OutputStream out)
+      throws IOException {
     try (JsonGenerator json = JSON.createGenerator(out)) {
       json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
       // A page that breaks off must not look whole.
@@ -38,6 +48,7 @@ public final class StatusJson {
       json.writeBooleanField("majority", speaker.majority());
       json.writeNumberField("expected", speaker.expected());
       json.writeBooleanField("witnessed", speaker.witnessed());
+      problems(json, problems);
       permit(json, speaker.permit());
       view(json, speaker.view());
       links(json, speaker);
@@ -54,6 +65,19 @@ public final class StatusJson {
       json.writeEndObject();
       json.writeRaw('\n');
     }
+  }
+
+  private static void problems(JsonGenerator json, List<Problem> problems) throws IOException {
+    json.writeArrayFieldStart("problems");
+    for (Problem problem : problems) {
+      json.writeStartObject();
+      json.writeStringField("cause", problem.cause());
+      json.writeStringField("peer", problem.peer());
+      json.writeStringField("message", problem.message());
+      json.writeStringField("remedy", problem.remedy());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
   }
 
   private static void permit(JsonGenerator json, SpeakerStatus.PermitStatus permit)

@@ -11,6 +11,7 @@
  * version, uptimeMillis, time (ISO 8601), node
  * state        {name, ageMillis, why}
  * majority, expected, witnessed
+ * problems     [{cause, peer (or empty), message, remedy}]
  * permit       {held, remainingMillis (null: without end)}
  * view         null or {epoch, ageMillis, members [{node, member, self, known, settled, draining,
  *              usableLinks []}]}

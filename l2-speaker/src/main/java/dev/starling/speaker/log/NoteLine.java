@@ -217,7 +217,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
   }
 
   private static String of(String ip, String service) {
-    return ip + " (" + service + ")";
+    return service.isEmpty() ? ip : ip + " (" + service + ")";
   }
 
   private static String from(String owner) {

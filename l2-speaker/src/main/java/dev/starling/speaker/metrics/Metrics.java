@@ -135,6 +135,12 @@ public final class Metrics {
           Metric.Type.GAUGE,
           List.of("key_id"),
           "Members, this one included, that hold the key.");
+  static final Metric PROBLEMS =
+      new Metric(
+          "starling_problems",
+          Metric.Type.GAUGE,
+          List.of("cause", "peer"),
+          "1 while the speaker diagnoses the problem; `starling status` gives the remedy.");
   static final Metric STRAINED =
       new Metric(
           "starling_strained",
@@ -217,6 +223,7 @@ public final class Metrics {
       List.of(
           STATE,
           STATE_CHANGES,
+          PROBLEMS,
           PERMIT_HELD,
           PERMIT_LOST,
           VIEW_MEMBERS,

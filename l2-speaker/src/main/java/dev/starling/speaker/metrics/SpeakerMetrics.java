@@ -1,13 +1,17 @@
 package dev.starling.speaker.metrics;
 
+import dev.starling.membership.Problem;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,12 +20,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpeakerMetrics {
   private final MetricSources sources;
+  private final Supplier<List<Problem>> problems;
   private final Series series = new Series();
   private final FlightQueue flights = new FlightQueue();
   private @Nullable Exposition exposition;
 
   /** Reads from {@code sources} at each scrape. */
   public SpeakerMetrics(MetricSources sources) {
+    this(sources, List::of);
+  }
+
+  /** Reads from {@code sources} and {@code problems} at each scrape. */
+  @Internal
+  public SpeakerMetrics(MetricSources sources, Supplier<List<Problem>> problems) {
+    this.problems = problems;
     this.sources = sources;
     for (SpeakerState state : SpeakerState.values()) {
       series.add(Metrics.STATE_CHANGES, 0, word(state));
@@ -76,6 +88,8 @@ public final class SpeakerMetrics {
         .get()
         .forEach((reason, count) -> series.set(Metrics.DATAGRAMS_DROPPED, count, reason));
     sources.lost().get().forEach((kind, count) -> series.set(Metrics.LOST, count, kind));
+    series.clear(Metrics.PROBLEMS);
+    problems.get().forEach(each -> series.set(Metrics.PROBLEMS, 1, each.cause(), each.peer()));
     series.clear(Metrics.KEY_HOLDERS);
     sources.keyHolders().get().forEach((id, count) -> series.set(Metrics.KEY_HOLDERS, count, id));
     series.set(Metrics.QUEUE_DEPTH, sources.queueDepth().getAsLong());

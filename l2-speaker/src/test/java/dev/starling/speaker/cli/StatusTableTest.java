@@ -3,6 +3,7 @@ package dev.starling.speaker.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.membership.Problem;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.http.StatusJson;
@@ -97,6 +98,17 @@ class StatusTableTest {
             Map.of(
                 "node", "n3", "member", true, "newestKeyId", "99887766", "lastHeardMillis", 12L)));
     return fields;
+  }
+
+  @Test
+  void problemsFollowTheStateEachWithItsRemedy() throws IOException {
+    ByteArrayOutputStream json = new ByteArrayOutputStream();
+    var problem = new Problem("peer_silent", "n2", "n2 is silent.", "Start it.");
+    StatusJson.write(report(), List.of(problem), json);
+    assertThat(json.toString(UTF_8))
+        .contains("\"problems\":[{\"cause\":\"peer_silent\",\"peer\":\"n2\",");
+    assertThat(table(json.toByteArray()).lines().skip(2).limit(2))
+        .containsExactly("problem    n2 is silent.", "  remedy   Start it.");
   }
 
   @Test

@@ -20,7 +20,7 @@ class StatusJsonTest {
       """
       {"version":"0.1.0","uptimeMillis":2100,"time":"2026-11-30T03:15:27.041Z","node":"n1",
       "state":{"name":"ACTIVE","ageMillis":1800,"why":"all expected are heard"},
-      "majority":true,"expected":4,"witnessed":true,
+      "majority":true,"expected":4,"witnessed":true,"problems":[],
       "permit":{"held":true,"remainingMillis":143},
       "view":{"epoch":"n1-7","ageMillis":1792,"members":[
       {"node":"n1","member":"n1/ab12","self":true,"known":true,"settled":true,"draining":false,

@@ -44,6 +44,12 @@ class NoteLineTest {
       """;
 
   @Test
+  void anIpWithoutAServiceHasNoEmptyParentheses() {
+    assertThat(NoteLine.of(new Note.Released("10.0.0.80", "", "not-configured", "")).message())
+        .isEqualTo("released 10.0.0.80: not-configured");
+  }
+
+  @Test
   void everyNoteHasALine() {
     String lines =
         Samples.NOTES.stream()

@@ -2,6 +2,7 @@ package dev.starling.speaker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.membership.Problem;
 import dev.starling.speaker.PageTable;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.core.Note;
@@ -45,7 +46,8 @@ class SpeakerMetricsTest {
               () -> new TreeMap<>(Map.of("Note", 3L)),
               () -> 4,
               () -> 1_500_000,
-              () -> cluster));
+              () -> cluster),
+          () -> List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it.")));
 
   @Test
   void theTableAndTheRegistryAgree() {
