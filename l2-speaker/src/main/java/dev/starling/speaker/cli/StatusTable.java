@@ -80,6 +80,19 @@ final class StatusTable {
         : status.flag("witnessed") ? "answers" : "does not answer";
   }
 
+  /** An older key has no deadline to count down to: its end depends on the file and the peers. */
+  private static String keyState(JsonTree key) {
+    String age = age(key.number("ageMillis"));
+    if (key.flag("newest")) {
+      return ", the newest for " + age;
+    }
+    String until =
+        key.flag("listed")
+            ? "while the key file lists it"
+            : "until 10 min after all members have the newest";
+    return ", loaded " + age + " ago, accepted " + until;
+  }
+
   private void group(JsonTree membership) {
     String problem = membership.text("problem");
     if (!problem.isEmpty()) {
@@ -90,9 +103,7 @@ final class StatusTable {
       line(
           "key",
           key.text("id")
-              + (key.flag("newest") ? ", the newest" : ", still accepted")
-              + " for "
-              + age(key.number("ageMillis"))
+              + keyState(key)
               + (laggards.isEmpty() ? "" : ", not yet at " + String.join(" ", laggards)));
     }
     for (JsonTree capability : membership.objects("capabilities")) {

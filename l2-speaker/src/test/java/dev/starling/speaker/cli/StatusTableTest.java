@@ -30,7 +30,8 @@ class StatusTableTest {
       view       n1-7 for 1.8 s, 2 members of 4 expected, a majority
       permit     held, 143 ms left
       key        0a1b2c3d, the newest for 1.0 s, not yet at n3
-      key        99887766, still accepted for 1 min 0 s
+      key        55443322, loaded 5.0 s ago, accepted while the key file lists it
+      key        99887766, loaded 1 min 0 s ago, accepted until 10 min after all members have the newest
       dropped    bad_tag 7
 
       MEMBER  LIFE     STATE     USABLE LINKS
@@ -89,6 +90,7 @@ class StatusTableTest {
         "keys",
         List.of(
             Map.of("id", "0a1b2c3d", "newest", true, "ageMillis", 1000L, "laggards", List.of("n3")),
+            Map.of("id", "55443322", "newest", false, "listed", true, "ageMillis", 5000L),
             Map.of(
                 "id", "99887766", "newest", false, "ageMillis", 60_000L, "laggards", List.of())));
     fields.put(
