@@ -183,7 +183,8 @@ final class RunningSpeaker {
             identity.executed(),
             System::nanoTime);
     problems.start();
-    SpeakerMetrics metrics = new SpeakerMetrics(statusProvider.numbers(), problems::current);
+    SpeakerMetrics metrics =
+        new SpeakerMetrics(statusProvider.numbers(), problems::current, statusProvider::subnets);
     reporter.count(metrics);
     refusals.count(metrics);
     http =

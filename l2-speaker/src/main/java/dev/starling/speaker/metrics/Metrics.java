@@ -87,6 +87,12 @@ public final class Metrics {
           Metric.Type.GAUGE,
           List.of("link"),
           "1 while the link is usable.");
+  static final Metric LINK_NEEDED =
+      new Metric(
+          "starling_link_needed",
+          Metric.Type.GAUGE,
+          List.of("link"),
+          "1 if a service needs the link on this node, or the link has been usable; 0 for a spare.");
   static final Metric LINK_CHANGES =
       new Metric(
           "starling_link_changes_total",
@@ -134,7 +140,7 @@ public final class Metrics {
           "starling_key_holders",
           Metric.Type.GAUGE,
           List.of("key_id"),
-          "Members, this one included, that hold the key.");
+          "This speaker, plus the other members whose newest key is this one.");
   static final Metric PROBLEMS =
       new Metric(
           "starling_problems",
@@ -240,6 +246,7 @@ public final class Metrics {
           FAILOVER_PHASE,
           FAILOVER_PHASE_MAX,
           LINK_USABLE,
+          LINK_NEEDED,
           LINK_CHANGES,
           FRAMES_ANSWERED,
           FRAMES_DROPPED,

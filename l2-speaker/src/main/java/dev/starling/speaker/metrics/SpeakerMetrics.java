@@ -1,5 +1,6 @@
 package dev.starling.speaker.metrics;
 
+import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
@@ -10,6 +11,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
@@ -19,53 +21,63 @@ import org.jspecify.annotations.Nullable;
  * any thread: {@link #note} is the loop's, scrapes come on the HTTP server's.
  */
 public final class SpeakerMetrics {
+  /** The kinds that a busy queue drops. Prometheus sees no increase in a series that is new. */
+  private static final List<String> DROPPABLE =
+      List.of("ForeignClaim", "OutsiderHeard", "Question", "WitnessHeard");
+
   private final MetricSources sources;
   private final Supplier<List<Problem>> problems;
-  private final Series series = new Series();
+  private final Supplier<Map<String, List<Subnet>>> subnets;
+  private final EventCounters counters = new EventCounters();
+  private final LinkHistory links = new LinkHistory();
   private final FlightQueue flights = new FlightQueue();
   private @Nullable Exposition exposition;
 
   /** Reads from {@code sources} at each scrape. */
   public SpeakerMetrics(MetricSources sources) {
-    this(sources, List::of);
+    this(sources, List::of, Map::of);
   }
 
-  /** Reads from {@code sources} and {@code problems} at each scrape. */
+  /** {@code subnets} returns the subnets in which the node has an address, by link. */
   @Internal
-  public SpeakerMetrics(MetricSources sources, Supplier<List<Problem>> problems) {
-    this.problems = problems;
+  public SpeakerMetrics(
+      MetricSources sources,
+      Supplier<List<Problem>> problems,
+      Supplier<Map<String, List<Subnet>>> subnets) {
     this.sources = sources;
+    this.problems = problems;
+    this.subnets = subnets;
     for (SpeakerState state : SpeakerState.values()) {
-      series.add(Metrics.STATE_CHANGES, 0, word(state));
+      counters.add(Metrics.STATE_CHANGES, 0, word(state));
     }
     for (FlightRecord.Cause cause : FlightRecord.Cause.values()) {
-      series.add(Metrics.CLAIMS, 0, word(cause));
+      counters.add(Metrics.CLAIMS, 0, word(cause));
     }
-    series.add(Metrics.VIEWS, 0, "change");
-    series.add(Metrics.VIEWS, 0, "merge");
-    series.add(Metrics.CONFIG_RELOADS, 0, "applied");
-    series.add(Metrics.CONFIG_RELOADS, 0, "refused");
-    series.add(Metrics.SUSPICIONS, 0);
-    series.add(Metrics.RELEASES, 0);
-    series.add(Metrics.PERMIT_LOST, 0);
-    series.add(Metrics.BAD_MESSAGES, 0);
+    counters.add(Metrics.VIEWS, 0, "change");
+    counters.add(Metrics.VIEWS, 0, "merge");
+    counters.add(Metrics.CONFIG_RELOADS, 0, "applied");
+    counters.add(Metrics.CONFIG_RELOADS, 0, "refused");
+    counters.add(Metrics.SUSPICIONS, 0);
+    counters.add(Metrics.RELEASES, 0);
+    counters.add(Metrics.PERMIT_LOST, 0);
+    counters.add(Metrics.BAD_MESSAGES, 0);
   }
 
   /** Counts a note. */
   public void note(Note note) {
     switch (note) {
-      case Note.StateChanged changed -> series.add(Metrics.STATE_CHANGES, 1, word(changed.to()));
+      case Note.StateChanged changed -> counters.add(Metrics.STATE_CHANGES, 1, word(changed.to()));
       case Note.ViewInstalled view ->
-          series.add(Metrics.VIEWS, 1, view.merge() ? "merge" : "change");
-      case Note.Suspected suspected -> series.add(Metrics.SUSPICIONS, 1);
-      case Note.Claimed claimed -> series.add(Metrics.CLAIMS, 1, word(claimed.cause()));
-      case Note.Released released -> series.add(Metrics.RELEASES, 1);
+          counters.add(Metrics.VIEWS, 1, view.merge() ? "merge" : "change");
+      case Note.Suspected suspected -> counters.add(Metrics.SUSPICIONS, 1);
+      case Note.Claimed claimed -> counters.add(Metrics.CLAIMS, 1, word(claimed.cause()));
+      case Note.Released released -> counters.add(Metrics.RELEASES, 1);
       case Note.Failover(FlightRecord flight) -> flights.add(flight);
-      case Note.PermitChanged changed -> series.add(Metrics.PERMIT_LOST, changed.held() ? 0 : 1);
-      case Note.LinkChanged changed -> series.add(Metrics.LINK_CHANGES, 1, changed.link());
-      case Note.ConflictHeard conflict -> series.add(Metrics.CONFLICTS, 1, conflict.link());
-      case Note.ConfigurationApplied applied -> series.add(Metrics.CONFIG_RELOADS, 1, "applied");
-      case Note.BadMessage bad -> series.add(Metrics.BAD_MESSAGES, 1);
+      case Note.PermitChanged changed -> counters.add(Metrics.PERMIT_LOST, changed.held() ? 0 : 1);
+      case Note.LinkChanged changed -> links.changed(changed.link(), changed.usable());
+      case Note.ConflictHeard conflict -> links.conflict(conflict.link());
+      case Note.ConfigurationApplied applied -> counters.add(Metrics.CONFIG_RELOADS, 1, "applied");
+      case Note.BadMessage bad -> counters.add(Metrics.BAD_MESSAGES, 1);
       case Note.UnknownMember unknown -> {}
       case Note.AnsweredElsewhere answered -> {}
       case Note.DrainFinished finished -> {}
@@ -74,111 +86,122 @@ public final class SpeakerMetrics {
 
   /** Counts a configuration that was refused. */
   public void configRefused() {
-    series.add(Metrics.CONFIG_RELOADS, 1, "refused");
+    counters.add(Metrics.CONFIG_RELOADS, 1, "refused");
   }
 
   /** All metrics, in Prometheus' text format 0.0.4. */
   public synchronized String scrape() {
+    // Read before the status, so that a link that appears in between is not taken for gone.
+    Set<String> gone = links.names();
     SpeakerStatus status = sources.status().get();
-    speaker(status);
-    ips(status);
-    frames();
+    status.links().forEach(link -> gone.remove(link.name()));
+    links.forget(gone);
+    Sample sample = new Sample();
+    counters.copyTo(sample);
+    speaker(sample, status);
+    NeededLinks needed = new NeededLinks(status.links(), subnets.get());
+    ips(sample, status, needed);
+    links(sample, status, needed);
+    frames(sample);
     sources
         .datagramsDropped()
         .get()
-        .forEach((reason, count) -> series.set(Metrics.DATAGRAMS_DROPPED, count, reason));
-    sources.lost().get().forEach((kind, count) -> series.set(Metrics.LOST, count, kind));
-    series.clear(Metrics.PROBLEMS);
-    problems.get().forEach(each -> series.set(Metrics.PROBLEMS, 1, each.cause(), each.peer()));
-    series.clear(Metrics.KEY_HOLDERS);
-    sources.keyHolders().get().forEach((id, count) -> series.set(Metrics.KEY_HOLDERS, count, id));
-    series.set(Metrics.QUEUE_DEPTH, sources.queueDepth().getAsLong());
-    series.set(Metrics.STRAINED, sources.strained().getAsBoolean() ? 1 : 0);
-    series.set(Metrics.CONFIG_REFUSED, sources.refused().getAsBoolean() ? 1 : 0);
-    series.set(Metrics.LOOP_LAG, sources.loopLagNanos().getAsLong() / 1e9);
+        .forEach((reason, count) -> sample.set(Metrics.DATAGRAMS_DROPPED, count, reason));
+    DROPPABLE.forEach(kind -> sample.set(Metrics.LOST, 0, kind));
+    sources.lost().get().forEach((kind, count) -> sample.set(Metrics.LOST, count, kind));
+    problems.get().forEach(each -> sample.set(Metrics.PROBLEMS, 1, each.cause(), each.peer()));
+    sources.keyHolders().get().forEach((id, count) -> sample.set(Metrics.KEY_HOLDERS, count, id));
+    sample.set(Metrics.QUEUE_DEPTH, sources.queueDepth().getAsLong());
+    sample.set(Metrics.STRAINED, sources.strained().getAsBoolean() ? 1 : 0);
+    sample.set(Metrics.CONFIG_REFUSED, sources.refused().getAsBoolean() ? 1 : 0);
+    sample.set(Metrics.LOOP_LAG, sources.loopLagNanos().getAsLong() / 1e9);
     KubernetesNumbers cluster = sources.kubernetes().get();
     if (cluster != null) {
-      kubernetes(cluster);
+      kubernetes(sample, cluster);
     }
     if (exposition == null) {
       exposition = new Exposition();
     }
     flights.drain().forEach(exposition::record);
-    return exposition.text(series);
+    return exposition.text(sample);
   }
 
-  private void kubernetes(KubernetesNumbers cluster) {
+  private void kubernetes(Sample sample, KubernetesNumbers cluster) {
     cluster
         .connected()
-        .forEach((kind, is) -> series.set(Metrics.KUBERNETES_WATCHING, is ? 1 : 0, kind));
-    cluster.objects().forEach((kind, count) -> series.set(Metrics.KUBERNETES_OBJECTS, count, kind));
+        .forEach((kind, is) -> sample.set(Metrics.KUBERNETES_WATCHING, is ? 1 : 0, kind));
+    cluster.objects().forEach((kind, count) -> sample.set(Metrics.KUBERNETES_OBJECTS, count, kind));
     cluster
         .leftOut()
-        .forEach((kind, count) -> series.set(Metrics.KUBERNETES_LEFT_OUT, count, kind));
+        .forEach((kind, count) -> sample.set(Metrics.KUBERNETES_LEFT_OUT, count, kind));
     cluster
         .requests()
-        .forEach((verb, count) -> series.set(Metrics.KUBERNETES_REQUESTS, count, verb));
-    series.set(Metrics.KUBERNETES_SNAPSHOTS, cluster.snapshots());
+        .forEach((verb, count) -> sample.set(Metrics.KUBERNETES_REQUESTS, count, verb));
+    sample.set(Metrics.KUBERNETES_SNAPSHOTS, cluster.snapshots());
     cluster
         .writes()
         .forEach(
             (key, count) -> {
               int slash = key.indexOf('/');
-              series.set(
+              sample.set(
                   Metrics.KUBERNETES_WRITES,
                   count,
                   key.substring(0, Math.max(slash, 0)),
                   key.substring(slash + 1));
             });
-    series.clear(Metrics.NOT_ANNOUNCED);
     cluster
         .notAnnounced()
-        .forEach((reason, count) -> series.set(Metrics.NOT_ANNOUNCED, count, reason));
+        .forEach((reason, count) -> sample.set(Metrics.NOT_ANNOUNCED, count, reason));
   }
 
-  private void speaker(SpeakerStatus status) {
+  private void speaker(Sample sample, SpeakerStatus status) {
     for (SpeakerState state : SpeakerState.values()) {
-      series.set(Metrics.STATE, status.state() == state ? 1 : 0, word(state));
+      sample.set(Metrics.STATE, status.state() == state ? 1 : 0, word(state));
     }
-    series.set(Metrics.PERMIT_HELD, status.permit().held() ? 1 : 0);
+    sample.set(Metrics.PERMIT_HELD, status.permit().held() ? 1 : 0);
     SpeakerStatus.ViewStatus view = status.view();
-    series.set(Metrics.VIEW_MEMBERS, view == null ? 0 : view.members().size());
-    series.set(Metrics.EXPECTED, status.expected());
-    series.clear(Metrics.LINK_USABLE);
+    sample.set(Metrics.VIEW_MEMBERS, view == null ? 0 : view.members().size());
+    sample.set(Metrics.EXPECTED, status.expected());
+  }
+
+  private void links(Sample sample, SpeakerStatus status, NeededLinks needed) {
     for (SpeakerStatus.LinkStatus link : status.links()) {
-      series.set(Metrics.LINK_USABLE, link.usable() ? 1 : 0, link.name());
-      // An increase is seen only from a value that was there before.
-      series.add(Metrics.LINK_CHANGES, 0, link.name());
-      series.add(Metrics.CONFLICTS, 0, link.name());
+      String name = link.name();
+      LinkHistory.Entry history = links.seen(name, link.usable());
+      sample.set(Metrics.LINK_USABLE, link.usable() ? 1 : 0, name);
+      sample.set(Metrics.LINK_NEEDED, history.wasUsable() || needed.contains(name) ? 1 : 0, name);
+      sample.set(Metrics.LINK_CHANGES, history.changes(), name);
+      sample.set(Metrics.CONFLICTS, history.conflicts(), name);
     }
   }
 
-  private void ips(SpeakerStatus status) {
+  private void ips(Sample sample, SpeakerStatus status, NeededLinks needed) {
     long owned = 0;
     Map<Silence, Long> unowned = new EnumMap<>(Silence.class);
     // Once only: each IP is ranked when it is read.
     for (SpeakerStatus.IpStatus ip : status.ips()) {
+      needed.add(ip);
       owned += ip.owned() ? 1 : 0;
       // An owner may be silent, too: somebody else on its link answers for the IP.
       if (ip.owner() == null && ip.silence() != null) {
         unowned.merge(ip.silence(), 1L, Long::sum);
       }
     }
-    series.set(Metrics.OWNED_IPS, owned);
-    series.set(Metrics.SERVICE_IPS, status.ips().size());
+    sample.set(Metrics.OWNED_IPS, owned);
+    sample.set(Metrics.SERVICE_IPS, status.ips().size());
     for (Silence silence : Silence.values()) {
-      series.set(Metrics.UNOWNED_IPS, unowned.getOrDefault(silence, 0L), word(silence));
+      sample.set(Metrics.UNOWNED_IPS, unowned.getOrDefault(silence, 0L), word(silence));
     }
   }
 
-  private void frames() {
+  private void frames(Sample sample) {
     for (MetricSources.Count count : sources.answered().get()) {
-      series.set(Metrics.FRAMES_ANSWERED, count.value(), count.link(), count.label());
+      sample.set(Metrics.FRAMES_ANSWERED, count.value(), count.link(), count.label());
     }
     for (MetricSources.Count count : sources.dropped().get()) {
-      series.set(Metrics.FRAMES_DROPPED, count.value(), count.link(), count.label());
+      sample.set(Metrics.FRAMES_DROPPED, count.value(), count.link(), count.label());
     }
-    series.set(Metrics.ANNOUNCEMENTS, sources.announcements().getAsLong());
+    sample.set(Metrics.ANNOUNCEMENTS, sources.announcements().getAsLong());
   }
 
   static String word(Enum<?> value) {

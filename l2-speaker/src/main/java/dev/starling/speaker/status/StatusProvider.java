@@ -4,6 +4,7 @@ import dev.starling.arpndp.link.Link;
 import dev.starling.arpndp.responder.AnswerKind;
 import dev.starling.arpndp.responder.Counters;
 import dev.starling.arpndp.responder.DropReason;
+import dev.starling.election.Subnet;
 import dev.starling.membership.Membership;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.http.ConfigStatus;
@@ -25,11 +26,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Provides health, readiness, status and metric values of the running speaker. */
@@ -88,6 +91,14 @@ public final class StatusProvider {
         parts.queue::depth,
         parts.loop::lagNanos,
         this::kubernetesNumbers);
+  }
+
+  /** Returns the subnets in which the node has an address, by link. */
+  @Internal
+  public Map<String, List<Subnet>> subnets() {
+    Map<String, List<Subnet>> subnets = new TreeMap<>();
+    parts.ports.all().forEach(port -> subnets.put(port.name(), port.state().subnets()));
+    return subnets;
   }
 
   private SortedMap<String, Long> lost() {

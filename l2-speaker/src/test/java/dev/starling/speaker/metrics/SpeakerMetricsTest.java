@@ -32,6 +32,8 @@ class SpeakerMetricsTest {
   private final SortedMap<String, Silence> withheld = new TreeMap<>();
   private SortedMap<String, Long> keys = new TreeMap<>(Map.of("k1", 3L));
   private boolean refused;
+  private List<Problem> problems =
+      List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
   private final SpeakerMetrics metrics =
       new SpeakerMetrics(
           new MetricSources(
@@ -47,7 +49,8 @@ class SpeakerMetricsTest {
               () -> 4,
               () -> 1_500_000,
               () -> cluster),
-          () -> List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it.")));
+          () -> problems,
+          Map::of);
 
   @Test
   void theTableAndTheRegistryAgree() {
@@ -148,8 +151,10 @@ class SpeakerMetricsTest {
         .contains("starling_kubernetes_writes_total{kind=\"event\",result=\"written\"} 4.0")
         .contains("starling_kubernetes_not_announced{reason=\"ipNotAllowed\"} 2.0");
     cluster = cluster(0);
+    assertThat(metrics.scrape()).doesNotContain("starling_kubernetes_not_announced");
+    cluster = cluster(1);
     assertThat(metrics.scrape())
-        .contains("starling_kubernetes_not_announced{reason=\"ipNotAllowed\"} 0.0");
+        .contains("starling_kubernetes_not_announced{reason=\"ipNotAllowed\"} 1.0");
   }
 
   @Test
@@ -192,21 +197,42 @@ class SpeakerMetricsTest {
   }
 
   @Test
-  void aKeyThatIsGoneHasNoHolders() {
-    metrics.scrape();
-    keys = new TreeMap<>(Map.of("k2", 3L));
+  void aProblemThatHasEndedLosesItsSeries() {
     assertThat(metrics.scrape().lines())
-        .contains(
-            "starling_key_holders{key_id=\"k1\"} 0.0", "starling_key_holders{key_id=\"k2\"} 3.0");
+        .contains("starling_problems{cause=\"peer_silent\",peer=\"n2\"} 1.0");
+    problems = List.of(new Problem("link_dead", "", "No neighbour answers.", "Check the port."));
+    assertThat(metrics.scrape().lines().filter(line -> line.startsWith("starling_problems")))
+        .containsExactly("starling_problems{cause=\"link_dead\",peer=\"\"} 1.0");
+    problems = List.of();
+    assertThat(metrics.scrape()).doesNotContain("starling_problems");
   }
 
   @Test
-  void labelsWithoutAnEndAreLeftOut() {
-    for (int i = 0; i < 2 * Series.MAX_SERIES; i++) {
-      metrics.note(new Note.LinkChanged("eth" + i, "new", true));
+  void aDroppedKeyLosesItsSeries() {
+    metrics.scrape();
+    keys = new TreeMap<>(Map.of("k2", 3L));
+    assertThat(metrics.scrape().lines().filter(line -> line.startsWith("starling_key_holders")))
+        .containsExactly("starling_key_holders{key_id=\"k2\"} 3.0");
+  }
+
+  @Test
+  void oneMetricWithTooManySeriesDisplacesNoOther() {
+    keys = new TreeMap<>();
+    for (int i = 0; i < Sample.MAX_SERIES + 10; i++) {
+      keys.put("k" + i, 1L);
     }
-    assertThat(metrics.scrape().lines().filter(line -> !line.startsWith("#")))
-        .hasSizeLessThan(Series.MAX_SERIES + 100);
+    String scraped = metrics.scrape();
+    assertThat(scraped.lines().filter(line -> line.startsWith("starling_key_holders")))
+        .hasSize(Sample.MAX_SERIES);
+    assertThat(scraped).contains("starling_queue_depth 4.0");
+  }
+
+  @Test
+  void whatAQueueMayDropIsCountedFromZero() {
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_lost_total{kind=\"ForeignClaim\"} 0.0",
+            "starling_lost_total{kind=\"Note\"} 3.0");
   }
 
   @Test
