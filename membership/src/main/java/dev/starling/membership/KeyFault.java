@@ -23,7 +23,10 @@ public enum KeyFault {
   /** The same text twice. */
   DOUBLED("the key is already listed"),
   /** More than {@link Keyring#KEYS_MAX} keys. */
-  TOO_MANY("more than " + Keyring.KEYS_MAX + " keys are listed");
+  TOO_MANY("more than " + Keyring.KEYS_MAX + " keys are listed"),
+  /** A variable that a templating tool should have replaced, or a file that is still encrypted. */
+  UNEXPANDED(
+      "the key is an unexpanded template variable or an encrypted Ansible vault; put the key itself there");
 
   private final String text;
 
@@ -33,7 +36,7 @@ public enum KeyFault {
 
   /** One sentence for the person who has to mend it, with the command that makes a good key. */
   public String message() {
-    return this == DOUBLED || this == TOO_MANY
+    return this == DOUBLED || this == TOO_MANY || this == UNEXPANDED
         ? text
         : text + "; make a good one with: starling keygen";
   }

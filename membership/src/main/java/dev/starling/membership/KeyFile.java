@@ -45,7 +45,7 @@ public record KeyFile(List<KeyText> keys, List<Fault> faults) {
     int number = 0;
     for (String line : text.split("\\R", -1)) {
       number++;
-      String candidate = line.strip();
+      String candidate = stripped(line);
       if (!candidate.isEmpty() && !candidate.startsWith("#")) {
         read(candidate, number, keys, faults);
       }
@@ -67,7 +67,12 @@ public record KeyFile(List<KeyText> keys, List<Fault> faults) {
   private static String joined(String text) {
     return text.length() > CHARACTERS_MAX
         ? text
-        : text.lines().map(String::strip).collect(Collectors.joining());
+        : text.lines().map(KeyFile::stripped).collect(Collectors.joining());
+  }
+
+  /** Any line may start with a byte order mark: {@code cat new old} joins two files. */
+  private static String stripped(String line) {
+    return (line.startsWith("\uFEFF") ? line.substring(1) : line).strip();
   }
 
   private static void read(String candidate, int line, List<KeyText> keys, List<Fault> faults) {

@@ -86,6 +86,9 @@ public record KeyText(String text) {
     if (text.isEmpty()) {
       return Optional.of(KeyFault.EMPTY);
     }
+    if (isUnexpanded(text)) {
+      return Optional.of(KeyFault.UNEXPANDED);
+    }
     if (text.length() < CHARACTERS_MIN) {
       return Optional.of(KeyFault.TOO_SHORT);
     }
@@ -96,6 +99,11 @@ public record KeyText(String text) {
       return Optional.of(KeyFault.NOT_PRINTABLE);
     }
     return contentFault(text);
+  }
+
+  /** Only a whole variable counts: a random password may have any of these characters. */
+  private static boolean isUnexpanded(String text) {
+    return text.matches("\\{\\{.*}}|<%.*%>|\\$\\{\\w+}|\\$[A-Z]+(_[A-Z]+)+|\\$ANSIBLE_VAULT;.*");
   }
 
   /**

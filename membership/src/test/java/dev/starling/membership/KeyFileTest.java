@@ -3,6 +3,7 @@ package dev.starling.membership;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +32,27 @@ final class KeyFileTest {
         .isEqualTo(
             "key file, line 1: the key has fewer than 16 characters;"
                 + " make a good one with: starling keygen");
+  }
+
+  @Test
+  void skipsTheByteOrderMarksOfJoinedFiles() {
+    assertThat(KeyFile.parse("\ufeff" + ONE + "\r\n\ufeff# old\r\n" + TWO))
+        .isEqualTo(KeyFile.parse(ONE + "\n" + TWO));
+    assertThat(KeyFile.single("\ufeff" + ONE + "\r\n")).isEqualTo(KeyFile.parse(ONE));
+  }
+
+  @Test
+  void refusesWhatATemplateHasLeft() {
+    for (String text :
+        List.of(
+            "{{ vault_failover_token }}",
+            "${FAILOVER_TOKEN_B64}",
+            "$K_A",
+            "$ANSIBLE_VAULT;1.1;AES256")) {
+      assertThat(KeyFile.parse(text).faults())
+          .containsExactly(new KeyFile.Fault(1, KeyFault.UNEXPANDED));
+    }
+    assertThat(KeyFile.parse("${" + ONE + "{{").faults()).isEmpty();
   }
 
   @Test
