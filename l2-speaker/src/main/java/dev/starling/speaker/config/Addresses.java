@@ -3,12 +3,42 @@ package dev.starling.speaker.config;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.YamlNode.Scalar;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads addresses. Each method returns null after it has noted a fault. */
 final class Addresses {
   private static final String WANTED =
       "an IPv4 or IPv6 address, such as 192.0.2.10 or 2001:db8::10";
+  private static final int MAX_LENGTH = 200;
+
+  private record Hint(Pattern form, String problem, String remedy) {
+    Hint(String regex, String problem, String remedy) {
+      this(Pattern.compile(regex), problem, remedy);
+    }
+  }
+
+  /** Why a text is no address; the first match counts. */
+  private static final List<Hint> HINTS =
+      List.of(
+          new Hint(".+%.*", "is no IP address", "leave out the scope from % on"),
+          new Hint(
+              ".+ dev .+",
+              "names a device",
+              "give the address alone, and the device as interfaces"),
+          new Hint(
+              "[\\p{XDigit}.:]+[.:][\\p{XDigit}]+ ?- ?[\\p{XDigit}.:]+",
+              "is a range",
+              "list each address"),
+          new Hint(
+              "([0-9]+(\\.[0-9]+){3}|\\[.*]|):[0-9]+",
+              "has a port", "give the address alone, and the port as the setting port"),
+          new Hint("\\[.*]", "has brackets", "give the address alone"),
+          new Hint(".*,.*", "has a comma", "give one address in each place"),
+          new Hint(
+              "(?=([0-9]+\\.){3}[0-9]+$)(.*\\.)?0[0-9].*",
+              "has a leading zero, which may mean octal", "leave out the zero"));
 
   private final Faults faults;
   private final Values values;
@@ -33,7 +63,8 @@ final class Addresses {
 
   /** An address that a speaker can be reached at; loopback is good for speakers on one host. */
   @Nullable InetAddress ofSpeaker(YamlNode node, String path) {
-    ServiceIp ip = any(node, path);
+    // On a point-to-point link, both addresses of the prefix belong to hosts (RFC 3021).
+    ServiceIp ip = any(node, path, 1);
     if (ip == null) {
       return null;
     }
@@ -47,6 +78,9 @@ final class Addresses {
 
   /** An address to listen on; the unspecified one means all of them. */
   @Nullable InetAddress toListen(YamlNode node, String path) {
+    if (node instanceof Scalar scalar && scalar.text().equals("localhost")) {
+      return ServiceIp.of("127.0.0.1").address();
+    }
     ServiceIp ip = any(node, path);
     if (ip == null) {
       return null;
@@ -57,28 +91,68 @@ final class Addresses {
     return ip.address();
   }
 
-  private @Nullable ServiceIp any(YamlNode node, String path) {
-    Scalar scalar = values.scalar(node, path, WANTED);
-    if (scalar == null) {
+  /** Any one address. A prefix length after it, as {@code ip address} prints it, is ignored. */
+  @Nullable ServiceIp any(YamlNode node, String path) {
+    return any(node, path, 0);
+  }
+
+  /**
+   * As {@link #any(YamlNode, String)}.
+   *
+   * @param spareBits with at most this many host bits, the first address of a prefix is a host's
+   */
+  private @Nullable ServiceIp any(YamlNode node, String path, int spareBits) {
+    String text = values.word(node, path, WANTED);
+    if (text == null) {
       return null;
     }
-    ServiceIp ip = ServiceIp.parse(scalar.text());
+    int slash = text.indexOf('/');
+    String literal = slash < 0 || text.contains(" ") ? text : text.substring(0, slash);
+    ServiceIp ip = ServiceIp.parse(literal);
     if (ip == null) {
-      String problem = node.what() + " is no IP address";
-      int scope = scalar.text().indexOf('%');
-      int length = scalar.text().indexOf('/');
-      String remedy =
-          scope > 0
-              ? "leave out the scope from % on"
-              : length > 0 ? "leave out the prefix length from / on" : "give " + WANTED;
-      faults.add(node, path, problem, remedy);
+      explain(node, path, literal);
       return null;
     }
-    if (!ip.isIpv6() && scalar.text().indexOf(':') >= 0) {
+    if (!ip.isIpv6() && literal.indexOf(':') >= 0) {
       faults.add(node, path, node.what() + " is IPv4 written as IPv6", "write " + ip);
       return null;
     }
-    return ip;
+    return slash < 0 || isHost(ip, text.substring(slash + 1), spareBits, node, path) ? ip : null;
+  }
+
+  private boolean isHost(ServiceIp ip, String length, int spareBits, YamlNode node, String path) {
+    byte[] bytes = ip.address().getAddress();
+    int bits = 8 * bytes.length;
+    int hostBits = length.matches("[0-9]{1,3}") ? bits - Integer.parseInt(length) : -1;
+    if (hostBits < 0) {
+      String remedy = "give a length of at most " + bits + ", or the address alone";
+      faults.add(node, path, node.what() + " has no prefix length after the /", remedy);
+      return false;
+    }
+    int ones = 0;
+    for (int bit = 0; bit < hostBits; bit++) {
+      ones += (bytes[bytes.length - 1 - bit / 8] >> (bit % 8)) & 1;
+    }
+    if (ones == 0 && hostBits > spareBits) {
+      String remedy = "list each address, or write " + ip + " for this one alone";
+      faults.add(node, path, node.what() + " is a network, and may mean a range", remedy);
+      return false;
+    }
+    if (ones == hostBits && hostBits > 1 && !ip.isIpv6()) {
+      refused(node, path, "the broadcast address of its network");
+      return false;
+    }
+    return true;
+  }
+
+  private void explain(YamlNode node, String path, String text) {
+    for (Hint hint : HINTS) {
+      if (text.length() <= MAX_LENGTH && hint.form.matcher(text).matches()) {
+        faults.add(node, path, node.what() + " " + hint.problem, hint.remedy);
+        return;
+      }
+    }
+    faults.add(node, path, node.what() + " is no IP address", "give " + WANTED);
   }
 
   private @Nullable ServiceIp unicast(ServiceIp ip, YamlNode node, String path) {

@@ -2,47 +2,76 @@ package dev.starling.speaker.config;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a speaker's YAML file. Never throws, whatever the file holds. */
 public final class ConfigFile {
   private ConfigFile() {}
 
   /**
+   * A file's result, and what is known of its key file even if other settings have faults.
+   *
+   * @param keyFile as the file spells it; null if the file names none that is usable
+   * @param kubernetes whether the file has that section, so that its key file is a Secret
+   */
+  @ApiStatus.Internal
+  public record Reading(ConfigResult result, @Nullable String keyFile, boolean kubernetes) {}
+
+  /**
    * The settings of a file, or all of its faults.
    *
-   * @param content the bytes of the file: UTF-8, at most {@link Settings#MAX_FILE_BYTES}
+   * @param content the bytes of the file: UTF-8, UTF-16 or UTF-32, at most {@link
+   *     Settings#MAX_FILE_BYTES}
    * @param host what holds where the file says nothing
    */
   public static ConfigResult parse(byte[] content, Surroundings host) {
-    if (content.length > Settings.MAX_FILE_BYTES) {
-      String problem = content.length + " bytes";
-      return bad(problem, "at most " + Settings.MAX_FILE_BYTES + " bytes");
-    }
-    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-    try {
-      return parse(decoder.decode(ByteBuffer.wrap(content)).toString(), host);
-    } catch (CharacterCodingException e) {
-      return bad("not UTF-8", "save the file as UTF-8");
-    }
+    return read(content, host).result();
   }
 
   /** As {@link #parse(byte[], Surroundings)}, of decoded text. */
   public static ConfigResult parse(String content, Surroundings host) {
-    if (content.length() > Settings.MAX_FILE_BYTES) {
-      return bad("too long", "at most " + Settings.MAX_FILE_BYTES + " bytes");
-    }
-    Faults faults = new Faults();
-    YamlNode root = YamlTree.parse(content, faults);
-    if (faults.count() > 0) {
-      return new ConfigResult.Bad(faults.inOrder());
-    }
-    return new ConfigReader(faults, host).read(root);
+    return read(content, false, host).result();
   }
 
-  private static ConfigResult bad(String problem, String remedy) {
-    return new ConfigResult.Bad(List.of(new Fault(1, 1, "", problem, remedy)));
+  /** As {@link #parse(byte[], Surroundings)}, for a caller that also checks the key file. */
+  @ApiStatus.Internal
+  public static Reading read(byte[] content, Surroundings host) {
+    if (content.length > Settings.MAX_FILE_BYTES) {
+      return tooLong();
+    }
+    return read(Encodings.decode(content), !isValid(content), host);
+  }
+
+  private static Reading read(String content, boolean damaged, Surroundings host) {
+    if (content.length() > Settings.MAX_FILE_BYTES) {
+      return tooLong();
+    }
+    Faults faults = new Faults();
+    YamlNode root = YamlTree.parse(content, damaged, faults);
+    Reading reading =
+        root == null ? bad(faults.inOrder()) : new ConfigReader(faults, host).read(root);
+    Fault other =
+        reading.result() instanceof ConfigResult.Bad ? Mistakes.otherFormat(content) : null;
+    return other == null ? reading : bad(List.of(other));
+  }
+
+  private static boolean isValid(byte[] content) {
+    try {
+      var _ = Encodings.of(content).newDecoder().decode(ByteBuffer.wrap(content));
+      return true;
+    } catch (CharacterCodingException e) {
+      return false;
+    }
+  }
+
+  private static Reading tooLong() {
+    String remedy = "at most " + Settings.MAX_FILE_BYTES + " bytes";
+    return bad(List.of(new Fault(1, 1, "", "too long", remedy)));
+  }
+
+  private static Reading bad(List<Fault> faults) {
+    return new Reading(new ConfigResult.Bad(faults), null, false);
   }
 }

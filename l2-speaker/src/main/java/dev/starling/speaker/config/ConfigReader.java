@@ -5,7 +5,6 @@ import dev.starling.speaker.config.SpeakerConfig.Detection;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
-import dev.starling.speaker.config.YamlNode.Entries;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -32,23 +31,27 @@ final class ConfigReader {
     this.host = host;
   }
 
-  /** The settings, or the faults; {@code root} is null for an empty file. */
-  ConfigResult read(@Nullable YamlNode root) {
-    YamlNode top = root == null ? new Entries(1, 1, List.of(), 1) : root;
-    Section file = new Section(top, "", "", faults);
+  /** The settings, or the faults. */
+  ConfigFile.Reading read(YamlNode root) {
+    Section file = new Section(root, "", "", faults);
     if (!file.readable()) {
-      return bad();
+      return new ConfigFile.Reading(bad(), null, false);
     }
+    String keyFile = text(file, Settings.KEY_FILE);
+    boolean byFile = file.section(Settings.KUBERNETES) == null;
+    ConfigResult result = settings(file, keyFile, byFile);
+    return new ConfigFile.Reading(result, keyFile.isEmpty() ? null : keyFile, !byFile);
+  }
+
+  private ConfigResult settings(Section file, String keyFile, boolean byFile) {
     String node = node(file);
-    InetAddress bind = bind(file);
+    InetAddress bind = bind(file, node);
     int port = integer(file, Settings.PORT);
     String cluster = name(file, Settings.CLUSTER);
     boolean oneNodeCluster = flag(file, Settings.ONE_NODE_CLUSTER);
     KubernetesConfig kubernetes = new KubernetesReader(faults, host.namespace()).read(file);
-    boolean byFile = file.section(Settings.KUBERNETES) == null;
     PeersReader peersReader = new PeersReader(faults, new PeersReader.Self(node, bind, port));
     List<Peer> peers = byFile ? peersReader.read(file, oneNodeCluster) : List.of();
-    String keyFile = text(file, Settings.KEY_FILE);
     Map<InetAddress, String> hosts = byFile ? hosts(bind, peers) : Map.of();
     List<Service> services =
         byFile ? new ServicesReader(faults, peersReader.knownNodes(), hosts).read(file) : List.of();
@@ -93,30 +96,39 @@ final class ConfigReader {
     if (value != null) {
       return name(file, Settings.NODE);
     }
-    Values ofHost = new Values(new Faults());
     YamlNode given = new YamlNode.Scalar(1, 1, host.node(), false);
-    if (ofHost.name(given, "", Settings.NODE.max()) == null) {
-      String problem = "is missing, and the host name " + given.what() + " cannot stand for it";
+    Faults ofHost = new Faults();
+    String name = new Values(ofHost).name(given, "", Settings.NODE.max());
+    if (name == null) {
+      String why = ofHost.inOrder().getFirst().problem();
+      String problem = "is missing, and STARLING_NODE or the host name " + why;
       faults.add(file.node(), file.pathOf(Settings.NODE), problem, "give a name");
     }
-    return host.node();
+    return Objects.requireNonNullElse(name, "");
   }
 
-  private @Nullable InetAddress bind(Section file) {
+  private @Nullable InetAddress bind(Section file, String node) {
     YamlNode value = file.value(Settings.BIND);
     String path = file.pathOf(Settings.BIND);
     if (value != null) {
       return addresses.ofSpeaker(value, path);
     }
     String text = host.bind();
-    YamlNode given = new YamlNode.Scalar(1, 1, text == null ? "" : text, false);
-    InetAddress bind = text == null ? null : new Addresses(new Faults()).ofSpeaker(given, path);
+    String remedy = "give the address that the others reach this node at";
+    if (text == null) {
+      InetAddress listed = PeersReader.addressOf(node, file);
+      if (listed == null) {
+        String entry = ", or an entry of peers with the name " + Faults.shown(node);
+        boolean hasPeers = !node.isEmpty() && file.value(Settings.PEERS) != null;
+        faults.add(file.node(), path, "is missing", hasPeers ? remedy + entry : remedy);
+      }
+      return listed;
+    }
+    YamlNode given = new YamlNode.Scalar(1, 1, text, false);
+    InetAddress bind = new Addresses(new Faults()).ofSpeaker(given, path);
     if (bind == null) {
-      String problem =
-          text == null
-              ? "is missing"
-              : "is missing, and STARLING_BIND " + given.what() + " cannot stand for it";
-      faults.add(file.node(), path, problem, "give the address that the others reach this node at");
+      String problem = "is missing, and STARLING_BIND " + given.what() + " cannot stand for it";
+      faults.add(file.node(), path, problem, remedy);
     }
     return bind;
   }
@@ -222,9 +234,7 @@ final class ConfigReader {
   }
 
   private Section subsection(Section file, String key) {
-    YamlNode value = file.section(key);
-    YamlNode node = value == null ? new Entries(1, 1, List.of(), 1) : value;
-    return new Section(node, key + ".", key + ".", faults);
+    return new Section(Section.orEmpty(file.section(key)), key + ".", key + ".", faults);
   }
 
   private String name(Section section, Setting setting) {

@@ -1,13 +1,17 @@
 package dev.starling.speaker.config;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The way that durations are written in the file. */
+/** Durations as Go, systemd, ISO 8601 and people write them: 200ms, 0.2 s, 1m30s, PT1S. */
 final class Durations {
-  private static final Pattern FORM = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
+  private static final Pattern PART =
+      Pattern.compile(" *(?=\\.?[0-9])([0-9]{0,9})(?:\\.([0-9]{1,9}))? *([a-zA-Zµμ]+)");
+  private static final Pattern ISO =
+      Pattern.compile("P([0-9.]+D)?(T(?=.)([0-9.]+H)?([0-9.]+M)?([0-9.]+S)?)?");
   private static final long SECOND_MILLIS = 1_000;
   private static final long MINUTE_MILLIS = 60_000;
   private static final long HOUR_MILLIS = 3_600_000;
@@ -16,16 +20,44 @@ final class Durations {
 
   /** The duration that {@code text} spells, or null if it spells none. */
   static @Nullable Duration parse(String text) {
-    Matcher form = FORM.matcher(text);
-    if (!form.matches()) {
-      return null;
+    String parts =
+        ISO.matcher(text).matches()
+            ? text.substring(1).replace("T", "").toLowerCase(Locale.ROOT)
+            : text;
+    Matcher part = PART.matcher(parts);
+    Duration sum = Duration.ZERO;
+    Duration previous = null;
+    for (int at = 0; at < parts.length(); at = part.end()) {
+      Duration unit = part.region(at, parts.length()).lookingAt() ? unit(part.group(3)) : null;
+      if (unit == null || (previous != null && unit.compareTo(previous) >= 0)) {
+        return null;
+      }
+      String fraction = part.group(2) == null ? "" : part.group(2);
+      long count = Long.parseLong("0" + part.group(1) + fraction);
+      sum = sum.plus(times(unit, count, Math.powExact(10L, fraction.length())));
+      previous = unit;
     }
-    long count = Long.parseLong(form.group(1));
-    return switch (form.group(2)) {
-      case "ms" -> Duration.ofMillis(count);
-      case "s" -> Duration.ofSeconds(count);
-      case "m" -> Duration.ofMinutes(count);
-      default -> Duration.ofHours(count);
+    return previous == null ? null : sum;
+  }
+
+  /** {@code unit * count / scale}, in two parts so that no product overflows. */
+  private static Duration times(Duration unit, long count, long scale) {
+    return unit.multipliedBy(count / scale).plus(unit.multipliedBy(count % scale).dividedBy(scale));
+  }
+
+  private static @Nullable Duration unit(String word) {
+    if (word.equals("M")) {
+      return null; // A month in systemd, a minute elsewhere.
+    }
+    return switch (word.toLowerCase(Locale.ROOT)) {
+      case "us", "µs", "μs", "usec" -> Duration.ofNanos(1_000);
+      case "ms", "msec", "msecs", "millis", "millisecond", "milliseconds" -> Duration.ofMillis(1);
+      case "s", "sec", "secs", "second", "seconds" -> Duration.ofSeconds(1);
+      case "m", "min", "mins", "minute", "minutes" -> Duration.ofMinutes(1);
+      case "h", "hr", "hrs", "hour", "hours" -> Duration.ofHours(1);
+      case "d", "day", "days" -> Duration.ofDays(1);
+      case "w", "week", "weeks" -> Duration.ofDays(7);
+      default -> null;
     };
   }
 

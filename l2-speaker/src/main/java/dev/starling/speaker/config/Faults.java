@@ -3,6 +3,7 @@ package dev.starling.speaker.config;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
 /** Collects what is wrong with one file. */
 final class Faults {
@@ -55,7 +56,16 @@ final class Faults {
     return visible.append(text.codePointCount(0, text.length()) > max ? "…" : "").toString();
   }
 
-  private static boolean unseen(int c) {
+  /** The name of a space or an invisible character. */
+  static String nameOf(int c) {
+    return switch (c) {
+      case ' ' -> "a space";
+      case 0xa0 -> "a no-break space (U+00A0)";
+      default -> String.format(Locale.ROOT, "the invisible character U+%04X", c);
+    };
+  }
+
+  static boolean unseen(int c) {
     return switch (Character.getType(c)) {
       case Character.CONTROL,
           Character.FORMAT,

@@ -3,7 +3,6 @@ package dev.starling.speaker.config;
 import dev.starling.speaker.config.KubernetesConfig.NodeStates;
 import dev.starling.speaker.config.KubernetesConfig.Pool;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
-import dev.starling.speaker.config.YamlNode.Entries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,16 +38,13 @@ final class KubernetesReader {
     }
     for (Setting setting : List.of(Settings.PEERS, Settings.SERVICES, Settings.ONE_NODE_CLUSTER)) {
       YamlNode given = file.section(setting.name());
-      if (given != null) {
+      if (given != null && !given.isEmpty() && !isFalse(given, setting)) {
         String remedy = "remove it, or the section " + Settings.KUBERNETES;
         faults.add(given, file.pathOf(setting), "comes from Kubernetes", remedy);
       }
     }
-    boolean empty = value instanceof YamlNode.Scalar scalar && scalar.isNothing();
-    YamlNode node =
-        empty ? new Entries(value.line(), value.column(), List.of(), value.line()) : value;
     String prefix = Settings.KUBERNETES + ".";
-    Section section = new Section(node, prefix, prefix, faults);
+    Section section = new Section(Section.orEmpty(value), prefix, prefix, faults);
     String own = namespace(section);
     String metallb = optional(section, KubernetesSettings.METALLB_NAMESPACE);
     NodeStates states =
@@ -74,6 +70,11 @@ final class KubernetesReader {
         autoRotate(section));
   }
 
+  private static boolean isFalse(YamlNode given, Setting setting) {
+    return setting.kind() == Setting.Kind.FLAG
+        && Boolean.FALSE.equals(new Values(new Faults()).flag(given, ""));
+  }
+
   private String namespace(Section section) {
     String given = optional(section, KubernetesSettings.NAMESPACE);
     if (given != null) {
@@ -82,7 +83,7 @@ final class KubernetesReader {
     if (namespace != null && namespace.matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")) {
       return namespace;
     }
-    if (section.value(KubernetesSettings.NAMESPACE) == null) {
+    if (given(section, KubernetesSettings.NAMESPACE) == null) {
       faults.add(
           section.node(),
           section.pathOf(KubernetesSettings.NAMESPACE),
@@ -92,11 +93,18 @@ final class KubernetesReader {
     return "";
   }
 
-  /* An empty text says that there is none, and so needs no other spelling of "nothing". */
+  /* An empty text says that there is none. A null could mean that too, or the default. */
   private String secret(Section section) {
-    YamlNode node = section.value(KubernetesSettings.SECRET);
-    boolean none = node instanceof YamlNode.Scalar scalar && scalar.text().isEmpty();
-    return none ? "" : withDefault(section, KubernetesSettings.SECRET);
+    Setting setting = KubernetesSettings.SECRET;
+    YamlNode node = section.section(setting.name());
+    if (node instanceof YamlNode.Scalar scalar && scalar.text().isEmpty()) {
+      return "";
+    }
+    if (node != null && node.isNothing()) {
+      String remedy = "write \"\" for no Secret, or leave the key out for " + setting.defaultText();
+      faults.add(node, section.pathOf(setting), "is null", remedy);
+    }
+    return withDefault(section, setting);
   }
 
   private List<String> excluded(Section section) {
@@ -109,7 +117,7 @@ final class KubernetesReader {
     List<YamlNode> items = values.items(node, path, KubernetesSettings.EXCLUDE_INTERFACES);
     for (int i = 0; i < items.size(); i++) {
       String at = path + "[" + i + "]";
-      String text = values.text(items.get(i), at, "a regular expression", 256);
+      String text = values.regex(items.get(i), at, 256);
       if (text != null && compiles(text)) {
         patterns.add(text);
       } else if (text != null) {
@@ -131,7 +139,7 @@ final class KubernetesReader {
 
   private List<Pool> pools(Section section) {
     YamlNode node = section.value(KubernetesSettings.POOLS);
-    if (node == null) {
+    if (node == null || node.isEmpty()) {
       return List.of();
     }
     String path = section.pathOf(KubernetesSettings.POOLS);
@@ -161,7 +169,7 @@ final class KubernetesReader {
 
   private List<String> list(Section pool, Setting setting, boolean links) {
     YamlNode node = pool.value(setting);
-    if (node == null) {
+    if (node == null || (links && node.isEmpty())) {
       return List.of();
     }
     List<String> texts = new ArrayList<>();
@@ -187,13 +195,21 @@ final class KubernetesReader {
   }
 
   private @Nullable Duration autoRotate(Section section) {
-    YamlNode node = section.value(KubernetesSettings.AUTO_ROTATE);
+    YamlNode node = given(section, KubernetesSettings.AUTO_ROTATE);
     String path = section.pathOf(KubernetesSettings.AUTO_ROTATE);
     return node == null ? null : values.duration(node, path, KubernetesSettings.AUTO_ROTATE);
   }
 
-  private @Nullable String optional(Section section, Setting setting) {
+  /** Helm charts write "" for a setting that is off. */
+  private static @Nullable YamlNode given(Section section, Setting setting) {
     YamlNode node = section.value(setting);
+    boolean off =
+        node instanceof YamlNode.Scalar scalar && !scalar.plain() && scalar.text().isEmpty();
+    return off && !setting.required() && setting.defaultText() == null ? null : node;
+  }
+
+  private @Nullable String optional(Section section, Setting setting) {
+    YamlNode node = given(section, setting);
     return node == null
         ? null
         : values.text(node, section.pathOf(setting), "a text", setting.max());

@@ -2,16 +2,18 @@ package dev.starling.speaker.config;
 
 import java.util.Collection;
 import java.util.Locale;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Guesses which word was meant. */
-final class Nearest {
+@ApiStatus.Internal
+public final class Nearest {
   private static final int MAX_LENGTH = 64;
 
   private Nearest() {}
 
   /** The word of {@code known} that {@code typed} is a slip of, or null if none is near. */
-  static @Nullable String to(String typed, Collection<String> known) {
+  public static @Nullable String to(String typed, Collection<String> known) {
     if (typed.length() > MAX_LENGTH) {
       return null;
     }

@@ -1,7 +1,7 @@
 package dev.starling.speaker.config;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
-import dev.starling.speaker.config.YamlNode.Items;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the list of the other speakers. */
+/** Reads the list of speakers, and skips this node's own entry: one list serves all hosts. */
 final class PeersReader {
   private final Faults faults;
   private final Values values;
@@ -23,7 +23,7 @@ final class PeersReader {
   private final SortedSet<String> nodes = new TreeSet<>();
   private boolean complete = true;
 
-  /** This node; {@code bind} is null where the file gives none that is good. */
+  /** This node; {@code node} is empty and {@code bind} null where the file has no good one. */
   record Self(String node, @Nullable InetAddress bind, int port) {}
 
   PeersReader(Faults faults, Self self) {
@@ -33,30 +33,56 @@ final class PeersReader {
     this.self = self;
   }
 
-  /** The peers that are good; the rest is told. */
+  /** The address in the first entry of that name, or null. Notes no fault: {@link #read} does. */
+  static @Nullable InetAddress addressOf(String node, Section file) {
+    Faults ignored = new Faults();
+    PeersReader reader = new PeersReader(ignored, new Self(node, null, 0));
+    for (YamlNode item : reader.entries(file)) {
+      Section section = new Section(item, "peers[].", "", ignored);
+      if (node.equals(reader.name(section))) {
+        return reader.address(section);
+      }
+    }
+    return null;
+  }
+
+  /** The other speakers whose entries are good; the rest is told. */
   List<Peer> read(Section file, boolean oneNodeCluster) {
     YamlNode value = file.value(Settings.PEERS);
     String path = file.pathOf(Settings.PEERS);
     nodes.add(self.node);
-    if (value == null || (value instanceof Items list && list.items().isEmpty())) {
+    if (value == null || value.isEmpty()) {
+      YamlNode key = file.section(Settings.PEERS.name());
       if (!oneNodeCluster) {
-        noneGiven(value == null ? file.node() : value, path, value == null);
+        noneGiven(
+            key == null ? file.node() : key, path, key == null ? "is missing" : "is an empty list");
       }
       return List.of();
     }
-    if (oneNodeCluster) {
-      faults.add(value, path, "names peers in a one-node cluster", "remove one of the two keys");
-    }
-    List<YamlNode> items = values.items(value, path, Settings.PEERS);
+    int before = faults.count();
+    List<YamlNode> items = entries(file);
     List<Peer> peers = new ArrayList<>();
-    complete = !items.isEmpty();
+    complete = !items.isEmpty() && !self.node.isEmpty();
     for (int i = 0; i < items.size(); i++) {
       Peer peer = peer(items.get(i), path + "[" + i + "].");
       if (peer != null) {
         peers.add(peer);
       }
     }
+    if (oneNodeCluster && !peers.isEmpty()) {
+      faults.add(value, path, "names peers in a one-node cluster", "remove one of the two keys");
+    } else if (!oneNodeCluster && peers.isEmpty() && faults.count() == before) {
+      noneGiven(value, path, "names only this node");
+    } else if (peers.size() > Settings.PEERS.max()) {
+      faults.add(value, path, peers.size() + " elements", "at most " + Settings.PEERS.max());
+    }
     return peers;
+  }
+
+  private List<YamlNode> entries(Section file) {
+    YamlNode value = file.value(Settings.PEERS);
+    String path = file.pathOf(Settings.PEERS);
+    return value == null ? List.of() : values.items(value, path, Settings.PEERS, 1);
   }
 
   /** This node and its peers, or null where the list has faults and so does not tell. */
@@ -64,12 +90,12 @@ final class PeersReader {
     return complete ? nodes : null;
   }
 
-  private void noneGiven(YamlNode at, String path, boolean missing) {
+  private void noneGiven(YamlNode at, String path, String problem) {
     complete = false;
     faults.add(
         at,
         path,
-        missing ? "is missing" : "is an empty list",
+        problem,
         "name the other speakers, or say oneNodeCluster: true if there are none: a speaker that"
             + " takes a lost list for being alone would claim every IP");
   }
@@ -90,8 +116,32 @@ final class PeersReader {
       return null;
     }
     InetSocketAddress where = new InetSocketAddress(address, port);
-    unique(section, where);
+    if (name.equals(self.node)) {
+      checkOwnEntry(section, where);
+      return null;
+    }
+    unique(section, name, where);
     return new Peer(name, where);
+  }
+
+  /** Hosts that share the list send to this entry, so it must be where this node listens. */
+  private void checkOwnEntry(Section section, InetSocketAddress where) {
+    YamlNode address = section.value(Settings.PEER_ADDRESS);
+    YamlNode port = section.value(Settings.PEER_PORT);
+    String own = "this node, " + Faults.shown(self.node) + ", ";
+    if (address != null && self.bind != null && !where.getAddress().equals(self.bind)) {
+      faults.add(
+          address,
+          section.pathOf(Settings.PEER_ADDRESS),
+          own + "is listed at " + address.what() + ", but bind is " + new ServiceIp(self.bind),
+          "make the two equal, or correct node if this file is from another host");
+    } else if (port != null && where.getPort() != self.port) {
+      faults.add(
+          port,
+          section.pathOf(Settings.PEER_PORT),
+          own + "is listed with port " + where.getPort() + ", but listens on " + self.port,
+          "give the setting port the same number");
+    }
   }
 
   private @Nullable String name(Section section) {
@@ -103,9 +153,7 @@ final class PeersReader {
     }
     nodes.add(name);
     Integer first = lineByName.putIfAbsent(name, node.line());
-    if (name.equals(self.node)) {
-      faults.add(node, path, node.what() + " is this node itself", "list only the others");
-    } else if (first != null) {
+    if (first != null) {
       faults.add(
           node, path, node.what() + " is given twice", "keep one of them (line " + first + ")");
     }
@@ -129,15 +177,25 @@ final class PeersReader {
     return address;
   }
 
-  private void unique(Section section, InetSocketAddress where) {
+  private void unique(Section section, String name, InetSocketAddress where) {
     YamlNode node = section.value(Settings.PEER_ADDRESS);
     String path = section.pathOf(Settings.PEER_ADDRESS);
     if (node == null) {
       return;
     }
     Integer first = lineByAddress.putIfAbsent(where, node.line());
-    if (where.getAddress().equals(self.bind) && where.getPort() == self.port) {
-      faults.add(node, path, node.what() + " is this node itself", "list only the others");
+    if (where.getAddress().equals(self.bind)
+        && where.getPort() == self.port
+        && !self.node.isEmpty()) {
+      faults.add(
+          node,
+          path,
+          node.what()
+              + " is this node's bind, but this node is "
+              + Faults.shown(self.node)
+              + ", not "
+              + Faults.shown(name),
+          "give node the name of this entry, or correct the address");
     } else if (first != null) {
       faults.add(
           node, path, node.what() + " is given twice", "keep one of them (line " + first + ")");

@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.Mistakes.Cause;
 import dev.starling.speaker.config.YamlNode.Entries;
 import dev.starling.speaker.config.YamlNode.Entry;
 import dev.starling.speaker.config.YamlNode.Scalar;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of one section of the file, with those that are unknown or repeated told as faults. */
 final class Section {
+  private static final List<String> SECTIONS = List.of("detection", "http", Settings.KUBERNETES);
+
   private final YamlNode node;
   private final String path;
   private final Faults faults;
@@ -29,11 +32,13 @@ final class Section {
     if (!(node instanceof Entries entries)) {
       String name = path.isEmpty() ? "" : path.substring(0, path.length() - 1);
       String keys = String.join(", ", known(prefix));
-      faults.add(node, name, "is " + node.what(), "give a section with the keys " + keys);
+      if (!isExplained(node, name)) {
+        faults.add(node, name, "is " + node.what(), "give a section with the keys " + keys);
+      }
       return;
     }
     List<String> known = known(prefix);
-    for (Entry entry : entries.entries()) {
+    for (Entry entry : prefix.isEmpty() ? topLevel(entries) : entries.entries()) {
       String key = entry.key().text();
       if (!known.contains(key)) {
         unknown(entry.key(), known);
@@ -43,6 +48,53 @@ final class Section {
         faults.add(entry.key(), path + key, "is given twice", "keep one of them" + where);
       }
     }
+  }
+
+  /**
+   * The entries of the whole file, with each dotted key such as {@code http.port} moved into its
+   * section, and without the keys that only hold anchors: {@code x-name}, as in Docker Compose.
+   */
+  private static List<Entry> topLevel(Entries file) {
+    List<Entry> entries = new ArrayList<>();
+    Map<String, List<Entry>> dotted = new TreeMap<>();
+    for (Entry entry : file.entries()) {
+      Scalar key = entry.key();
+      int dot = key.text().indexOf('.');
+      String head = key.text().substring(0, Math.max(0, dot));
+      if (SECTIONS.contains(head)) {
+        Scalar rest = new Scalar(key.line(), key.column(), key.text().substring(dot + 1), true);
+        dotted.computeIfAbsent(head, _ -> new ArrayList<>()).add(new Entry(rest, entry.value()));
+      } else if (!key.text().startsWith("x-")) {
+        entries.add(entry);
+      }
+    }
+    dotted.forEach((head, members) -> addTo(head, members, entries));
+    return entries;
+  }
+
+  private static void addTo(String head, List<Entry> members, List<Entry> file) {
+    Scalar first = members.getFirst().key();
+    Scalar key = new Scalar(first.line(), first.column(), head, true);
+    List<Entry> all = new ArrayList<>();
+    for (int i = 0; i < file.size(); i++) {
+      YamlNode value = file.get(i).value();
+      if (file.get(i).key().text().equals(head)
+          && (value instanceof Entries || value.isNothing())) {
+        all.addAll(value instanceof Entries section ? section.entries() : List.of());
+        key = file.remove(i).key();
+        break;
+      }
+    }
+    all.addAll(members);
+    file.add(new Entry(key, new Entries(key.line(), key.column(), all, 1)));
+  }
+
+  /** A section from a value that may be missing or null, which both mean one without keys. */
+  static YamlNode orEmpty(@Nullable YamlNode value) {
+    if (value == null) {
+      return new Entries(1, 1, List.of(), 1);
+    }
+    return value.isNothing() ? new Entries(value.line(), value.column(), List.of(), 1) : value;
   }
 
   /** The node of the section. */
@@ -68,7 +120,21 @@ final class Section {
       String remedy = "give it (" + form + "): " + firstSentence(setting.doc());
       faults.add(node, pathOf(setting), "is missing", remedy);
     }
-    return value;
+    return value == null || isUnset(value, setting) ? null : value;
+  }
+
+  /**
+   * Whether a value asks for the default: {@code null}, {@code ~}, or no elements under the key of
+   * a list. A bare key of a single value does not: an unset template variable leaves that behind.
+   */
+  private static boolean isUnset(YamlNode value, Setting setting) {
+    if (setting.required()) {
+      return false;
+    }
+    return switch (setting.kind()) {
+      case NAMES, ADDRESSES, SECTIONS -> value.isNothing();
+      default -> value.isNothing() && value instanceof Scalar word && !word.text().isEmpty();
+    };
   }
 
   /** The value of a key that is a section of its own, or null. */
@@ -76,9 +142,28 @@ final class Section {
     return values.get(key);
   }
 
+  /** Notes a fault if text in the place of a key or a section shows a known mistake. */
+  private boolean isExplained(YamlNode found, String name) {
+    Cause cause = found instanceof Scalar scalar ? Mistakes.inLine(scalar.text()) : null;
+    if (cause != null) {
+      faults.add(found, name, found.what() + " has " + cause.what(), cause.remedy());
+    }
+    return cause != null;
+  }
+
   private void unknown(Scalar key, List<String> known) {
+    String name = path.isEmpty() ? "" : path.substring(0, path.length() - 1);
+    if (isExplained(key, name)) {
+      return;
+    }
     String shown = Faults.shown(key.text());
     String meant = Nearest.to(key.text(), known);
+    if (meant == null && path.isEmpty() && key.text().contains(".")) {
+      meant =
+          Nearest.to(
+              key.text(),
+              Settings.ALL.stream().map(Setting::key).filter(k -> !k.contains("[]")).toList());
+    }
     String remedy;
     if (meant != null) {
       remedy = "did you mean " + path + meant + "?";
@@ -94,11 +179,7 @@ final class Section {
               ? "did you mean " + elsewhere + "?"
               : "known here: " + String.join(", ", known);
     }
-    faults.add(
-        key,
-        path.isEmpty() ? "" : path.substring(0, path.length() - 1),
-        "unknown key " + shown,
-        remedy);
+    faults.add(key, name, "unknown key " + shown, remedy);
   }
 
   private static List<String> known(String prefix) {

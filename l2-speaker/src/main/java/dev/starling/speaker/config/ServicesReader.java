@@ -72,7 +72,7 @@ final class ServicesReader {
   private @Nullable String name(Section section) {
     YamlNode node = section.value(Settings.SERVICE_NAME);
     String path = section.pathOf(Settings.SERVICE_NAME);
-    String name = node == null ? null : values.name(node, path, Settings.SERVICE_NAME.max());
+    String name = node == null ? null : values.label(node, path, Settings.SERVICE_NAME.max());
     if (node != null && name != null) {
       Integer first = lineByName.putIfAbsent(name, node.line());
       if (first != null) {
@@ -110,7 +110,9 @@ final class ServicesReader {
     YamlNode node = section.value(Settings.SERVICE_INTERFACES);
     String path = section.pathOf(Settings.SERVICE_INTERFACES);
     List<YamlNode> items =
-        node == null ? List.of() : values.items(node, path, Settings.SERVICE_INTERFACES);
+        node == null || node.isEmpty()
+            ? List.of()
+            : values.items(node, path, Settings.SERVICE_INTERFACES);
     SortedSet<String> names = new TreeSet<>();
     for (int i = 0; i < items.size(); i++) {
       String name = values.linkName(items.get(i), path + "[" + i + "]");

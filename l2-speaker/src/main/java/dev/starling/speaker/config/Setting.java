@@ -27,7 +27,7 @@ public record Setting(
 
   /** The forms of a value. */
   public enum Kind {
-    /** Text without white space, that other speakers and people see. */
+    /** Text that other speakers and people see; only a service's may have spaces. */
     NAME("name"),
     /** Text. */
     TEXT("text"),
@@ -35,7 +35,7 @@ public record Setting(
     ADDRESS("address"),
     /** A whole number. */
     INTEGER("number"),
-    /** A whole number and one of the units ms, s, m, h. */
+    /** A number with a unit, such as 200ms or 0.2s. */
     DURATION("duration"),
     /** {@code true} or {@code false}. */
     FLAG("true or false"),

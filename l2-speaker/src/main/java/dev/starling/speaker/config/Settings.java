@@ -31,7 +31,7 @@ public final class Settings {
           "bind",
           Kind.ADDRESS,
           null,
-          "`STARLING_BIND` of the environment; required without it",
+          "`STARLING_BIND` of the environment, then the address of this node in `peers`",
           0,
           0,
           false,
@@ -51,8 +51,8 @@ public final class Settings {
           1,
           1_024,
           true,
-          "The other speakers, without this one. They are the ones that a start waits for, and a"
-              + " majority is counted against.");
+          "The speakers that a start waits for, and that a majority is counted against. A node skips"
+              + " its own entry, so one list serves all hosts.");
   static final Setting PEER_NAME =
       required("peers[].name", Kind.NAME, 1, 253, true).saying("The peer's `node`.");
   static final Setting PEER_ADDRESS =
@@ -81,7 +81,7 @@ public final class Settings {
           .saying("What the cluster answers for. The same on every node.");
   static final Setting SERVICE_NAME =
       required("services[].name", Kind.NAME, 1, 253, true)
-          .saying("Name of the service, for people.");
+          .saying("Name of the service, for people. It may have spaces.");
   static final Setting SERVICE_IPS =
       required("services[].ips", Kind.ADDRESSES, 1, MAX_IPS, true)
           .saying("Its IPs, of either family. At most 20000 in all services together.");

@@ -1,16 +1,32 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.Mistakes.Cause;
+import dev.starling.speaker.config.Setting.Kind;
+import dev.starling.speaker.config.YamlNode.Entries;
 import dev.starling.speaker.config.YamlNode.Items;
 import dev.starling.speaker.config.YamlNode.Scalar;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single values and lists. What returns null, or no element, has noted a fault. */
 final class Values {
   private static final int MAX_LINK_NAME = 15;
+  private static final Set<String> TRUE = Set.of("true", "yes", "on", "y", "1");
+  private static final Set<String> FALSE = Set.of("false", "no", "off", "n", "0");
+
+  /** Helm writes whole numbers as 4.0 at times. No leading zero: YAML 1.1 reads that as octal. */
+  private static final Pattern INTEGER =
+      Pattern.compile("([-+]?(?:0|[1-9][0-9_]*))(?:\\.0*)?|0x(\\p{XDigit}+)|0o([0-7]+)");
+
+  /** Quotes inside the value, as a template leaves them that quotes twice or prints Python 2. */
+  private static final Pattern QUOTED = Pattern.compile("u?'.*'|\".*\"");
 
   private final Faults faults;
 
@@ -18,11 +34,27 @@ final class Values {
     this.faults = faults;
   }
 
-  /** A name that other nodes and people see. */
+  /** A name that other nodes compare with theirs. */
   @Nullable String name(YamlNode node, String path, long maxBytes) {
-    String text = text(node, path, "a name", maxBytes);
+    String text = checked(node, word(node, path, "a name"), path, "a name", maxBytes);
     if (text != null && text.codePoints().anyMatch(Values::breaksAName)) {
-      faults.add(node, path, node.what() + " has white space or control characters", "use none");
+      int unseen = text.codePoints().filter(Values::breaksAName).findFirst().orElseThrow();
+      faults.add(node, path, node.what() + " has " + Faults.nameOf(unseen), "remove it");
+      return null;
+    }
+    if (text != null && QUOTED.matcher(text).matches()) {
+      faults.add(node, path, node.what() + " has quotes as part of the name", "remove them");
+      return null;
+    }
+    return text;
+  }
+
+  /** A name that only people read, so it may have spaces and any quotes. */
+  @Nullable String label(YamlNode node, String path, long maxBytes) {
+    String given = expanded(node, path, "a name");
+    String text = checked(node, given == null ? null : given.strip(), path, "a name", maxBytes);
+    if (text != null && text.codePoints().anyMatch(Faults::unseen)) {
+      faults.add(node, path, node.what() + " has control characters", "use none");
       return null;
     }
     return text;
@@ -45,11 +77,23 @@ final class Values {
 
   /** Any text without control characters. */
   @Nullable String text(YamlNode node, String path, String wanted, long maxBytes) {
-    Scalar scalar = scalar(node, path, wanted);
-    if (scalar == null) {
+    return checked(node, unquoted(node, path, wanted), path, wanted, maxBytes);
+  }
+
+  /** A regular expression, in which {@code $} and braces are no sign of a template. */
+  @Nullable String regex(YamlNode node, String path, long maxBytes) {
+    String wanted = "a regular expression";
+    if (node instanceof Scalar scalar && scalar.text().contains("{{")) {
+      return refuse(node, path, Mistakes.TEMPLATE);
+    }
+    return checked(node, scalar(node, path, wanted), path, wanted, maxBytes);
+  }
+
+  private @Nullable String checked(
+      YamlNode node, @Nullable String text, String path, String wanted, long maxBytes) {
+    if (text == null) {
       return null;
     }
-    String text = scalar.text();
     if (text.isEmpty()) {
       faults.add(node, path, "is empty", "give " + wanted);
     } else if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)
@@ -65,94 +109,207 @@ final class Values {
 
   @Nullable Integer integer(YamlNode node, String path, Setting setting) {
     String wanted = "a number from " + setting.limits();
-    Scalar scalar = scalar(node, path, wanted);
-    if (scalar == null) {
+    String text = word(node, path, wanted);
+    if (text == null) {
       return null;
     }
-    // Decimal digits only: 0x1f and 010 mean one thing to one YAML parser and another to the next.
-    if (!scalar.plain() || !scalar.text().matches("-?(0|[1-9][0-9]*)")) {
-      faults.add(node, path, node.what() + " is no whole number", "give " + wanted);
+    Matcher form = INTEGER.matcher(text);
+    if (!form.matches()) {
+      boolean octal = text.matches("0[0-9]+");
+      String problem = octal ? " has a leading zero, which may mean octal" : " is no whole number";
+      faults.add(node, path, node.what() + problem, "give " + wanted);
       return null;
     }
-    if (scalar.text().length() > 10
-        || Long.parseLong(scalar.text()) < setting.min()
-        || Long.parseLong(scalar.text()) > setting.max()) {
-      faults.add(node, path, scalar.text() + " is out of range", "give " + wanted);
+    long number = text.length() > 15 ? Long.MAX_VALUE : number(form);
+    if (number < setting.min() || number > setting.max()) {
+      faults.add(node, path, Faults.visible(text, 30) + " is out of range", "give " + wanted);
       return null;
     }
-    return Integer.valueOf(scalar.text());
+    return (int) number;
+  }
+
+  private static long number(Matcher form) {
+    if (form.group(1) != null) {
+      return Long.parseLong(form.group(1).replace("_", ""));
+    }
+    return form.group(2) != null
+        ? Long.parseLong(form.group(2), 16)
+        : Long.parseLong(form.group(3), 8);
   }
 
   @Nullable Duration duration(YamlNode node, String path, Setting setting) {
     String wanted =
         setting.limits() + ", such as " + Objects.requireNonNullElse(setting.defaultText(), "24h");
-    Scalar scalar = scalar(node, path, wanted);
-    if (scalar == null) {
+    String text = word(node, path, wanted);
+    if (text == null) {
       return null;
     }
-    Duration duration = Durations.parse(scalar.text());
+    Duration duration = Durations.parse(text.replaceAll("\\h", " "));
     if (duration == null) {
-      boolean bare = scalar.text().matches("[0-9]+");
-      String problem = bare ? " has no unit" : " is no duration";
-      faults.add(node, path, node.what() + problem, "give " + wanted + " (units: ms, s, m, h)");
-      return null;
+      String remedy = "give " + wanted + " (units: ms, s, m, h, d)";
+      faults.add(node, path, node.what() + whyNoDuration(text), remedy);
+    } else if (duration.toMillis() < setting.min() || duration.toMillis() > setting.max()) {
+      faults.add(node, path, Faults.visible(text, 30) + " is out of range", "give " + wanted);
+    } else if (duration.toNanosPart() % 1_000_000 != 0) {
+      faults.add(node, path, node.what() + " has a fraction of a millisecond", "round it");
+    } else {
+      return duration;
     }
-    if (duration.toMillis() < setting.min() || duration.toMillis() > setting.max()) {
-      faults.add(node, path, scalar.text() + " is out of range", "give " + wanted);
-      return null;
+    return null;
+  }
+
+  private static String whyNoDuration(String text) {
+    if (text.matches("[0-9.]+")) {
+      return " has no unit";
     }
-    return duration;
+    if (text.matches("[0-9]+,[0-9].*")) {
+      return " has a comma, which may mark decimals or thousands";
+    }
+    return text.matches("[0-9.]+ *M") ? " may mean minutes or months" : " is no duration";
   }
 
   @Nullable Boolean flag(YamlNode node, String path) {
-    Scalar scalar = scalar(node, path, "true or false");
-    if (scalar == null) {
+    String text = word(node, path, "true or false");
+    if (text == null) {
       return null;
     }
-    if (scalar.plain() && (scalar.text().equals("true") || scalar.text().equals("false"))) {
-      return Boolean.valueOf(scalar.text());
+    String word = text.toLowerCase(Locale.ROOT);
+    if (TRUE.contains(word) || FALSE.contains(word)) {
+      return TRUE.contains(word);
     }
-    faults.add(node, path, node.what() + " is no flag", "give true or false, without quotes");
+    faults.add(node, path, node.what() + " is no boolean", "give true or false");
     return null;
   }
 
   @Nullable String choice(YamlNode node, String path, List<String> words) {
     String wanted = String.join(" or ", words);
-    Scalar scalar = scalar(node, path, wanted);
-    if (scalar == null) {
+    String text = word(node, path, wanted);
+    if (text == null) {
       return null;
     }
-    if (words.contains(scalar.text())) {
-      return scalar.text();
+    String word = text.toLowerCase(Locale.ROOT);
+    if (words.contains(word)) {
+      return word;
     }
     faults.add(node, path, node.what() + " is unknown", "give " + wanted);
     return null;
   }
 
-  @Nullable Scalar scalar(YamlNode node, String path, String wanted) {
-    if (node instanceof Scalar scalar && !scalar.isNothing()) {
-      return scalar;
+  /** A value in which white space at either end, no-break spaces too, means nothing. */
+  @Nullable String word(YamlNode node, String path, String wanted) {
+    String text = unquoted(node, path, wanted);
+    return text == null ? null : trimmed(text);
+  }
+
+  private static String trimmed(String text) {
+    int start = 0;
+    int end = text.length();
+    while (start < end && isSpace(text.charAt(start))) {
+      start++;
     }
-    faults.add(node, path, "is " + node.what(), "give " + wanted);
+    while (end > start && isSpace(text.charAt(end - 1))) {
+      end--;
+    }
+    return text.substring(start, end);
+  }
+
+  private @Nullable String unquoted(YamlNode node, String path, String wanted) {
+    String text = expanded(node, path, wanted);
+    return text != null && Mistakes.hasTypographicQuotes(trimmed(text))
+        ? refuse(node, path, Mistakes.TYPOGRAPHIC_QUOTES)
+        : text;
+  }
+
+  private @Nullable String expanded(YamlNode node, String path, String wanted) {
+    String text = scalar(node, path, wanted);
+    return text != null && Mistakes.isTemplate(trimmed(text))
+        ? refuse(node, path, Mistakes.TEMPLATE)
+        : text;
+  }
+
+  /** The text, without the line break at the end of a block scalar. */
+  private @Nullable String scalar(YamlNode node, String path, String wanted) {
+    if (node instanceof Scalar scalar && !scalar.isNothing()) {
+      return scalar.text().endsWith("\n") ? scalar.text().stripTrailing() : scalar.text();
+    }
+    if (node instanceof Scalar scalar && scalar.text().isEmpty()) {
+      faults.add(node, path, "has no value, as after an unset template variable", "give " + wanted);
+    } else {
+      faults.add(node, path, "is " + node.what(), "give " + wanted);
+    }
+    return null;
+  }
+
+  private @Nullable String refuse(YamlNode node, String path, Cause cause) {
+    faults.add(node, path, node.what() + " has " + cause.what(), cause.remedy());
     return null;
   }
 
   /** The elements of a list whose length is within the limits; none after a fault. */
   List<YamlNode> items(YamlNode node, String path, Setting setting) {
-    if (!(node instanceof Items list)) {
-      faults.add(node, path, "is " + node.what(), "give a " + setting.kind().words());
+    return items(node, path, setting, 0);
+  }
+
+  /**
+   * As {@link #items(YamlNode, String, Setting)}.
+   *
+   * @param spare how many elements beyond the limit the caller may skip
+   */
+  List<YamlNode> items(YamlNode node, String path, Setting setting, int spare) {
+    List<YamlNode> items = elements(node, path, setting);
+    if (items == null) {
       return List.of();
     }
-    int size = list.items().size();
-    if (size < setting.min()) {
+    if (items.size() < setting.min()) {
       faults.add(node, path, "is an empty list", emptyRemedy(setting));
       return List.of();
     }
-    if (size > setting.max()) {
-      faults.add(node, path, size + " elements", "at most " + setting.max());
+    if (items.size() > setting.max() + spare) {
+      faults.add(node, path, items.size() + " elements", "at most " + setting.max());
       return List.of();
     }
-    return list.items();
+    return items;
+  }
+
+  /** One value stands for a list of one, and text with commas for a list of its parts. */
+  private @Nullable List<YamlNode> elements(YamlNode node, String path, Setting setting) {
+    boolean sections = setting.kind() == Kind.SECTIONS;
+    if (node instanceof Items list) {
+      return list.items();
+    }
+    if (node instanceof Entries section && sections) {
+      return section.entries().isEmpty() ? List.of() : List.of(node);
+    }
+    if (node instanceof Scalar scalar && !node.isNothing()) {
+      if (setting.equals(KubernetesSettings.EXCLUDE_INTERFACES)) {
+        return List.of(node);
+      }
+      if (expanded(node, path, "") == null) {
+        return null;
+      }
+      if (scalar.text().startsWith("[")) {
+        faults.add(node, path, node.what() + " is a list in quotes", "remove the outer quotes");
+        return null;
+      }
+      if (!sections) {
+        return parts(scalar, setting);
+      }
+    }
+    faults.add(node, path, "is " + node.what(), "give a " + setting.kind().words());
+    return null;
+  }
+
+  private static List<YamlNode> parts(Scalar scalar, Setting setting) {
+    // A range may have spaces around its hyphen, and "192.0.2.1 dev eth0" is one wrong address.
+    boolean spaces =
+        !setting.equals(KubernetesSettings.POOL_ADDRESSES)
+            && (setting.kind() == Kind.NAMES || !scalar.text().matches("(?s).* (-|dev) .*"));
+    return Pattern.compile(spaces ? "[,\\s]" : "[,\\n]")
+        .splitAsStream(scalar.text())
+        .filter(part -> !part.isBlank())
+        .limit(Settings.MAX_IPS + 1)
+        .<YamlNode>map(part -> new Scalar(scalar.line(), scalar.column(), part.strip(), false))
+        .toList();
   }
 
   private static String emptyRemedy(Setting setting) {
@@ -163,9 +320,10 @@ final class Values {
 
   /** A name is compared with what another file says: what nobody sees must not part the two. */
   private static boolean breaksAName(int c) {
-    return Character.isWhitespace(c)
-        || Character.isSpaceChar(c)
-        || Character.isISOControl(c)
-        || Character.getType(c) == Character.FORMAT;
+    return isSpace(c) || Character.isISOControl(c) || Character.getType(c) == Character.FORMAT;
+  }
+
+  private static boolean isSpace(int c) {
+    return Character.isWhitespace(c) || Character.isSpaceChar(c);
   }
 }

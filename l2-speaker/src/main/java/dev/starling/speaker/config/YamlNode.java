@@ -9,21 +9,34 @@ sealed interface YamlNode {
 
   int column();
 
-  /** How many nodes it has, itself included, with each alias counted as often as it is used. */
+  /**
+   * How many nodes it has, with each alias counted as often as it is used, and long text as many.
+   */
   long weight();
 
   /** What a person would call it. */
   String what();
 
+  /** Whether it is YAML's null: a key without a value, {@code ~} or {@code null}. */
+  default boolean isNothing() {
+    return false;
+  }
+
+  /** Whether it is null or a list without elements. */
+  default boolean isEmpty() {
+    return isNothing() || (this instanceof Items list && list.items().isEmpty());
+  }
+
   /**
    * One value.
    *
-   * @param plain whether it stands without quotes, so that it may be a number, a flag or nothing
+   * @param plain whether it stands without quotes, so that it may be null or a merge key
    */
   record Scalar(int line, int column, String text, boolean plain) implements YamlNode {
     @Override
     public long weight() {
-      return 1;
+      // Text that is longer than any name may stand for a list, and each alias reads it again.
+      return text.length() <= 256 ? 1 : text.length() / 16;
     }
 
     @Override
@@ -31,8 +44,8 @@ sealed interface YamlNode {
       return isNothing() ? "nothing" : Faults.shown(text);
     }
 
-    /** Whether it is YAML's null. */
-    boolean isNothing() {
+    @Override
+    public boolean isNothing() {
       return plain
           && (text.isEmpty() || text.equals("~") || text.toLowerCase(Locale.ROOT).equals("null"));
     }

@@ -1,16 +1,19 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.Mistakes.Cause;
 import dev.starling.speaker.config.YamlNode.Entries;
 import dev.starling.speaker.config.YamlNode.Entry;
 import dev.starling.speaker.config.YamlNode.Items;
 import dev.starling.speaker.config.YamlNode.Scalar;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -39,11 +42,31 @@ final class YamlTree {
   private static final long MAX_NODES = 400_000;
   private static final int MAX_PROBLEM = 200;
   private static final String MEND = "mend the YAML; what else is wrong shows after that";
+  private static final String CORE = "tag:yaml.org,2002:";
+
+  /** Ansible writes !unsafe, and PyYAML the two of Python. */
+  private static final Set<String> TEXT_TAGS =
+      Set.of("!", CORE + "str", "!unsafe", CORE + "python/str", CORE + "python/unicode");
+
+  /** The setting decides the type of a value, so these add nothing. */
+  private static final Set<String> TYPE_TAGS =
+      Set.of(
+          CORE + "int",
+          CORE + "float",
+          CORE + "bool",
+          CORE + "null",
+          CORE + "merge",
+          CORE + "seq",
+          CORE + "map");
 
   private final Iterator<Event> events;
   private final Map<Anchor, YamlNode> anchors = new HashMap<>();
+  private final boolean damaged;
+  private final Faults faults;
 
-  private YamlTree(String text) {
+  private YamlTree(String text, boolean damaged, Faults faults) {
+    this.damaged = damaged;
+    this.faults = faults;
     LoadSettings settings =
         LoadSettings.builder()
             .setUseMarks(true)
@@ -55,15 +78,19 @@ final class YamlTree {
     this.events = new Parse(settings).parseString(text).iterator();
   }
 
-  /** The only document of {@code text}; null if there is none, or a fault was noted. */
-  static @Nullable YamlNode parse(String text, Faults faults) {
+  /**
+   * The only document of {@code text} that has content, or an empty section if none has. Null after
+   * a fault that leaves no tree.
+   *
+   * @param damaged whether U+FFFD in the text stands for bytes that could not be decoded
+   */
+  static @Nullable YamlNode parse(String text, boolean damaged, Faults faults) {
     try {
-      return new YamlTree(text).document();
+      return new YamlTree(text, damaged, faults).document();
     } catch (NotUsable e) {
       faults.add(e.fault);
     } catch (MarkedYamlEngineException e) {
-      Optional<Mark> mark = e.getProblemMark().or(e::getContextMark);
-      faults.add(fault(mark, "not YAML: " + e.getProblem(), MEND));
+      faults.add(syntaxFault(text, e));
     } catch (ReaderException e) {
       faults.add(strangeCharacter(text, e));
     } catch (YamlEngineException | NumberFormatException e) {
@@ -72,18 +99,26 @@ final class YamlTree {
     return null;
   }
 
-  private @Nullable YamlNode document() throws NotUsable {
+  private YamlNode document() throws NotUsable {
     YamlNode root = null;
+    Event start = null;
     while (events.hasNext()) {
       Event event = events.next();
-      if (event instanceof DocumentStartEvent && root != null) {
-        throw new NotUsable(event, "a second document starts", "keep one document in a file");
-      }
-      if (event instanceof NodeEvent) {
-        root = node(event, 1);
+      if (event instanceof DocumentStartEvent) {
+        start = event;
+      } else if (event instanceof NodeEvent) {
+        YamlNode node = node(event, 1);
+        if (node.isNothing()) {
+          continue;
+        }
+        if (root != null) {
+          Event at = start == null ? event : start;
+          throw new NotUsable(at, "a second document starts", "keep one document in a file");
+        }
+        root = node;
       }
     }
-    return root;
+    return root == null ? new Entries(1, 1, List.of(), 1) : root;
   }
 
   private YamlNode node(Event event, int depth) throws NotUsable {
@@ -110,13 +145,20 @@ final class YamlTree {
     return node;
   }
 
-  private static Scalar scalar(ScalarEvent event) throws NotUsable {
-    refuseTag(event, event.getTag());
-    return new Scalar(line(event), column(event), event.getValue(), event.isPlain());
+  private Scalar scalar(ScalarEvent event) {
+    checkTag(event, event.getTag());
+    String text = event.getValue();
+    // Comments may be in any 8-bit encoding; only a value has to be readable.
+    if (damaged && text.indexOf(Encodings.REPLACEMENT) >= 0) {
+      String problem = Faults.shown(text) + " is not UTF-8";
+      faults.add(fault(event.getStartMark(), problem, "save the file as UTF-8"));
+    }
+    boolean plain = event.getTag().map(TYPE_TAGS::contains).orElse(event.isPlain());
+    return new Scalar(line(event), column(event), text, plain);
   }
 
   private Items items(SequenceStartEvent start, int depth) throws NotUsable {
-    refuseTag(start, start.getTag());
+    checkTag(start, start.getTag());
     List<YamlNode> items = new ArrayList<>();
     long weight = 1;
     for (Event event = events.next(); !(event instanceof SequenceEndEvent); event = events.next()) {
@@ -127,20 +169,66 @@ final class YamlTree {
     return new Items(line(start), column(start), items, weight);
   }
 
-  private Entries entries(MappingStartEvent start, int depth) throws NotUsable {
-    refuseTag(start, start.getTag());
+  private YamlNode entries(MappingStartEvent start, int depth) throws NotUsable {
+    checkTag(start, start.getTag());
     List<Entry> entries = new ArrayList<>();
+    List<YamlNode> merged = new ArrayList<>();
     long weight = 1;
     for (Event event = events.next(); !(event instanceof MappingEndEvent); event = events.next()) {
-      if (!(node(event, depth + 1) instanceof Scalar key)) {
-        throw new NotUsable(event, "a key is not plain text", "put a value in a list instead");
-      }
+      YamlNode first = node(event, depth + 1);
       Event next = events.next();
       YamlNode value = node(next, depth + 1);
-      weight = weighed(weight + 1 + value.weight(), next);
-      entries.add(new Entry(key, value));
+      if (!(first instanceof Scalar key)) {
+        return placeholder(start, first, event);
+      }
+      weight = weighed(weight + key.weight() + value.weight(), next);
+      if (key.plain() && key.text().equals("<<")) {
+        merged.addAll(value instanceof Items list ? list.items() : List.of(value));
+      } else {
+        entries.add(new Entry(key, value));
+      }
     }
+    merge(merged, entries);
     return new Entries(line(start), column(start), entries, weight);
+  }
+
+  /**
+   * To YAML, an unquoted {@code {{ name }}} is a mapping whose only key is a mapping. As text it is
+   * refused by the setting that it stands for, together with the other faults of the file.
+   */
+  private Scalar placeholder(MappingStartEvent start, YamlNode key, Event at) throws NotUsable {
+    if (!(key instanceof Entries inner) || inner.entries().isEmpty() || !isFlow(at)) {
+      throw new NotUsable(at, "a key is not plain text", "put a value in a list instead");
+    }
+    if (!start.isFlow() || !(events.next() instanceof MappingEndEvent)) {
+      throw new NotUsable(at, "a key has " + Mistakes.TEMPLATE.what(), Mistakes.TEMPLATE.remedy());
+    }
+    String text = "{{ " + inner.entries().getFirst().key().text() + " }}";
+    return new Scalar(line(start), column(start), text, false);
+  }
+
+  private static boolean isFlow(Event event) {
+    return event instanceof MappingStartEvent start && start.isFlow();
+  }
+
+  /** YAML's merge key: the section's own keys win, then those of the earlier source. */
+  private void merge(List<YamlNode> sources, List<Entry> entries) {
+    if (sources.isEmpty()) {
+      return;
+    }
+    Set<String> taken = new HashSet<>();
+    entries.forEach(entry -> taken.add(entry.key().text()));
+    for (YamlNode source : sources) {
+      if (source instanceof Entries section) {
+        List<Entry> added =
+            section.entries().stream().filter(e -> !taken.contains(e.key().text())).toList();
+        added.forEach(entry -> taken.add(entry.key().text()));
+        entries.addAll(added);
+      } else if (!source.isNothing()) {
+        String remedy = "give the alias of a section, such as *defaults";
+        faults.add(source, "", "<< merges " + source.what(), remedy);
+      }
+    }
   }
 
   private static long weighed(long weight, Event at) throws NotUsable {
@@ -151,10 +239,28 @@ final class YamlTree {
     return weight;
   }
 
-  private static void refuseTag(Event event, Optional<String> tag) throws NotUsable {
-    if (tag.isPresent()) {
-      throw new NotUsable(event, "tag " + Faults.shown(tag.get()), "write the value without it");
+  /** Another tag, such as !vault or !include, asks for a value that only another tool knows. */
+  private void checkTag(Event event, Optional<String> tag) {
+    if (tag.isPresent() && !TEXT_TAGS.contains(tag.get()) && !TYPE_TAGS.contains(tag.get())) {
+      String problem = "unknown tag " + Faults.shown(tag.get().replace(CORE, "!!"));
+      faults.add(fault(event.getStartMark(), problem, "write the value itself, without a tag"));
     }
+  }
+
+  /** The parser's error; or its cause, where the line of the error or one before it shows that. */
+  private static Fault syntaxFault(String text, MarkedYamlEngineException e) {
+    Optional<Mark> mark = e.getProblemMark().or(e::getContextMark);
+    Fault fault = fault(mark, "not YAML: " + e.getProblem(), MEND);
+    // A line that is no "key: value" is read as text, and fails only on the next line.
+    for (int line = fault.line(); line >= Math.max(1, fault.line() - 1); line--) {
+      Cause cause = Mistakes.inLine(text.lines().skip(line - 1).findFirst().orElse(""));
+      if (cause != null) {
+        int column = line == fault.line() ? fault.column() : 1;
+        String problem = "the line has " + cause.what() + " (" + fault.problem() + ")";
+        return new Fault(line, column, "", problem, cause.remedy());
+      }
+    }
+    return fault;
   }
 
   private static Fault strangeCharacter(String text, ReaderException e) {

@@ -6,6 +6,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
 import dev.starling.speaker.config.SpeakerConfig.Service;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
@@ -49,6 +50,10 @@ final class ConfigCheck {
   private static void limits(SpeakerConfig config) {
     isName(config.node(), 253);
     isName(config.cluster(), 64);
+    assertThat(config.node() + " " + config.cluster()).doesNotContain("{{", "${");
+    assertThat(config.peers())
+        .noneMatch(
+            peer -> peer.address().equals(new InetSocketAddress(config.bind(), config.port())));
     isUnicast(config.bind());
     assertThat(config.port()).isBetween(1, 65_535);
     assertThat(config.http().getPort()).isBetween(1, 65_535);
@@ -75,7 +80,8 @@ final class ConfigCheck {
     }
     Set<Object> given = new HashSet<>();
     for (Service service : config.services()) {
-      isName(service.name(), 253);
+      assertThat(service.name().getBytes(StandardCharsets.UTF_8)).hasSizeBetween(1, 253);
+      assertThat(service.name().codePoints()).noneMatch(ConfigCheck::isUnseen);
       assertThat(given.add(service.name())).isTrue();
       assertThat(service.ips()).isNotEmpty().allMatch(given::add);
       service.ips().forEach(ip -> isUnicast(ip.address()));

@@ -65,7 +65,28 @@ class ConfigFileFuzzTest {
     "---\\x0a",
     "...\\x0a",
     "%YAML 1.2\\x0a",
-    "<<: "
+    "<<: ",
+    "<<: [*a, *b]",
+    "x-a: &a ",
+    "http.port: ",
+    "detection.timeout: ",
+    "kubernetes.",
+    "\\x09",
+    "\\x0d\\x0a",
+    "\\xef\\xbb\\xbf",
+    "\\xff\\xfe",
+    "\\xc2\\xa0",
+    "\\xe2\\x80\\x9c",
+    "{{ a }}",
+    "${A}",
+    "!!int ",
+    "!vault ",
+    "null",
+    "Yes",
+    "0x1f",
+    "/24",
+    "0.2s",
+    "PT1S"
   })
   @FuzzTest
   void anyBytesAreAConfigurationOrHaveFaults(byte[] bytes) {

@@ -147,15 +147,16 @@ class ConfigFileTest {
             fault ->
                 assertThat(fault.text("f"))
                     .isEqualTo(
-                        "f:1:1: node: is missing, and the host name \"my host\" cannot stand for"
-                            + " it; give a name"));
+                        "f:1:1: node: is missing, and STARLING_NODE or the host name \"my host\" has a"
+                            + " space; give a name"));
   }
 
   @Test
   void bytesThatAreNotUtf8AreTold() {
-    byte[] latin = "node: knoten-ä".getBytes(ISO_8859_1);
+    byte[] latin = ("node: knoten-ä\n" + LEAST).getBytes(ISO_8859_1);
     assertThat(faults(ConfigFile.parse(latin, Surroundings.named("host"))))
-        .containsExactly(new Fault(1, 1, "", "not UTF-8", "save the file as UTF-8"));
+        .containsExactly(
+            new Fault(1, 7, "", "\"knoten-\ufffd\" is not UTF-8", "save the file as UTF-8"));
     assertThat(ConfigFile.parse(FULL.getBytes(UTF_8), Surroundings.named("host")))
         .isInstanceOf(ConfigResult.Good.class);
   }
@@ -239,6 +240,27 @@ class ConfigFileTest {
       String file = part.repeat(Settings.MAX_FILE_BYTES / part.length());
       assertThat(faults(ConfigFile.parse(file, Surroundings.named("host")))).as(part).isNotEmpty();
     }
+  }
+
+  @Test
+  @Timeout(20)
+  void noValueOfTheLargestSizeTakesLong() {
+    for (String part : List.of("1", "1,", "a ", "1s", "$")) {
+      String value = "'" + part.repeat(Settings.MAX_FILE_BYTES / 4) + "'";
+      String file = LEAST + "witness: &v " + value + "\nsettle: *v\nport: *v\ncluster: *v\n";
+      assertThat(faults(ConfigFile.parse(file, Surroundings.named("host")))).as(part).isNotEmpty();
+    }
+  }
+
+  @Test
+  @Timeout(20)
+  void aLongValueCannotBeMultipliedByAliases() {
+    String ips = "10.0.0.9,".repeat(100_000);
+    String services = "- {name: s, ips: *v}\n".repeat(10_000);
+    String file = LEAST + "x-v: &v " + ips + "\nservices:\n" + services;
+    assertThat(faults(ConfigFile.parse(file, Surroundings.named("host"))))
+        .extracting(Fault::problem)
+        .containsExactly("too many values");
   }
 
   @Test

@@ -123,7 +123,7 @@ class KubernetesConfigTest {
       delimiter = '|',
       value = {
         "peers: [{name: n2, address: 192.0.2.2}] | peers: comes from Kubernetes",
-        "services: [] | services: comes from Kubernetes",
+        "services: [{name: a}] | services: comes from Kubernetes",
         "oneNodeCluster: true | oneNodeCluster: comes from Kubernetes",
       })
   void whatKubernetesSaysMayNotBeSaidHere(String line, String fault) {
@@ -136,11 +136,11 @@ class KubernetesConfigTest {
       value = {
         "{namespaces: a} | did you mean kubernetes.namespace?",
         "{excludeInterfaces: ['(']} | is no regular expression",
-        "{pools: []} | is an empty list",
+        "{secret: null} | is null",
         "{pools: [{name: a}]} | kubernetes.pools[0].addresses: is missing",
         "{pools: [{name: a, addresses: [x]}, {name: a, addresses: [x]}]} | is given twice",
         "{autoRotate: 1m} | is out of range",
-        "{notReady: maybe} | is no flag",
+        "{notReady: maybe} | is no boolean",
         "[] | is a list",
       })
   void eachFaultIsToldWithItsPlace(String section, String fault) {

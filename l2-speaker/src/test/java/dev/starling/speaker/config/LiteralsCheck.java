@@ -2,14 +2,27 @@ package dev.starling.speaker.config;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the readers of durations, IPs and MAC addresses with plain readings of their rules. */
 final class LiteralsCheck {
+  private static final Map<String, Long> NANOS_BY_UNIT =
+      Map.of(
+          "[uµμ]s|usec", 1_000L,
+          "ms|msecs?|millis|milliseconds?", 1_000_000L,
+          "s|secs?|seconds?", 1_000_000_000L,
+          "m|mins?|minutes?", 60_000_000_000L,
+          "h|hrs?|hours?", 3_600_000_000_000L,
+          "d|days?", 86_400_000_000_000L,
+          "w|weeks?", 604_800_000_000_000L);
+
   private LiteralsCheck() {}
 
   /** Each reader takes what its rule takes, as the same value, and writes it so that it is read. */
@@ -22,26 +35,42 @@ final class LiteralsCheck {
   private static void duration(String text) {
     Duration duration = Durations.parse(text);
     require(Objects.equals(duration, plainDuration(text)), text, "as a duration " + duration);
-    if (duration != null) {
+    if (duration != null && duration.toMillis() < 1_000_000_000) {
       String again = Durations.text(duration.toMillis());
-      require(duration.equals(Durations.parse(again)), text, "written as " + again);
+      Duration millis = Duration.ofMillis(duration.toMillis());
+      require(millis.equals(Durations.parse(again)), text, "written as " + again);
     }
   }
 
+  /** Cuts the text after each unit, and adds the parts in exact arithmetic. */
   private static @Nullable Duration plainDuration(String text) {
-    for (int digits = 9; digits >= 1; digits--) {
-      if (text.length() > digits && text.substring(0, digits).matches("[0-9]*")) {
-        long count = Long.parseLong(text.substring(0, digits));
-        return switch (text.substring(digits)) {
-          case "ms" -> Duration.ofMillis(count);
-          case "s" -> Duration.ofSeconds(count);
-          case "m" -> Duration.ofMinutes(count);
-          case "h" -> Duration.ofHours(count);
-          default -> null;
-        };
+    boolean iso =
+        text.matches("P([0-9.]+D)?(T([0-9.]+H)?([0-9.]+M)?([0-9.]+S)?)?") && !text.endsWith("T");
+    String parts = iso ? text.replaceAll("[PT]", "").toLowerCase(Locale.ROOT) : text;
+    BigInteger sum = BigInteger.ZERO;
+    long previous = Long.MAX_VALUE;
+    for (String part : parts.split("(?<=[a-zA-Zµμ])(?![a-zA-Zµμ])(?=(?s:.))", -1)) {
+      if (!part.matches(" *([0-9]{1,9}|[0-9]{0,9}\\.[0-9]{1,9}) *[a-zA-Zµμ]+")) {
+        return null;
       }
+      long nanos = unitNanos(part.replaceAll("[0-9. ]", ""));
+      if (nanos == 0 || nanos >= previous) {
+        return null;
+      }
+      BigDecimal count = new BigDecimal(part.replaceAll("[^0-9.]", ""));
+      sum = sum.add(count.multiply(BigDecimal.valueOf(nanos)).toBigInteger());
+      previous = nanos;
     }
-    return null;
+    BigInteger[] seconds = sum.divideAndRemainder(BigInteger.TEN.pow(9));
+    return Duration.ofSeconds(seconds[0].longValueExact(), seconds[1].longValueExact());
+  }
+
+  private static long unitNanos(String unit) {
+    String word = unit.equals("M") ? "" : unit.toLowerCase(Locale.ROOT);
+    return NANOS_BY_UNIT.entrySet().stream()
+        .filter(entry -> word.matches(entry.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
   private static void ip(String text) {

@@ -1,0 +1,120 @@
+package dev.starling.speaker.config;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Recognises mistakes whose cause a plain syntax or format error would hide. */
+final class Mistakes {
+  static final Cause TEMPLATE =
+      new Cause(
+          "an unexpanded template variable",
+          "render the template or write the value: Starling expands no variables");
+  static final Cause TYPOGRAPHIC_QUOTES =
+      new Cause("typographic quotes", "write straight quotes (\"), or none");
+
+  private static final Cause NO_BREAK_SPACE =
+      new Cause("a no-break space (U+00A0)", "replace it with a plain space");
+  private static final Cause TAB = new Cause("a tab in the indentation", "indent with spaces");
+  private static final Cause DASH =
+      new Cause("a typographic dash or a bullet", "start a list element with a hyphen (-)");
+  private static final Cause COLONS =
+      new Cause("an IPv6 address that starts or ends with a colon", "put the address in quotes");
+  private static final Cause EQUALS = new Cause("key = value", "write key: value");
+  private static final Cause NO_SPACE = new Cause("no space after a colon", "write key: value");
+  private static final Cause CONFLICT =
+      new Cause("a marker of a merge conflict", "resolve the conflict");
+
+  private static final int MAX_LINE = 1_000;
+
+  /** Jinja and Go, the shell and Kubernetes, ERB, Terraform, autoconf and cmd, placeholders. */
+  private static final Pattern VARIABLE =
+      Pattern.compile(
+          "\\{\\{|\\{%|\\$[{(]|(^|[\\s/_.,\\[-])\\$[A-Za-z_]|<%|%\\{"
+              + "|^(@[A-Z_]+@|%[A-Z_]+%|__[A-Z_]+__|<[\\w -]+>)$");
+
+  private static final Pattern QUOTE_AT_AN_END =
+      Pattern.compile("^[\\u2018-\\u201f«»]|[\\u2018-\\u201f«»]$");
+
+  private record Sign(Pattern pattern, Cause cause) {
+    Sign(String regex, Cause cause) {
+      this(Pattern.compile(regex), cause);
+    }
+  }
+
+  /** What a line can show; the first match counts. */
+  private static final List<Sign> SIGNS =
+      List.of(
+          new Sign(VARIABLE, TEMPLATE),
+          new Sign("^(<{7}|={7}|>{7})", CONFLICT),
+          new Sign("\\u00a0", NO_BREAK_SPACE),
+          new Sign("^ *\\t\\s*+\\S", TAB),
+          new Sign("^\\s*[\\u2010-\\u2015\\u2022\\u2212]", DASH),
+          new Sign("[\\u2018-\\u201f]", TYPOGRAPHIC_QUOTES),
+          new Sign("[\\[{,].*[\\s\\[,]::|\\[::|::\\s*([\\]},]|$)", COLONS),
+          new Sign("^\\s*[A-Za-z.]+\\s*=", EQUALS),
+          new Sign("^[\\s-]*[A-Za-z.]{3,}:[^\\s:]", NO_SPACE));
+
+  private static final Pattern KEEPALIVED =
+      Pattern.compile(
+          "\\s*(global_defs|vrrp_instance|vrrp_script|vrrp_sync_group|virtual_server)"
+              + "(\\s[^:]*|\\{.*)?");
+
+  /** What is wrong, as the object of "has", and what to do. */
+  record Cause(String what, String remedy) {}
+
+  private Mistakes() {}
+
+  /** Whether a value is, or contains, a variable that a templating tool should have replaced. */
+  static boolean isTemplate(String value) {
+    return VARIABLE.matcher(value).find();
+  }
+
+  /** Whether a value has a quote of a word processor at one end. YAML takes it as a letter. */
+  static boolean hasTypographicQuotes(String value) {
+    return QUOTE_AT_AN_END.matcher(value).find();
+  }
+
+  /** The mistake that a line or a part of one shows outside its comment, or null. */
+  static @Nullable Cause inLine(String line) {
+    String start = line.substring(0, Math.min(line.length(), MAX_LINE));
+    String code = start.replaceFirst("(^|\\s)#.*", "");
+    for (Sign sign : SIGNS) {
+      if (sign.pattern.matcher(code).find()) {
+        return sign.cause;
+      }
+    }
+    return null;
+  }
+
+  /** The one fault of a refused file that is no settings file at all, or null. */
+  static @Nullable Fault otherFormat(String text) {
+    if (text.lines().anyMatch(line -> KEEPALIVED.matcher(line).matches())) {
+      return new Fault(
+          1,
+          1,
+          "",
+          "this is a keepalived.conf, which Starling does not read",
+          "write a YAML file as docs/hosts.md shows under \"From keepalived\"");
+    }
+    if (hasKey(text, "apiVersion:") && hasKey(text, "kind:")) {
+      return new Fault(
+          1,
+          1,
+          "",
+          "this is a Kubernetes manifest",
+          "give the settings alone: in the ConfigMap they are the value of starling.yaml");
+    }
+    // The usual fault would print the key.
+    if (text.lines().anyMatch(line -> line.matches("[A-Za-z0-9_+/-]{43}=?"))
+        && !text.contains(": ")) {
+      return new Fault(
+          1, 1, "", "this is a key file", "give the settings file, which names it as keyFile");
+    }
+    return null;
+  }
+
+  private static boolean hasKey(String text, String key) {
+    return text.lines().anyMatch(line -> line.startsWith(key));
+  }
+}

@@ -1,0 +1,4 @@
+node: {{ name }}
+bind: ${IP}
+keyFile: “key”
+peers: !include peers.yaml
