@@ -213,11 +213,21 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The JVM's cache of loaded classes, made by a real group of speakers on loopback. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <!-- The commit that the command "version" prints. -->
+          <execution>
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/../bin/lib/commit</executable>
+              <outputFile>${project.build.outputDirectory}/dev/starling/speaker/commit.txt</outputFile>
+            </configuration>
+          </execution>
+          <!-- The JVM's cache of loaded classes, made by a real group of speakers on loopback. -->
           <execution>
             <id>aot-cache</id>
             <phase>package</phase>

@@ -16,7 +16,7 @@ public final class Main {
 
   /** Runs the command line and ends the process with its exit code. */
   public static void main(String[] arguments) {
-    if (arguments.length > 1 && arguments[0].equals("speaker")) {
+    if (arguments.length > 0 && arguments[0].equals("speaker")) {
       SpeakerRun.prepare();
     }
     Console console =

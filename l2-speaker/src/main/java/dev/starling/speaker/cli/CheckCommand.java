@@ -1,22 +1,33 @@
 package dev.starling.speaker.cli;
 
+import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.SpeakerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** {@code starling check}. */
 final class CheckCommand implements Command {
-  private final KeyCheck keyCheck;
+  /** What a key line may have by accident. It counts as part of the key, and so parts hosts. */
+  private static final Pattern STRAY =
+      Pattern.compile("(?mU)^[ \\t]*+(?!#)([\"'“‘\\h]|.*(\\h#|[\\h&&[^ \\t]][ \\t]*$))");
 
-  CheckCommand(KeyCheck keyCheck) {
+  private final KeyCheck keyCheck;
+  private final DefaultFile defaultFile;
+
+  CheckCommand(KeyCheck keyCheck, DefaultFile defaultFile) {
+    this.defaultFile = defaultFile;
     this.keyCheck = keyCheck;
   }
 
@@ -31,45 +42,80 @@ final class CheckCommand implements Command {
         .header("Check a speaker's settings and its key.")
         .description(
             "Each fault is a line on standard error:",
-            "  file:line:column: setting: what is wrong; what would be right")
-        .footer("", "Exit codes: 0 good, 1 the file cannot be read, 2 faults.");
+            "  file:line:column: setting: what is wrong; what would be right",
+            "An interface or a bind address that this host lacks is a warning, not a fault.")
+        .footer(
+            "", "Exit codes: 0 good (also with warnings), 1 the file cannot be read, 2 faults.");
     spec.addPositional(
         PositionalParamSpec.builder()
             .paramLabel("FILE")
             .type(String.class)
             .index("0")
-            .arity("1")
-            .required(true)
-            .description("The settings, as YAML.")
+            .arity("0..1")
+            .description("The settings, as YAML (" + defaultFile.path() + ").")
+            .build());
+    spec.addOption(
+        OptionSpec.builder("-c", "--config")
+            .paramLabel("FILE")
+            .type(String.class)
+            .description("The same, as 'starling speaker' takes it.")
             .build());
   }
 
   @Override
   public int run(ParseResult arguments, Console console) {
-    String name = arguments.matchedPositionalValue(0, "");
-    ConfigResult result;
+    String name = fileName(arguments);
+    ConfigFile.Reading reading;
     try {
-      result = ConfigText.read(Path.of(name));
+      reading = ConfigText.reading(Path.of(name));
     } catch (IOException e) {
       throw new Failure("cannot read " + name + ": " + ConfigText.reason(e) + "; give a YAML file");
     }
-    return switch (result) {
-      case ConfigResult.Bad(List<Fault> faults) -> {
-        faults.forEach(fault -> console.err().println(fault.text(name)));
-        yield ExitCode.USAGE;
-      }
-      case ConfigResult.Good(SpeakerConfig config) -> {
-        String fault =
-            keyFault(
-                ConfigText.keyFile(Path.of(name), config.keyFile()), config.kubernetes() != null);
-        if (fault != null) {
-          console.err().println(name + ": keyFile: " + fault);
-          yield ExitCode.USAGE;
-        }
-        console.out().println(name + ": good: " + summary(config));
-        yield ExitCode.OK;
-      }
-    };
+    if (reading.result() instanceof ConfigResult.Bad(List<Fault> faults)) {
+      faults.forEach(fault -> console.err().println(fault.text(name)));
+    }
+    List<String> warnings = new ArrayList<>();
+    String keyFile = reading.keyFile();
+    String fault =
+        keyFile == null
+            ? null
+            : keyFault(ConfigText.keyFile(Path.of(name), keyFile), reading.kubernetes(), warnings);
+    if (fault != null) {
+      console.err().println(name + ": keyFile: " + fault);
+    }
+    SpeakerConfig config =
+        reading.result() instanceof ConfigResult.Good good ? good.config() : null;
+    if (config != null) {
+      warnings.addAll(hostWarnings(config));
+    }
+    warnings.forEach(warning -> console.err().println(name + ": warning: " + warning));
+    if (config == null || fault != null) {
+      return ExitCode.USAGE;
+    }
+    console.out().println(name + ": good: " + summary(config));
+    return ExitCode.OK;
+  }
+
+  private String fileName(ParseResult arguments) {
+    boolean option = arguments.hasMatchedOption("--config");
+    if (option && arguments.hasMatchedPositional(0)) {
+      throw new ParameterException(
+          arguments.commandSpec().commandLine(), "give either FILE or --config FILE");
+    }
+    if (option) {
+      return arguments.matchedOptionValue("--config", "");
+    }
+    return arguments.hasMatchedPositional(0)
+        ? arguments.matchedPositionalValue(0, "")
+        : defaultFile.require(arguments, "FILE").toString();
+  }
+
+  private static List<String> hostWarnings(SpeakerConfig config) {
+    try {
+      return HostWarnings.ofThisHost().about(config);
+    } catch (IOException e) {
+      return List.of("cannot list this host's interfaces: " + ConfigText.reason(e));
+    }
   }
 
   /**
@@ -77,10 +123,15 @@ final class CheckCommand implements Command {
    *
    * @param single whether all of it is one key, as a Secret is
    */
-  private @Nullable String keyFault(Path file, boolean single) {
+  private @Nullable String keyFault(Path file, boolean single, List<String> warnings) {
     try {
-      String text = ConfigText.readKey(file);
+      String text = ConfigText.keyLines(file);
       String fault = keyCheck.faultOf(single ? text.replaceAll("\\s*\\R\\s*", "") : text);
+      if (fault == null && STRAY.matcher(text).find()) {
+        warnings.add(
+            "keyFile: a key has quotes, a comment or a no-break space on its line;"
+                + " they count as part of the key, so all hosts must have them or none");
+      }
       return fault == null ? null : file + ": " + fault;
     } catch (IOException e) {
       return "cannot read "

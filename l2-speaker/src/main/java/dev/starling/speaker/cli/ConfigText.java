@@ -2,11 +2,11 @@ package dev.starling.speaker.cli;
 
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.Encodings;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.Surroundings;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -29,8 +29,13 @@ public final class ConfigText {
    * @throws IOException if it cannot be read
    */
   public static ConfigResult read(Path file) throws IOException {
+    return reading(file).result();
+  }
+
+  /** As {@link #read}, with what is known of the key file. */
+  static ConfigFile.Reading reading(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return ConfigFile.parse(in.readNBytes(Settings.MAX_FILE_BYTES + 1), surroundings());
+      return ConfigFile.read(in.readNBytes(Settings.MAX_FILE_BYTES + 1), surroundings());
     }
   }
 
@@ -45,12 +50,17 @@ public final class ConfigText {
    * @throws IOException if it cannot be read, or is larger than {@link #MAX_KEY_BYTES}
    */
   public static String readKey(Path keyFile) throws IOException {
+    return keyLines(keyFile).strip();
+  }
+
+  /** As {@link #readKey}, with empty lines at the start, which count in line numbers. */
+  static String keyLines(Path keyFile) throws IOException {
     try (InputStream in = Files.newInputStream(keyFile)) {
       byte[] bytes = in.readNBytes(MAX_KEY_BYTES + 1);
       if (bytes.length > MAX_KEY_BYTES) {
         throw new IOException("larger than " + MAX_KEY_BYTES + " bytes");
       }
-      return new String(bytes, StandardCharsets.UTF_8).strip();
+      return Encodings.decode(bytes).stripTrailing().replaceFirst("^[ \t]+", "");
     }
   }
 

@@ -15,8 +15,10 @@ final class SpeakerCommand implements Command {
   private static final List<String> LEVELS = List.of("trace", "debug", "info", "warn", "error");
 
   private final SpeakerProcess process;
+  private final DefaultFile defaultFile;
 
-  SpeakerCommand(SpeakerProcess process) {
+  SpeakerCommand(SpeakerProcess process, DefaultFile defaultFile) {
+    this.defaultFile = defaultFile;
     this.process = process;
   }
 
@@ -58,8 +60,7 @@ final class SpeakerCommand implements Command {
         OptionSpec.builder("-c", "--config")
             .paramLabel("FILE")
             .type(String.class)
-            .required(true)
-            .description("The settings, as YAML; 'starling check' tells what is wrong with them.")
+            .description("The settings, as YAML (" + defaultFile.path() + ").")
             .build());
     spec.addOption(
         OptionSpec.builder("--log-format")
@@ -93,7 +94,10 @@ final class SpeakerCommand implements Command {
       String words = String.join(", ", LEVELS);
       throw wrong(arguments, "--log-level: " + level + " is none of " + words);
     }
-    Path config = Path.of(arguments.matchedOptionValue("--config", ""));
+    Path config =
+        arguments.hasMatchedOption("--config")
+            ? Path.of(arguments.matchedOptionValue("--config", ""))
+            : defaultFile.require(arguments, "--config FILE");
     return process.run(new SpeakerOptions(config, logFormat, logLevel));
   }
 

@@ -1,5 +1,8 @@
 package dev.starling.speaker.cli;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
@@ -21,15 +24,21 @@ public final class Starling {
    * @param version what {@code --version} prints
    */
   public Starling(SpeakerProcess process, KeyCheck keyCheck, String version) {
+    this(process, keyCheck, version, DefaultFile.STANDARD);
+  }
+
+  Starling(SpeakerProcess process, KeyCheck keyCheck, String version, DefaultFile defaultFile) {
     this.process = process;
     this.version = version;
     this.commands =
         List.of(
-            new SpeakerCommand(process),
-            new CheckCommand(keyCheck),
+            new SpeakerCommand(process, defaultFile),
+            new CheckCommand(keyCheck, defaultFile),
             new KeygenCommand(),
             new OwnersCommand(),
-            new StatusCommand());
+            new StatusCommand(),
+            new VersionCommand(),
+            new HelpCommand());
   }
 
   /** Runs the command line and returns the exit code. */
@@ -39,10 +48,11 @@ public final class Starling {
   }
 
   private int parseAndRun(Console console, String... arguments) {
-    CommandSpec root = spec("starling");
+    String[] versionLines = {"starling " + version, "commit " + commit()};
+    CommandSpec root = spec("starling").version(versionLines);
     root.usageMessage().header("Layer-2 failover for service IPs.");
     for (Command command : commands) {
-      CommandSpec spec = spec(command.name());
+      CommandSpec spec = spec(command.name()).version(versionLines);
       command.describe(spec);
       root.addSubcommand(command.name(), spec);
     }
@@ -54,7 +64,7 @@ public final class Starling {
             .setParameterExceptionHandler(
                 (e, args) -> {
                   String name = e.getCommandLine().getCommandSpec().qualifiedName();
-                  console.err().println(name + ": " + oneLine(String.valueOf(e.getMessage())));
+                  console.err().println(name + ": " + oneLine(Typos.explain(e)));
                   console.err().println("See '" + name + " --help'.");
                   return ExitCode.USAGE;
                 });
@@ -67,7 +77,7 @@ public final class Starling {
   private int execute(ParseResult parsed, Console console) {
     Integer help = CommandLine.executeHelpRequest(parsed);
     if (help != null) {
-      return help;
+      return written(help, "starling", console);
     }
     ParseResult chosen = parsed.subcommand();
     if (chosen == null) {
@@ -84,17 +94,39 @@ public final class Starling {
   }
 
   private static int run(Command command, ParseResult arguments, Console console) {
+    String name = arguments.commandSpec().qualifiedName();
     try {
-      return command.run(arguments, console);
+      int code = command.run(arguments, console);
+      // A speaker's exit code says how it ended, whatever became of its log.
+      return command instanceof SpeakerCommand ? code : written(code, name, console);
     } catch (Failure e) {
-      String name = arguments.commandSpec().qualifiedName();
       console.err().println(name + ": " + oneLine(String.valueOf(e.getMessage())));
       return ExitCode.SOFTWARE;
     }
   }
 
-  private CommandSpec spec(String name) {
-    CommandSpec spec = CommandSpec.create().name(name).version("starling " + version);
+  /** A PrintWriter swallows write errors, and a script would go on with an empty file. */
+  private static int written(int code, String name, Console console) {
+    if (!console.out().checkError()) {
+      return code;
+    }
+    console
+        .err()
+        .println(name + ": cannot write the output; is the disk full, or the pipe closed?");
+    return code == ExitCode.OK ? ExitCode.SOFTWARE : code;
+  }
+
+  /** What the build has noted with bin/lib/commit. */
+  private static String commit() {
+    try (InputStream in = Starling.class.getResourceAsStream("/dev/starling/speaker/commit.txt")) {
+      return in == null ? "unknown" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      return "unknown";
+    }
+  }
+
+  private static CommandSpec spec(String name) {
+    CommandSpec spec = CommandSpec.create().name(name);
     spec.usageMessage().abbreviateSynopsis(false).sortOptions(false).width(100);
     spec.addOption(
         OptionSpec.builder("-h", "--help").usageHelp(true).description("Print this help.").build());

@@ -5,11 +5,11 @@ import dev.starling.membership.KeyText;
 import dev.starling.speaker.cli.ConfigText;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.Encodings;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -27,7 +27,8 @@ public final class FileSource {
   private final Surroundings host;
   private final InstantSource clock;
   private final WatchedFile configFile;
-  private ConfigResult latestConfig = new ConfigResult.Bad(List.of());
+  private ConfigFile.Reading reading =
+      new ConfigFile.Reading(new ConfigResult.Bad(List.of()), null, false);
   private @Nullable String unreadable;
   private @Nullable WatchedFile keyFile;
   private KeyFile latestKeys = new KeyFile(List.of(), List.of());
@@ -124,20 +125,24 @@ public final class FileSource {
           unreadable = name + ": cannot be read: " + why + "; give a YAML file";
       case WatchedFile.Content.Bytes found -> {
         unreadable = null;
-        latestConfig = ConfigFile.parse(found.bytes(), host);
+        reading = ConfigFile.read(found.bytes(), host);
       }
     }
   }
 
   private boolean lookAtKeys(boolean asked) {
     SpeakerConfig latest =
-        latestConfig instanceof ConfigResult.Good(SpeakerConfig good) && settingsFaults().isEmpty()
+        reading.result() instanceof ConfigResult.Good(SpeakerConfig good)
+                && settingsFaults().isEmpty()
             ? good
             : config;
-    if (latest == null) {
+    // At a start no settings are in force, and the key file's faults are reported with theirs.
+    String keyName = latest == null ? reading.keyFile() : latest.keyFile();
+    boolean single = latest == null ? reading.kubernetes() : latest.kubernetes() != null;
+    if (keyName == null) {
       return false;
     }
-    Path path = ConfigText.keyFile(folder, latest.keyFile());
+    Path path = ConfigText.keyFile(folder, keyName);
     WatchedFile watched = keyFile;
     if (watched == null || !watched.path().equals(path)) {
       watched = new WatchedFile(path, ConfigText.MAX_KEY_BYTES, clock);
@@ -152,8 +157,8 @@ public final class FileSource {
       }
       case WatchedFile.Content.Bytes found -> {
         keyUnreadable = null;
-        String text = new String(found.bytes(), StandardCharsets.UTF_8);
-        latestKeys = latest.kubernetes() == null ? KeyFile.parse(text) : KeyFile.single(text);
+        String text = Encodings.decode(found.bytes());
+        latestKeys = single ? KeyFile.single(text) : KeyFile.parse(text);
         yield true;
       }
     };
@@ -164,10 +169,12 @@ public final class FileSource {
     boolean told = found.equals(faults);
     faults = found;
     if (!found.isEmpty()) {
-      boolean noFile = unreadable != null || keyUnreadable != null;
+      // A start with bad settings ends with the exit code for those, whatever the key file is.
+      boolean badStart = config == null && reading.result() instanceof ConfigResult.Bad;
+      boolean noFile = unreadable != null || (keyUnreadable != null && !badStart);
       return told && !asked ? new Outcome.Unchanged() : new Outcome.Refused(found, noFile);
     }
-    if (!(latestConfig instanceof ConfigResult.Good(SpeakerConfig latest))) {
+    if (!(reading.result() instanceof ConfigResult.Good(SpeakerConfig latest))) {
       throw new IllegalStateException("a bad configuration has faults");
     }
     if (latest.equals(config) && latestKeys.keys().equals(keys)) {
@@ -182,7 +189,7 @@ public final class FileSource {
     if (unreadable != null) {
       return List.of(unreadable);
     }
-    return switch (latestConfig) {
+    return switch (reading.result()) {
       case ConfigResult.Bad(List<Fault> bad) -> bad.stream().map(f -> f.text(name)).toList();
       case ConfigResult.Good(SpeakerConfig latest) -> {
         SpeakerConfig current = config;

@@ -39,7 +39,20 @@ class LauncherIT {
   void passesTheExitCodeOn() throws IOException, InterruptedException {
     Ran ran = run(LAUNCHER, "bogus");
     assertThat(ran.code()).isEqualTo(2);
-    assertThat(ran.err()).startsWith("starling: Unmatched argument");
+    assertThat(ran.err()).startsWith("starling: unknown command 'bogus'");
+  }
+
+  @Test
+  void failsIfTheKeyCannotBeWritten() throws IOException, InterruptedException {
+    Ran ran = run(Path.of("/bin/sh"), "-c", "\"$0\" keygen >/dev/full", LAUNCHER.toString());
+    assertThat(ran.code()).isEqualTo(1);
+    assertThat(ran.err()).startsWith("starling keygen: cannot write the output");
+  }
+
+  @Test
+  void theVersionNamesTheCommit() throws IOException, InterruptedException {
+    assertThat(run(LAUNCHER, "--version").out())
+        .matches("starling [0-9]\\S+\ncommit ([0-9a-f]{40,}(-dirty)?|unknown)\n");
   }
 
   @Test

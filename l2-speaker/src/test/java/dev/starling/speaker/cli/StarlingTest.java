@@ -6,11 +6,14 @@ import dev.starling.speaker.log.LogFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,18 +21,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StarlingTest {
+  private static final String VERSION = "starling 1\\.2\\.3\ncommit \\S+\n";
+
   @TempDir private Path folder;
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
   private final List<SpeakerOptions> started = new ArrayList<>();
-  private final Starling starling =
-      new Starling(
-          options -> {
-            started.add(options);
-            return 7;
-          },
-          key -> key.equals("weak") ? "is weak; 'starling keygen' prints a good one" : null,
-          "1.2.3");
+  private Starling starling;
+
+  @BeforeEach
+  void create() {
+    starling =
+        new Starling(
+            options -> {
+              started.add(options);
+              return 7;
+            },
+            key -> key.equals("weak") ? "is weak; 'starling keygen' prints a good one" : null,
+            "1.2.3",
+            new DefaultFile(folder.resolve("starling.yaml")));
+  }
 
   @Test
   void ownersAreOneALine() {
@@ -56,16 +67,26 @@ class StarlingTest {
       textBlock =
           """
           owners --nodes n1                        | starling owners: Missing required option: '--ip=IP'
-          owners --nodes n1 --ip 10.0.0.256        | starling owners: --ip: '10.0.0.256' is no IP address
-          owners --nodes n1,,n2 --ip 10.0.0.1      | starling owners: --nodes: an empty name
-          speaker                                  | starling speaker: Missing required option: '--config=FILE'
+          owners --nodes n1 --ip 10.0.0.256        | starling owners: --ip: "10.0.0.256" is no IP address; give an IPv4 or IPv6 address, such as 192.0.2.10 or 2001:db8::10
+          owners --nodes n1,,n2 --ip 10.0.0.1      | starling owners: --nodes: an empty value
           speaker -c f --log-format xml            | starling speaker: --log-format: xml is neither text nor json
           speaker -c f --log-level loud            | starling speaker: --log-level: loud is none of trace, debug, info, warn, error
-          check                                    | starling check: Missing required parameter: 'FILE'
           status --output xml                      | starling status: --output: xml is neither table nor json
           status --address localhost               | starling status: --address: 'localhost' is not HOST:PORT ([HOST]:PORT for IPv6)
-          keygen extra                             | starling keygen: Unmatched argument at index 1: 'extra'
-          bogus                                    | starling: Unmatched argument at index 0: 'bogus'
+          keygen extra                             | starling keygen: unexpected argument 'extra'; did you mean '> extra'?
+          bogus                                    | starling: unknown command 'bogus'; the commands are speaker, check, keygen, owners, status, version, help
+          stauts                                   | starling: unknown command 'stauts'; did you mean 'status'?
+          own --nodes n1                           | starling: unknown command 'own'; did you mean 'owners'?
+          help chek                                | starling: unknown command 'chek'; did you mean 'check'?
+          --verison                                | starling: unknown option '--verison'; did you mean '--version'?
+          --config f                               | starling: '--config' belongs after a command, such as 'speaker'
+          speaker --confg=f                        | starling speaker: unknown option '--confg'; did you mean '--config'?
+          speaker f.yaml                           | starling speaker: unexpected argument 'f.yaml'; did you mean '--config f.yaml'?
+          owners --node n1 --ip 10.0.0.1           | starling owners: unknown option '--node'; did you mean '--nodes'?
+          status --colour                          | starling status: unknown option '--colour'
+          status help                              | starling status: unexpected argument 'help'; did you mean '--help'?
+          check a -c b                             | starling check: give either FILE or --config FILE
+          owners --nodes “n1” --ip 10.0.0.1        | starling owners: --nodes: "“n1”" has typographic quotes; write straight quotes ("), or none
           """)
   void whatIsAskedWronglyIsTold(String arguments, String told) {
     assertThat(run(arguments.split(" ", -1))).isEqualTo(2);
@@ -88,8 +109,107 @@ class StarlingTest {
     assertThat(out.toString()).contains("Usage: starling").contains("--version");
     out.getBuffer().setLength(0);
     assertThat(run(with(name, "--version"))).isZero();
-    assertThat(out).hasToString(lines("starling 1.2.3"));
+    assertThat(out.toString()).matches(VERSION);
     assertThat(err).hasToString("");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"help, --help", "help check, check --help", "version, --version"})
+  void helpAndVersionAreCommandsToo(String command, String option) {
+    assertThat(run(command.split(" ", -1))).isZero();
+    String printed = out.toString();
+    out.getBuffer().setLength(0);
+    run(option.split(" ", -1));
+    assertThat(printed).isNotEmpty().isEqualTo(out.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"node-a, node-b , node-c", " node-a node-b,node-c,", "node-a,|node-b,|node-c"})
+  void spacesAreNoPartOfANodeName(String nodes) {
+    assertThat(run(("owners|--nodes|" + nodes + "|--ip| 10.0.0.1/24").split("\\|", -1))).isZero();
+    assertThat(out).hasToString(lines("node-b", "node-a", "node-c"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "keygen, 1",
+    "check, 1",
+    "owners --nodes n1 --ip 10.0.0.1, 1",
+    "help, 1",
+    "--help, 1",
+    "version, 1",
+    "-V, 1",
+    "speaker, 7"
+  })
+  void outputThatCannotBeWrittenIsAFailure(String line, int code) throws IOException {
+    file("good-key");
+    Writer closed = Writer.nullWriter();
+    closed.close();
+    Console console = new Console(new PrintWriter(closed), new PrintWriter(err));
+    assertThat(starling.run(console, line.split(" ", -1))).isEqualTo(code);
+    assertThat(err.toString().contains("cannot write the output")).isEqualTo(code == 1);
+  }
+
+  @Test
+  void checkAndSpeakerHaveADefaultFile() throws IOException {
+    assertThat(run("check")).isEqualTo(2);
+    assertThat(run("speaker")).isEqualTo(2);
+    assertThat(err.toString()).contains("there is no " + folder.resolve("starling.yaml"));
+    Path file = file("good-key");
+    assertThat(run("check")).isZero();
+    assertThat(out.toString()).startsWith(file + ": good");
+    assertThat(run("speaker")).isEqualTo(7);
+    assertThat(started).containsExactly(new SpeakerOptions(file, LogFormat.TEXT, "info"));
+  }
+
+  @Test
+  void theDefaultFileIsThatOfTheSystemdUnit() {
+    assertThat(Path.of("../manifests/starling.service"))
+        .content()
+        .contains("speaker --config " + DefaultFile.STANDARD.path() + "\n");
+  }
+
+  @Test
+  void aMissingKeyIsToldWithTheOtherFaults() throws IOException {
+    Path file = file("good-key");
+    Files.delete(folder.resolve("keys/key"));
+    Files.writeString(file, Files.readString(file) + "port: 0\n");
+    assertThat(run("check", "--config", file.toString())).isEqualTo(2);
+    assertThat(err.toString()).contains("port: 0 is out of range", "keys/key: no such file");
+  }
+
+  @Test
+  void aKeyFileMayBeUtf16() throws IOException {
+    file("");
+    Files.writeString(folder.resolve("keys/key"), "\ufeffweak\r\n", StandardCharsets.UTF_16LE);
+    run("check");
+    assertThat(err.toString()).contains("is weak");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "\"good-key\"|true",
+        "good-key # new|true",
+        "good-key\u00a0|true",
+        "# a \"b\" # c|false",
+        "good key#1|false"
+      })
+  void strayTextOnAKeyLineIsAWarning(String line, boolean warned) throws IOException {
+    file(line + "\nolder-key\n");
+    assertThat(run("check")).isZero();
+    assertThat(err.toString().contains("warning: keyFile: a key has quotes")).isEqualTo(warned);
+  }
+
+  @Test
+  void aMissingInterfaceIsAWarning() throws IOException {
+    Path file = file("good-key");
+    Files.writeString(file, Files.readString(file).replace("web,", "web, interfaces: no-such-0,"));
+    assertThat(run("check")).isZero();
+    assertThat(err.toString())
+        .contains("warning: interfaces: this host has no interface no-such-0");
   }
 
   @Test
@@ -149,8 +269,8 @@ class StarlingTest {
   void aWeakKeyIsTold() throws IOException {
     Path file = file("  weak\n");
     assertThat(run("check", file.toString())).isEqualTo(2);
-    assertThat(err)
-        .hasToString(
+    assertThat(err.toString())
+        .startsWith(
             lines(
                 file
                     + ": keyFile: "

@@ -6,6 +6,7 @@ import dev.starling.membership.KeyFile;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.file.FileSource.Outcome;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -57,6 +58,30 @@ class FileSourceTest {
               assertThat(applied.keys()).hasSize(1);
             });
     assertThat(source.poll(false)).isInstanceOf(Outcome.Unchanged.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void aKeyFileFromWindowsHasTheSameKeys(String encoding) throws IOException {
+    String windows = "\ufeff" + (NEW_KEY + KEY).replace("\n", "\r\n");
+    Files.writeString(key, windows, Charset.forName(encoding));
+    assertThat(source.poll(true))
+        .isInstanceOfSatisfying(
+            Outcome.Applied.class,
+            applied -> assertThat(applied.keys()).isEqualTo(KeyFile.parse(NEW_KEY + KEY).keys()));
+  }
+
+  @Test
+  void aStartReportsAMissingKeyFileWithTheFaultsOfTheSettings() throws IOException {
+    write(file, GOOD + "port: 0\n");
+    Files.delete(key);
+    assertThat(source.poll(true))
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            refused -> {
+              assertThat(refused.faults()).hasSize(2).last().asString().contains("no such file");
+              assertThat(refused.unreadable()).isFalse();
+            });
   }
 
   @Test

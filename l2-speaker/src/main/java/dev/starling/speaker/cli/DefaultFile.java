@@ -1,0 +1,27 @@
+package dev.starling.speaker.cli;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** The settings file of a command line that names none. */
+record DefaultFile(Path path) {
+  /** Where the systemd unit has it. */
+  static final DefaultFile STANDARD = new DefaultFile(Path.of("/etc/starling/starling.yaml"));
+
+  /**
+   * The path. If nothing is there, the command line lacks an argument.
+   *
+   * @param argument how to name another file
+   */
+  Path require(ParseResult arguments, String argument) {
+    // Not !exists: a folder that this user may not enter is reported when the file is read.
+    if (Files.notExists(path)) {
+      throw new ParameterException(
+          arguments.commandSpec().commandLine(),
+          "there is no " + path + "; create it, or give " + argument);
+    }
+    return path;
+  }
+}

@@ -1,0 +1,84 @@
+package dev.starling.speaker.cli;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.Nearest;
+import dev.starling.speaker.config.SpeakerConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Compares a good file with this host's network. A difference is no fault: the file may be meant
+ * for another host.
+ *
+ * @param interfaces the names of this host's interfaces
+ * @param addresses the addresses on them
+ */
+record HostWarnings(List<String> interfaces, List<InetAddress> addresses) {
+  private static final int MAX_LISTED = 8;
+
+  /** Reads this host's network. */
+  static HostWarnings ofThisHost() throws IOException {
+    // NetworkInterface leaves out the interfaces without an address.
+    try (Stream<Path> links = Files.list(Path.of("/sys/class/net"))) {
+      return new HostWarnings(
+          links.filter(Files::isDirectory).map(link -> "" + link.getFileName()).sorted().toList(),
+          NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).toList());
+    }
+  }
+
+  /** One line for each address or interface that the file names and this host lacks. */
+  List<String> about(SpeakerConfig config) {
+    List<String> warnings = new ArrayList<>();
+    InetAddress bind = config.bind();
+    // Linux answers for all of 127.0.0.0/8.
+    if (!addresses.contains(bind) && !bind.isLoopbackAddress()) {
+      List<String> usable =
+          addresses.stream()
+              .filter(own -> own.getAddress().length == bind.getAddress().length)
+              .filter(own -> !own.isLoopbackAddress() && !own.isLinkLocalAddress())
+              .map(own -> new ServiceIp(own).text())
+              .toList();
+      String text = new ServiceIp(bind).text();
+      warnings.add("bind: this host has no address " + text + hint(text, usable));
+    }
+    for (String name : named(config)) {
+      if (!interfaces.contains(name)) {
+        warnings.add("interfaces: this host has no interface " + name + hint(name, interfaces));
+      }
+    }
+    return warnings;
+  }
+
+  private static SortedSet<String> named(SpeakerConfig config) {
+    SortedSet<String> names = new TreeSet<>();
+    for (SpeakerConfig.Service service : config.services()) {
+      if (service.nodes() == null || service.nodes().contains(config.node())) {
+        names.addAll(service.interfaces());
+      }
+    }
+    KubernetesConfig kubernetes = config.kubernetes();
+    if (kubernetes != null) {
+      kubernetes.pools().forEach(pool -> names.addAll(pool.interfaces()));
+    }
+    return names;
+  }
+
+  private static String hint(String given, Collection<String> present) {
+    String meant = Nearest.to(given, present);
+    if (meant != null) {
+      return "; did you mean " + meant + "?";
+    }
+    String some = String.join(", ", present.stream().limit(MAX_LISTED).toList());
+    return present.isEmpty() ? "" : "; it has " + some + (present.size() > MAX_LISTED ? ", …" : "");
+  }
+}

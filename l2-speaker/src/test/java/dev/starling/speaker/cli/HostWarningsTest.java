@@ -1,0 +1,65 @@
+package dev.starling.speaker.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.Surroundings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HostWarningsTest {
+  private static final HostWarnings HOST =
+      new HostWarnings(
+          List.of("enp3s0", "lo"),
+          List.of(InetAddress.ofLiteral("10.0.0.11"), InetAddress.ofLiteral("127.0.0.1")));
+
+  @Test
+  void aFileThatFitsHasNone() {
+    assertThat(warnings("10.0.0.11", "interfaces: enp3s0")).isEmpty();
+    assertThat(warnings("127.0.0.5", "interfaces: lo")).isEmpty();
+  }
+
+  @Test
+  void aSlipGetsTheNearestName() {
+    assertThat(warnings("10.0.0.12", "interfaces: [enp3so]"))
+        .containsExactly(
+            "bind: this host has no address 10.0.0.12; did you mean 10.0.0.11?",
+            "interfaces: this host has no interface enp3so; did you mean enp3s0?");
+  }
+
+  @Test
+  void anotherNameGetsWhatTheHostHas() {
+    assertThat(warnings("192.0.2.7", "interfaces: [eth0]"))
+        .containsExactly(
+            "bind: this host has no address 192.0.2.7; it has 10.0.0.11",
+            "interfaces: this host has no interface eth0; it has enp3s0, lo");
+  }
+
+  @Test
+  void aServiceOfOtherNodesIsSkipped() {
+    assertThat(warnings("10.0.0.11", "interfaces: [eth0], nodes: [n2]")).isEmpty();
+  }
+
+  @Test
+  void thisHostHasLoopback() throws IOException {
+    HostWarnings host = HostWarnings.ofThisHost();
+    assertThat(host.interfaces()).contains("lo");
+    assertThat(host.addresses()).contains(InetAddress.ofLiteral("127.0.0.1"));
+  }
+
+  private static List<String> warnings(String bind, String service) {
+    String yaml =
+        """
+        bind: %s
+        keyFile: key
+        peers: [{name: n2, address: 10.0.0.2}]
+        services: [{name: web, ips: [10.0.0.80], %s}]
+        """
+            .formatted(bind, service);
+    ConfigResult result = ConfigFile.parse(yaml, Surroundings.named("n1"));
+    return HOST.about(((ConfigResult.Good) result).config());
+  }
+}
