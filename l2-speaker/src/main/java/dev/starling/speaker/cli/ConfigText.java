@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the files of a speaker from the disk. */
@@ -90,6 +92,12 @@ public final class ConfigText {
       String variable = System.getenv("HOSTNAME");
       return variable == null ? "" : variable;
     }
+  }
+
+  /** The fault of a path that the locale's encoding cannot spell. */
+  @ApiStatus.Internal
+  public static String fault(InvalidPathException e) {
+    return e.getInput() + ": not a path in this locale; use ASCII, or set LANG=C.UTF-8";
   }
 
   /** Why a file could not be read, in few words. */

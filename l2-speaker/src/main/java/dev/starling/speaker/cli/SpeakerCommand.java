@@ -30,7 +30,7 @@ final class SpeakerCommand implements Command {
   static @Nullable SpeakerOptions usual(List<String> line) {
     if (line.size() < 3
         || !line.subList(0, 2).equals(List.of("speaker", "--config"))
-        || !line.get(2).startsWith("/")) {
+        || !line.get(2).matches("/[ -~]*")) {
       return null;
     }
     List<String> rest = line.subList(3, line.size());

@@ -3,6 +3,7 @@ package dev.starling.speaker.cli;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
@@ -101,6 +102,9 @@ public final class Starling {
       return command instanceof SpeakerCommand ? code : written(code, name, console);
     } catch (Failure e) {
       console.err().println(name + ": " + oneLine(String.valueOf(e.getMessage())));
+      return ExitCode.SOFTWARE;
+    } catch (InvalidPathException e) {
+      console.err().println(name + ": " + ConfigText.fault(e));
       return ExitCode.SOFTWARE;
     }
   }

@@ -12,7 +12,10 @@ final class Mistakes {
           "render the template or write the value: Starling expands no variables");
   static final Cause TYPOGRAPHIC_QUOTES =
       new Cause("typographic quotes", "write straight quotes (\"), or none");
+  static final Cause TILDE = new Cause("a ~, which only a shell expands", "give the whole path");
 
+  private static final Cause FENCE =
+      new Cause("a Markdown code fence", "remove the lines with ```");
   private static final Cause NO_BREAK_SPACE =
       new Cause("a no-break space (U+00A0)", "replace it with a plain space");
   private static final Cause TAB = new Cause("a tab in the indentation", "indent with spaces");
@@ -47,6 +50,7 @@ final class Mistakes {
       List.of(
           new Sign(VARIABLE, TEMPLATE),
           new Sign("^(<{7}|={7}|>{7})", CONFLICT),
+          new Sign("^\\s*```", FENCE),
           new Sign("\\u00a0", NO_BREAK_SPACE),
           new Sign("^ *\\t\\s*+\\S", TAB),
           new Sign("^\\s*[\\u2010-\\u2015\\u2022\\u2212]", DASH),

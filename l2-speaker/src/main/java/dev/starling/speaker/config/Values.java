@@ -53,7 +53,7 @@ final class Values {
   @Nullable String label(YamlNode node, String path, long maxBytes) {
     String given = expanded(node, path, "a name");
     String text = checked(node, given == null ? null : given.strip(), path, "a name", maxBytes);
-    if (text != null && text.codePoints().anyMatch(Faults::unseen)) {
+    if (text != null && text.codePoints().anyMatch(c -> Faults.unseen(c) && !isJoiner(c))) {
       faults.add(node, path, node.what() + " has control characters", "use none");
       return null;
     }
@@ -77,7 +77,8 @@ final class Values {
 
   /** Any text without control characters. */
   @Nullable String text(YamlNode node, String path, String wanted, long maxBytes) {
-    return checked(node, unquoted(node, path, wanted), path, wanted, maxBytes);
+    String text = checked(node, unquoted(node, path, wanted), path, wanted, maxBytes);
+    return text != null && text.startsWith("~/") ? refuse(node, path, Mistakes.TILDE) : text;
   }
 
   /** A regular expression, in which {@code $} and braces are no sign of a template. */
@@ -321,6 +322,11 @@ final class Values {
   /** A name is compared with what another file says: what nobody sees must not part the two. */
   private static boolean breaksAName(int c) {
     return isSpace(c) || Character.isISOControl(c) || Character.getType(c) == Character.FORMAT;
+  }
+
+  /** Emoji and Persian words need U+200C and U+200D. */
+  private static boolean isJoiner(int c) {
+    return c == 0x200c || c == 0x200d;
   }
 
   private static boolean isSpace(int c) {

@@ -10,6 +10,7 @@ import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -142,7 +143,14 @@ public final class FileSource {
     if (keyName == null) {
       return false;
     }
-    Path path = ConfigText.keyFile(folder, keyName);
+    Path path;
+    try {
+      path = ConfigText.keyFile(folder, keyName);
+    } catch (InvalidPathException e) {
+      keyFile = null;
+      keyUnreadable = ConfigText.fault(e);
+      return true;
+    }
     WatchedFile watched = keyFile;
     if (watched == null || !watched.path().equals(path)) {
       watched = new WatchedFile(path, ConfigText.MAX_KEY_BYTES, clock);

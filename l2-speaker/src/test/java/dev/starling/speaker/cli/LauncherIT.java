@@ -50,6 +50,16 @@ class LauncherIT {
   }
 
   @Test
+  void opensAPathThatIsNotAsciiInTheLocaleC() throws IOException, InterruptedException {
+    environment.put("LC_ALL", "C");
+    Files.writeString(
+        folder.resolve("s.yaml"), "bind: 127.0.0.1\noneNodeCluster: on\nkeyFile: clé\n");
+    String script = "cd \"$1\" && \"$0\" keygen >$'cl\\xc3\\xa9' && \"$0\" check s.yaml; rm cl*";
+    Ran ran = run(Path.of("/bin/bash"), "-c", script, LAUNCHER.toString(), folder.toString());
+    assertThat(ran.out()).as(ran.err()).startsWith("s.yaml: good");
+  }
+
+  @Test
   void theVersionNamesTheCommit() throws IOException, InterruptedException {
     assertThat(run(LAUNCHER, "--version").out())
         .matches("starling [0-9]\\S+\ncommit ([0-9a-f]{40,}(-dirty)?|unknown)\n");

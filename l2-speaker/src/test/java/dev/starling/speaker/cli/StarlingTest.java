@@ -180,6 +180,13 @@ class StarlingTest {
   }
 
   @Test
+  void aPathThatTheLocaleCannotSpellIsAFailure() {
+    assertThat(run("check", "/a\ud800")).isEqualTo(1);
+    assertThat(run("speaker", "--config", "/a\ud800")).isEqualTo(1);
+    assertThat(err.toString().lines()).hasSize(2).allMatch(line -> line.contains("set LANG="));
+  }
+
+  @Test
   void aKeyFileMayBeUtf16() throws IOException {
     file("");
     Files.writeString(folder.resolve("keys/key"), "\ufeffweak\r\n", StandardCharsets.UTF_16LE);

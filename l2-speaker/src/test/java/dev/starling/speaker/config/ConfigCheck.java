@@ -81,7 +81,8 @@ final class ConfigCheck {
     Set<Object> given = new HashSet<>();
     for (Service service : config.services()) {
       assertThat(service.name().getBytes(StandardCharsets.UTF_8)).hasSizeBetween(1, 253);
-      assertThat(service.name().codePoints()).noneMatch(ConfigCheck::isUnseen);
+      assertThat(service.name().replaceAll("[\\u200c\\u200d]", "").codePoints())
+          .noneMatch(ConfigCheck::isUnseen);
       assertThat(given.add(service.name())).isTrue();
       assertThat(service.ips()).isNotEmpty().allMatch(given::add);
       service.ips().forEach(ip -> isUnicast(ip.address()));

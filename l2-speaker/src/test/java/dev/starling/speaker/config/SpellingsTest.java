@@ -198,8 +198,8 @@ class SpellingsTest {
 
   @Test
   void aServiceNameIsForPeople() {
-    SpeakerConfig config = good(PLAIN.replace("dns", "Ann’s “shop”"));
-    assertThat(config.services().getFirst().name()).isEqualTo("Ann’s “shop”");
+    SpeakerConfig config = good(PLAIN.replace("dns", "Ann’s “shop” 👩\u200d🍳"));
+    assertThat(config.services().getFirst().name()).isEqualTo("Ann’s “shop” 👩\u200d🍳");
   }
 
   @Test
