@@ -43,6 +43,12 @@ rules:
 - apiGroups:
   - metallb.io
   resources:
+  - bgpadvertisements
+  verbs:
+  - list
+- apiGroups:
+  - metallb.io
+  resources:
   - servicel2statuses
   verbs:
   - list

@@ -53,6 +53,12 @@ rules:
 - apiGroups:
   - metallb.io
   resources:
+  - bgpadvertisements
+  verbs:
+  - list
+- apiGroups:
+  - metallb.io
+  resources:
   - servicel2statuses
   verbs:
   - list

@@ -48,6 +48,10 @@ rules:
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements]
     verbs: [list, watch]
+  # Optional: a speaker warns at start-up if there are BGP routes that need MetalLB's speaker.
+  - apiGroups: [metallb.io]
+    resources: [bgpadvertisements]
+    verbs: [list]
   # Who announces what, told in MetalLB's shape: written by the owner (server-side apply, which
   # needs `create` for the first time), cleared away by the leader when an owner is gone.
   - apiGroups: [metallb.io]

@@ -220,7 +220,7 @@ final class ModuleRulesTest {
   static final ArchRule ONLY_KUBE_SEES_FABRIC8 =
       noClasses()
           .that()
-          .resideOutsideOfPackage("dev.starling.speaker.kube")
+          .resideOutsideOfPackages("dev.starling.speaker.kube", "dev.starling.speaker.kube.client")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.fabric8..", "tools.jackson..");

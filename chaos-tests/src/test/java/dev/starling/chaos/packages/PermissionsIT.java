@@ -117,6 +117,7 @@ final class PermissionsIT extends PackageCase {
     List<String> atHome = new ArrayList<>(everywhere);
     atHome.addAll(
         List.of(
+            "bgpadvertisements.metallb.io [] [] [list]",
             "ipaddresspools.metallb.io [] [] [list watch]",
             "l2advertisements.metallb.io [] [] [list watch]",
             "pods [] [] [list watch]",

@@ -3,6 +3,10 @@ package dev.starling.speaker.kube;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
+import dev.starling.speaker.kube.ApiClient.Purpose;
+import dev.starling.speaker.kube.client.KubeconfigFile;
+import dev.starling.speaker.kube.client.TokenFile;
+import dev.starling.speaker.kube.client.Transport;
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.Json;
 import io.fabric8.kubernetes.client.Config;
@@ -11,19 +15,14 @@ import io.fabric8.kubernetes.client.http.AsyncBody;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
-import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.zip.GZIPInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * The way to one API server, shared by all that read from it and write to it: fabric8's
  * configuration, credentials and HTTP client. Of any thread.
  *
- * <p>HTTP/1.1, a connection for each watch: one of HTTP/2 for all of them would stay in use while
- * it is dead, since the JDK's client does not probe it. Nothing is retried here.
+ * <p>Over TLS all requests share one HTTP/2 connection, which {@link ConnectionMonitor} pings.
+ * Nothing is retried here.
  *
  * <p>A cluster may get another certificate authority while it runs, and the kubelet replaces the
  * file. So that file is looked at again when a request fails.
@@ -51,16 +50,13 @@ public final class ApiConnection implements AutoCloseable {
   private final KubeAccess access;
   private final KubeTimes times;
   private final String url;
-  private volatile Way way;
   private final RequestCount requests = new RequestCount();
   private final JsonFactory json = Json.factory();
+  private final ConnectionMonitor monitor;
+  private volatile Config config;
 
-  /**
-   * What requests are sent with.
-   *
-   * @param trusted the text of the file with the certificates to trust; empty if there is none
-   */
-  private record Way(String trusted, Config config, HttpClient http) {}
+  /** The text of the file with the certificates to trust; empty if there is none. */
+  private String trusted;
 
   /**
    * Connects to nothing yet.
@@ -68,24 +64,33 @@ public final class ApiConnection implements AutoCloseable {
    * @throws IOException if a file of {@code access} cannot be used
    */
   public ApiConnection(KubeAccess access, KubeTimes times) throws IOException {
-    this.access = access;
-    this.times = times;
-    way = way(access, times, requests);
-    String master = way.config.getMasterUrl();
-    url = master.endsWith("/") ? master.substring(0, master.length() - 1) : master;
+    this(access, times, ConnectionMonitor.Times.DEFAULTS);
   }
 
-  private static Way way(KubeAccess access, KubeTimes times, RequestCount requests)
+  ApiConnection(KubeAccess access, KubeTimes times, ConnectionMonitor.Times pings)
       throws IOException {
-    String trusted = trusted(access);
+    this.access = access;
+    this.times = times;
+    trusted = trusted(access);
+    config = config(access, times);
+    String master = config.getMasterUrl();
+    url = master.endsWith("/") ? master.substring(0, master.length() - 1) : master;
+    monitor =
+        new ConnectionMonitor(
+            url, pings, client(access, config, requests), () -> client(access, config, requests));
+  }
+
+  private static ApiClient client(KubeAccess access, Config config, RequestCount requests)
+      throws IOException {
     try {
-      Config config = config(access, times);
-      HttpClient.Builder http = new JdkHttpClientFactory().newBuilder(config);
-      ClusterTrust.restrict(http, config);
-      return new Way(trusted, config, http.addOrReplaceInterceptor("COUNT", requests).build());
+      return new ApiClient(new Transport(config, requests));
     } catch (GeneralSecurityException | RuntimeException e) {
-      throw new IOException("cannot use " + access + ": " + reason(e), e);
+      throw unusable(access, e);
     }
+  }
+
+  private static IOException unusable(KubeAccess access, Exception why) {
+    return new IOException("cannot use " + access + ": " + reason(why), why);
   }
 
   private static String trusted(KubeAccess access) throws IOException {
@@ -94,14 +99,15 @@ public final class ApiConnection implements AutoCloseable {
         : "";
   }
 
-  /**
-   * Trusts what the file says now, if it says something else than before. Whoever still hears an
-   * answer by the client before keeps it; it ends with the last of them.
-   */
+  /** Replaces the client if the file with the certificates to trust has changed. */
   synchronized void renew() {
     try {
-      if (!trusted(access).equals(way.trusted)) {
-        way = way(access, times, requests);
+      String now = trusted(access);
+      if (!now.equals(trusted)) {
+        Config next = config(access, times);
+        monitor.replace(client(access, next, requests), "the certificate authority has changed");
+        config = next;
+        trusted = now;
         LOG.info("the certificates to trust the API server by have changed, and are in use");
       }
     } catch (IOException e) {
@@ -111,29 +117,47 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   private static Config config(KubeAccess access, KubeTimes times) throws IOException {
-    ConfigBuilder builder =
-        switch (access) {
-          case KubeAccess.Kubeconfig(var file) ->
-              new ConfigBuilder(Config.fromKubeconfig(file.toFile()));
-          case KubeAccess.Server(String url, var caFile, var tokenFile) -> {
-            ConfigBuilder server = new ConfigBuilder(Config.empty()).withMasterUrl(url);
-            if (caFile != null) {
-              check(caFile);
-              server.withCaCertFile(caFile.toString());
-            }
-            if (tokenFile != null) {
-              server.withOauthTokenProvider(new TokenFile(tokenFile));
-            }
-            yield server;
-          }
-        };
-    return builder
-        .withConnectionTimeout((int) times.connect())
-        .withRequestTimeout((int) times.answer())
-        .withRequestRetryBackoffLimit(0)
-        .withHttp2Disable(true)
-        .withUserAgent("starling-speaker")
-        .build();
+    try {
+      ConfigBuilder builder =
+          switch (access) {
+            case KubeAccess.Kubeconfig(var file) -> kubeconfig(file);
+            case KubeAccess.Server server -> server(server);
+          };
+      return builder
+          .withConnectionTimeout((int) times.connect())
+          .withRequestTimeout((int) times.answer())
+          .withRequestRetryBackoffLimit(0)
+          .withHttp2Disable(builder.getMasterUrl().startsWith("http://"))
+          .withUserAgent("starling-speaker")
+          .build();
+    } catch (RuntimeException e) {
+      throw unusable(access, e);
+    }
+  }
+
+  private static ConfigBuilder kubeconfig(Path file) throws IOException {
+    KubeconfigFile kubeconfig = new KubeconfigFile(file);
+    if (!kubeconfig.ignored().isEmpty()) {
+      LOG.warn(
+          "kubeconfig {}: not supported and ignored: {}",
+          file,
+          String.join(", ", kubeconfig.ignored()));
+    }
+    return kubeconfig.config();
+  }
+
+  private static ConfigBuilder server(KubeAccess.Server server) throws IOException {
+    ConfigBuilder builder = new ConfigBuilder(Config.empty()).withMasterUrl(server.url());
+    Path caFile = server.caFile();
+    if (caFile != null) {
+      check(caFile);
+      builder.withCaCertFile(caFile.toString());
+    }
+    Path tokenFile = server.tokenFile();
+    if (tokenFile != null) {
+      builder.withOauthTokenProvider(new TokenFile(tokenFile));
+    }
+    return builder;
   }
 
   /** fabric8 would take a file without a certificate for none. */
@@ -145,12 +169,12 @@ public final class ApiConnection implements AutoCloseable {
 
   /** For a client of fabric8 of one's own; its requests are not counted. */
   public Config config() {
-    return way.config;
+    return config;
   }
 
-  /** For requests of one's own; they are counted. */
+  /** For requests of one's own; they are counted. Do not keep it: a dead one is replaced. */
   public HttpClient http() {
-    return way.http;
+    return monitor.current().http();
   }
 
   /** The address of a path of the API, which begins with a slash. */
@@ -178,17 +202,24 @@ public final class ApiConnection implements AutoCloseable {
    * @throws IOException if it does not answer, or the thread is interrupted
    */
   InputStream get(String path, long silenceMillis, long wholeMillis) throws IOException {
+    boolean watch = wholeMillis == 0;
+    if (watch && !config.isHttp2Disable()) {
+      // Requests that race to connect each get a connection of their own, which no ping covers.
+      connect();
+    }
     ChunkStream stream = new ChunkStream(silenceMillis, wholeMillis);
-    // The JDK's time limit ends with the head of the answer: a watch may last.
-    HttpRequest request =
+    HttpRequest.Builder request =
         http()
             .newHttpRequestBuilder()
             .uri(uri(path))
             .header("Accept", "application/json")
-            .header("Accept-Encoding", wholeMillis == 0 ? "identity" : GZIP)
-            .timeout(times.answer(), TimeUnit.MILLISECONDS)
-            .build();
-    HttpResponse<AsyncBody> response = send(request, stream);
+            .header("Accept-Encoding", watch ? "identity" : GZIP);
+    HttpResponse<AsyncBody> response =
+        send(
+            request,
+            watch ? times.answer() : wholeMillis,
+            stream,
+            watch ? Purpose.WATCH : Purpose.CALL);
     if (response.isSuccessful()) {
       return GZIP.equals(response.header("Content-Encoding")) ? unpacked(stream) : stream;
     }
@@ -206,41 +237,26 @@ public final class ApiConnection implements AutoCloseable {
     }
   }
 
-  /** The head of the answer to a request; {@code stream} is its body. */
-  HttpResponse<AsyncBody> send(HttpRequest request, ChunkStream stream) throws IOException {
-    CompletableFuture<HttpResponse<AsyncBody>> answer;
+  private void connect() throws IOException {
     try {
-      answer = http().consumeBytes(request, stream::arrived);
-    } catch (IllegalArgumentException _) {
-      throw unsendable();
-    }
-    HttpResponse<AsyncBody> response = await(answer);
-    stream.begin(response.body());
-    return response;
-  }
-
-  /** Without a cause: its text has the token in it. */
-  private static IOException unsendable() {
-    return new IOException("the token has a character that it cannot be sent with");
-  }
-
-  private HttpResponse<AsyncBody> await(CompletableFuture<HttpResponse<AsyncBody>> answer)
-      throws IOException {
-    try {
-      return answer.get(times.connect() + times.answer(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IllegalArgumentException) {
-        throw unsendable();
-      }
+      monitor.ping(Purpose.WATCH);
+    } catch (IOException e) {
       renew();
-      throw new IOException(reason(e.getCause() == null ? e : e.getCause()), e);
-    } catch (TimeoutException e) {
-      answer.cancel(true);
-      throw new IOException("no answer", e);
-    } catch (InterruptedException e) {
-      answer.cancel(true);
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("closed");
+      throw e;
+    }
+  }
+
+  /** The head of the answer to a request; {@code stream} is its body, and must be closed. */
+  HttpResponse<AsyncBody> send(
+      HttpRequest.Builder builder, long headMillis, ChunkStream stream, Purpose purpose)
+      throws IOException {
+    // The JDK's time limit ends with the head of the answer: a watch may last.
+    HttpRequest request = builder.timeout(headMillis, TimeUnit.MILLISECONDS).build();
+    try {
+      return monitor.open(stream, purpose).send(request, stream, times.connect() + headMillis);
+    } catch (IOException e) {
+      renew();
+      throw e;
     }
   }
 
@@ -287,6 +303,6 @@ public final class ApiConnection implements AutoCloseable {
 
   @Override
   public void close() {
-    http().close();
+    monitor.close();
   }
 }

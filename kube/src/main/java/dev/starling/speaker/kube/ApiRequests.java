@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.client.http.HttpResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Sends what the writer has to send. */
@@ -24,16 +23,15 @@ final class ApiRequests implements ApiCalls {
 
   @Override
   public ApiReply send(ApiRequest request) throws IOException {
-    HttpRequest http =
+    HttpRequest.Builder http =
         api.http()
             .newHttpRequestBuilder()
             .uri(api.uri(request.path()))
             .header("Accept", "application/json")
-            .timeout(times.answer(), TimeUnit.MILLISECONDS)
-            .method(request.method(), request.contentType(), request.body())
-            .build();
+            .method(request.method(), request.contentType(), request.body());
     ChunkStream stream = new ChunkStream(times.answer());
-    HttpResponse<AsyncBody> response = api.send(http, stream);
+    HttpResponse<AsyncBody> response =
+        api.send(http, times.answer(), stream, ApiClient.Purpose.CALL);
     @Nullable String retryAfter = response.header(ApiConnection.RETRY_AFTER);
     return new ApiReply(response.code(), retryAfter == null ? "" : retryAfter, text(stream));
   }

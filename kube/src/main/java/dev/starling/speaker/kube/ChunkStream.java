@@ -9,8 +9,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,8 @@ final class ChunkStream extends InputStream {
   private final Deque<ByteBuffer> unread = new ArrayDeque<>();
   private volatile @Nullable AsyncBody body;
   private volatile @Nullable Throwable failure;
+  private final CompletableFuture<IOException> aborted = new CompletableFuture<>();
+  private volatile Runnable closing = () -> {};
   private boolean ended;
 
   ChunkStream(long silenceMillis) {
@@ -50,6 +54,21 @@ final class ChunkStream extends InputStream {
     } else {
       from.consume();
     }
+  }
+
+  /** Makes the reader fail with {@code why}. Safe for any thread. */
+  void abort(IOException why) {
+    if (aborted.complete(why)) {
+      arrived.add(END);
+    }
+  }
+
+  void onAbort(Consumer<IOException> action) {
+    var _ = aborted.thenAccept(action);
+  }
+
+  void onClose(Runnable action) {
+    closing = action;
   }
 
   /** The head of the answer is here; from now on the body is read. */
@@ -115,6 +134,9 @@ final class ChunkStream extends InputStream {
     }
     if (chunk.isEmpty()) {
       ended = true;
+      if (aborted.isDone()) {
+        throw aborted.join();
+      }
       Throwable why = failure;
       if (why != null) {
         throw new IOException("the answer broke off: " + ApiConnection.reason(why), why);
@@ -134,6 +156,7 @@ final class ChunkStream extends InputStream {
 
   @Override
   public void close() {
+    closing.run();
     AsyncBody from = body;
     if (from != null) {
       from.cancel();

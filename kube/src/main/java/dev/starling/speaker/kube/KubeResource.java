@@ -62,15 +62,17 @@ record KubeResource<T>(
     return path + "?" + prefix() + "limit=1";
   }
 
-  /** The address of a watch of what comes after {@code version}. */
+  /**
+   * The address of a watch of what comes after {@code version}.
+   *
+   * <p>The version of a single object may be older than the server's history, so its watch starts
+   * with the server's cached state. That must not be combined with bookmarks: the WatchList feature
+   * makes it a streaming list, which fails with 500 if etcd is older than 3.4.31 or 3.5.13.
+   */
   String watchPath(String version, long seconds) {
-    String from = version.isEmpty() ? "" : "&resourceVersion=" + encode(version);
-    return path
-        + "?"
-        + prefix()
-        + "watch=true&allowWatchBookmarks=true&timeoutSeconds="
-        + seconds
-        + from;
+    String bookmarks = single == null ? "&allowWatchBookmarks=true" : "";
+    String from = "&resourceVersion=" + (single == null ? encode(version) : "0");
+    return path + "?" + prefix() + "watch=true" + bookmarks + "&timeoutSeconds=" + seconds + from;
   }
 
   private String prefix() {

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * last known stays.
  */
 public final class KubeSource implements AutoCloseable {
-  private static final String METALLB = "/apis/metallb.io/v1beta1/namespaces/";
+  static final String METALLB = "/apis/metallb.io/v1beta1/namespaces/";
   private static final long CLOSE_MILLIS = 1_000;
 
   /** As kube-proxy does: the API allows no LoadBalancer to be headless. */

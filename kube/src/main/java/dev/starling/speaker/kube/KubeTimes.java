@@ -4,11 +4,12 @@ package dev.starling.speaker.kube;
  * How long to wait for an API server, all in milliseconds.
  *
  * @param connect for a connection, with TLS
- * @param answer for the head of an answer, and within a list for more of it
- * @param list for all of one page of a list
+ * @param answer for the head of the response to a watch or a write. The server may queue a request
+ *     for 15 s
+ * @param list for all of one page of a list. The server's own limit is 60 s by default
  * @param silence for anything on a watch. A server sends a bookmark each minute unless nothing at
- *     all changes in the cluster, so that after a longer silence the watch is begun anew: who is
- *     frozen or cut off shows then
+ *     all changes in the cluster, so that after a longer silence the watch is begun anew. A dead
+ *     connection is found sooner, by pings
  * @param watchLength how long a watch is asked to last at least, and at most twice of it
  * @param retryFirst before the first retry; doubles with each
  * @param retryMax between retries, unless the server asks for longer
@@ -32,5 +33,6 @@ public record KubeTimes(
     long gather) {
   /** For a real cluster. */
   public static final KubeTimes DEFAULTS =
-      new KubeTimes(5_000, 10_000, 60_000, 75_000, 300_000, 100, 5_000, 60_000, 30_000, 60_000, 20);
+      new KubeTimes(
+          5_000, 30_000, 120_000, 75_000, 300_000, 100, 5_000, 60_000, 30_000, 60_000, 20);
 }

@@ -75,14 +75,14 @@ final class Listing<T> {
   }
 
   private ObjectList<T> page(String path, ObjectReader<T> how) throws IOException {
-    try (InputStream in = api.get(path, times.answer(), times.list());
+    try (InputStream in = api.get(path, times.list(), times.list());
         JsonParser json = api.json().createParser(in)) {
       return ObjectList.read(json, how);
     }
   }
 
   private ObjectList<T> get(String name) throws IOException {
-    try (InputStream in = api.get(resource.objectPath(name), times.answer(), times.list());
+    try (InputStream in = api.get(resource.objectPath(name), times.list(), times.list());
         JsonParser json = api.json().createParser(in)) {
       json.nextToken();
       ApiObject<T> object = reader.read(json);

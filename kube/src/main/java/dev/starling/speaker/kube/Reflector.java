@@ -130,6 +130,8 @@ final class Reflector<T> implements Runnable {
         pauseMillis = listAndWatch();
       } catch (RefusedException e) {
         pauseMillis = refused(e);
+      } catch (DeadConnectionException e) {
+        pauseMillis = unreachable(e);
       } catch (IOException e) {
         pauseMillis = stage == Stage.WATCHING ? brokenOff(e) : unreachable(e);
       } catch (RuntimeException e) {
@@ -191,10 +193,11 @@ final class Reflector<T> implements Runnable {
   private long watch() throws IOException {
     long seconds = TimeUnit.MILLISECONDS.toSeconds(times.watchLength());
     long jittered = seconds + ThreadLocalRandom.current().nextLong(seconds + 1);
-    // The version of one object may be older than anything that the server can watch from.
-    String from = resource.single() == null ? version : "";
+    // The watch of one object has no bookmarks, so it may be silent until the server ends it.
+    long silence =
+        times.silence() + (resource.single() == null ? 0 : TimeUnit.SECONDS.toMillis(jittered));
     stage = Stage.BEGINNING;
-    try (InputStream in = api.get(resource.watchPath(from, jittered), times.silence(), 0)) {
+    try (InputStream in = api.get(resource.watchPath(version, jittered), silence, 0)) {
       stage = Stage.WATCHING;
       awayNanos = null;
       record.watched();

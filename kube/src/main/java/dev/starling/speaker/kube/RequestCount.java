@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the requests to the API server by verb, as RBAC calls it. */
+/** Counts the requests to the API server by verb, as RBAC calls it; pings apart. */
 final class RequestCount implements Interceptor {
   private final ConcurrentSkipListMap<String, LongAdder> counts = new ConcurrentSkipListMap<>();
 
@@ -25,6 +25,9 @@ final class RequestCount implements Interceptor {
       case "GET" -> {
         if (query != null && query.contains("watch=")) {
           yield "watch";
+        }
+        if (request.uri().toString().endsWith(ConnectionMonitor.PING_PATH)) {
+          yield "ping";
         }
         yield query != null && query.contains("limit=") ? "list" : "get";
       }

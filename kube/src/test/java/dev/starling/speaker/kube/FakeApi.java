@@ -112,6 +112,24 @@ final class FakeApi implements AutoCloseable {
     };
   }
 
+  /** Waits, and then gives the usual answer. */
+  Answer delay(Duration time) {
+    return _ -> {
+      try {
+        return closing.await(time.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        return true;
+      }
+    };
+  }
+
+  /** Sends a part of a body; single quotes are double ones. */
+  static void write(HttpExchange exchange, String text) throws IOException {
+    exchange.getResponseBody().write(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    exchange.getResponseBody().flush();
+  }
+
   /** Writes blanks one by one, until nobody reads them. */
   void drip(OutputStream body, Duration pause) throws IOException {
     try {

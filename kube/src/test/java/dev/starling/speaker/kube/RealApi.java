@@ -178,6 +178,10 @@ final class RealApi {
     new ProcessBuilder("kill", "-" + signal, pid).start().waitFor();
   }
 
+  int port() {
+    return port;
+  }
+
   /** The way in for the user {@code admin} or {@code speaker}. */
   KubeAccess access(String user) {
     return new KubeAccess.Server("https://127.0.0.1:" + port, certificate(), folder.resolve(user));

@@ -14,12 +14,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -195,6 +198,82 @@ class RealApiIT {
           .hasMessageContaining("certification path");
     } finally {
       System.clearProperty("javax.net.ssl.trustStore");
+    }
+  }
+
+  @Test
+  void watchesShareOneConnectionAndLeaveItWhenItIsDead() throws IOException {
+    blackHole(new ConnectionMonitor.Times(200, 1_000, 10_000), Duration.ZERO);
+  }
+
+  /** The connection dies right after a ping, which is the worst case. */
+  @Tag("long")
+  @RepeatedTest(3)
+  void aChangeBehindADeadConnectionIsSeenWithin15Seconds() throws IOException {
+    Duration took = blackHole(ConnectionMonitor.Times.DEFAULTS, Duration.ofMillis(50));
+    System.out.println("from the black hole to the next snapshot: " + took.toMillis() + " ms");
+    assertThat(took).isLessThan(Duration.ofSeconds(15));
+  }
+
+  private Duration blackHole(ConnectionMonitor.Times pings, Duration afterPing) throws IOException {
+    List<Snapshot> seen = new CopyOnWriteArrayList<>();
+    KubeTimes times = KubeTimes.DEFAULTS;
+    var settings =
+        new KubeSettings("default", "default", "app=x", Rules.DEFAULTS.annotations(), times);
+    try (var relay = new TcpRelay("127.0.0.1", server.port());
+        var relayed = new ApiConnection(kubeconfig("127.0.0.1", relay, ""), times, pings);
+        var behind = new KubeSource(relayed, settings, seen::add, broken::add)) {
+      behind.start();
+      await().until(() -> !seen.isEmpty() && behind.status().connected() && relay.open() == 1);
+      Long before = relayed.requests().get("ping");
+      await()
+          .pollInterval(Duration.ofMillis(10))
+          .until(() -> !Objects.equals(relayed.requests().get("ping"), before));
+      await().pollDelay(afterPing).until(() -> true);
+      relay.blackHoleExisting();
+      long begin = System.nanoTime();
+      create("hidden");
+      await().until(() -> !seen.getLast().services().isEmpty());
+      Duration took = Duration.ofNanos(System.nanoTime() - begin);
+      await().until(() -> behind.status().connected() && relay.open() == 1);
+      assertThat(behind.status().kinds())
+          .filteredOn(kind -> kind.state() == KindStatus.State.WATCHING)
+          .hasSizeGreaterThanOrEqualTo(4)
+          .allMatch(kind -> kind.lists() == 1 && kind.watches() > 1);
+      server.delete(SERVICES + "/hidden");
+      return took;
+    }
+  }
+
+  @Test
+  void tlsServerNameReplacesTheHostInSniAndInTheCertificateCheck() throws IOException {
+    String other = TcpRelay.OTHER_ADDRESS;
+    try (var unnamed = new TcpRelay(other, server.port());
+        var named = new TcpRelay("127.0.0.1", server.port())) {
+      assertThatThrownBy(() -> list(kubeconfig(other, unnamed, ""))).hasMessageContaining(other);
+      list(kubeconfig(other, unnamed, "kubernetes.default"));
+      assertThat(unnamed.lastHello()).contains("kubernetes.default");
+      list(kubeconfig(other, unnamed, "127.0.0.1"));
+
+      list(kubeconfig("localhost", named, "kubernetes"));
+      assertThat(named.lastHello()).contains("kubernetes").doesNotContain("localhost");
+      assertThatThrownBy(() -> list(kubeconfig("127.0.0.1", named, "wrong.example")))
+          .hasMessageContaining("wrong.example");
+    }
+  }
+
+  private static KubeAccess kubeconfig(String host, TcpRelay relay, String name)
+      throws IOException {
+    return KubeconfigTest.write(
+        folder,
+        "server: 'https://%s:%d', certificate-authority: '%s', tls-server-name: '%s'"
+            .formatted(host, relay.port(), server.certificate(), name),
+        "tokenFile: admin");
+  }
+
+  private static void list(KubeAccess access) throws IOException {
+    try (ApiConnection connection = new ApiConnection(access, TIMES)) {
+      connection.get(SERVICES, 5_000, 5_000).close();
     }
   }
 

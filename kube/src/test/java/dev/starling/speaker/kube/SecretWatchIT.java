@@ -45,7 +45,11 @@ class SecretWatchIT {
     begin();
     assertThat(keys).containsExactly("one");
     assertThat(server.requests("fieldSelector=metadata.name%3Dmemberlist")).hasSize(1);
-    assertThat(server.requests("resourceVersion=")).isEmpty();
+    assertThat(server.requests("watch=true"))
+        .singleElement()
+        .asString()
+        .endsWith("resourceVersion=0")
+        .doesNotContain("Bookmarks");
 
     server.event(SECRETS, "MODIFIED", secret(6, "one"));
     server.event(SECRETS, "MODIFIED", secret(7, "two"));
@@ -56,7 +60,11 @@ class SecretWatchIT {
   void aSecretThatIsMadeLaterIsFound() {
     begin();
     assertThat(keys).isEmpty();
-    assertThat(server.requests("resourceVersion=")).isEmpty();
+    assertThat(server.requests("watch=true"))
+        .singleElement()
+        .asString()
+        .endsWith("resourceVersion=0")
+        .doesNotContain("Bookmarks");
 
     server.event(SECRETS, "ADDED", secret(6, "one"));
     await().until(() -> keys.equals(List.of("one")));

@@ -188,7 +188,7 @@ public final class Metrics {
           "starling_kubernetes_requests_total",
           Metric.Type.COUNTER,
           List.of("verb"),
-          "Requests to the API server.");
+          "Requests to the API server. The verb `ping` is the check of the connection.");
   static final Metric KUBERNETES_SNAPSHOTS =
       new Metric(
           "starling_kubernetes_snapshots_total",

@@ -2,6 +2,7 @@ package dev.starling.speaker.source;
 
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.BgpCheck;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.KubeSettings;
 import dev.starling.speaker.kube.KubeSource;
@@ -60,6 +61,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private record Parts(
       ApiConnection api,
       KubeSource source,
+      BgpCheck bgp,
       @Nullable SecretWatch secret,
       @Nullable KubeWrites writes) {}
 
@@ -164,7 +166,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     if (writes != null) {
       begin(writes);
     }
-    return new Parts(api, source, secret, writes);
+    BgpCheck bgp = new BgpCheck(api, config.metallbNamespace(), KubeTimes.DEFAULTS);
+    bgp.start();
+    return new Parts(api, source, bgp, secret, writes);
   }
 
   private SecretWatch secretWatch(ApiConnection api) {
@@ -262,6 +266,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
       if (running.secret != null) {
         running.secret.close();
       }
+      running.bgp.close();
       running.source.close();
       running.api.close();
     }

@@ -160,7 +160,7 @@ class KubeScaleIT extends SpeakersCase {
   private long awaitQuiet(List<String> nodes, Duration quiet) {
     long[] before = {-1, 0};
     Patience.await(
-        "no request but for watches in " + quiet.toSeconds() + " s",
+        "no request but for watches and pings in " + quiet.toSeconds() + " s",
         QUIET_LIMIT,
         () -> quietNanos(nodes, before) >= quiet.toNanos(),
         () -> "requests of all until now: " + before[0]);
@@ -278,12 +278,12 @@ class KubeScaleIT extends SpeakersCase {
         .orElse(0);
   }
 
-  /** How many requests a speaker has sent but for those that begin a watch. */
+  /** How many requests a speaker has sent other than watches and pings. */
   private long requests(String node) {
     return page(lab.network().node(node))
         .lines()
         .filter(line -> line.startsWith("starling_kubernetes_requests_total"))
-        .filter(line -> !line.contains("\"watch\""))
+        .filter(line -> !line.contains("\"watch\"") && !line.contains("\"ping\""))
         .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
         .sum();
   }

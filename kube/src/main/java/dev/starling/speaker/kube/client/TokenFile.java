@@ -1,4 +1,4 @@
-package dev.starling.speaker.kube;
+package dev.starling.speaker.kube.client;
 
 import io.fabric8.kubernetes.client.OAuthTokenProvider;
 import java.io.IOException;
@@ -10,12 +10,18 @@ import org.jspecify.annotations.Nullable;
  * A bearer token in a file, which the kubelet renews. While the file cannot be read the last token
  * serves.
  */
-final class TokenFile implements OAuthTokenProvider {
+public final class TokenFile implements OAuthTokenProvider {
   private final Path path;
   private volatile @Nullable String last;
 
-  TokenFile(Path path) {
+  public TokenFile(Path path) {
+    this(path, null);
+  }
+
+  /** {@code initial} serves until the file has been read. */
+  TokenFile(Path path, @Nullable String initial) {
     this.path = path;
+    last = initial;
   }
 
   @Override

@@ -1,9 +1,8 @@
-package dev.starling.speaker.kube;
+package dev.starling.speaker.kube.client;
 
 import static io.fabric8.kubernetes.client.utils.Utils.isNullOrEmpty;
 
 import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.internal.CertUtils;
 import io.fabric8.kubernetes.client.internal.SSLUtils;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
@@ -21,14 +21,11 @@ import javax.net.ssl.TrustManagerFactory;
 final class ClusterTrust {
   private ClusterTrust() {}
 
-  /**
-   * Lets {@code client} trust the certificates that {@code config} names, if any, and no others.
-   */
-  static void restrict(HttpClient.Builder client, Config config)
-      throws IOException, GeneralSecurityException {
+  /** Trusts the certificates that {@code config} names, if any, and no others. */
+  static TrustManager[] of(Config config) throws IOException, GeneralSecurityException {
     if (config.isTrustCerts()
         || (isNullOrEmpty(config.getCaCertData()) && isNullOrEmpty(config.getCaCertFile()))) {
-      return;
+      return SSLUtils.trustManagers(config);
     }
     try (InputStream named =
         CertUtils.getInputStreamFromDataOrFile(config.getCaCertData(), config.getCaCertFile())) {
@@ -39,7 +36,7 @@ final class ClusterTrust {
       }
       var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(store);
-      client.sslContext(SSLUtils.keyManagers(config), trust.getTrustManagers());
+      return trust.getTrustManagers();
     }
   }
 }

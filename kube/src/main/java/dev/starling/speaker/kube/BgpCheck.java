@@ -1,0 +1,91 @@
+package dev.starling.speaker.kube;
+
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.ObjectList;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns once at start-up if MetalLB has BGPAdvertisements, whose routes need MetalLB's speaker. A
+ * missing permission or CRD ends the check silently.
+ */
+@Internal
+public final class BgpCheck implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BgpCheck.class);
+
+  private final ApiConnection api;
+  private final String namespace;
+  private final KubeTimes times;
+  private final Thread thread = Thread.ofVirtual().name("kube-bgp-check").unstarted(this::run);
+
+  /** {@code namespace} is MetalLB's. */
+  public BgpCheck(ApiConnection api, String namespace, KubeTimes times) {
+    this.api = api;
+    this.namespace = namespace;
+    this.times = times;
+  }
+
+  /** Asks in the background until the server gives a definite answer. */
+  public void start() {
+    thread.start();
+  }
+
+  void run() {
+    Backoff backoff =
+        new Backoff(
+            times.retryMax(), times.retryAfterMax(), () -> ThreadLocalRandom.current().nextLong());
+    try {
+      while (!check()) {
+        TimeUnit.MILLISECONDS.sleep(backoff.nextMillis());
+      }
+    } catch (InterruptedException _) {
+      LOG.debug("closed");
+    }
+  }
+
+  /** Returns whether the answer was definite. */
+  private boolean check() {
+    try {
+      if (exists()) {
+        LOG.atWarn()
+            .addKeyValue("event", "bgp-advertisements")
+            .log(
+                "namespace {} has BGPAdvertisements, and Starling does not speak BGP: keep MetalLB's"
+                    + " speaker running for them, or their routes are withdrawn or go stale",
+                namespace);
+      }
+      return true;
+    } catch (IOException e) {
+      LOG.debug("BGPAdvertisements are not checked: {}", ApiConnection.reason(e));
+      return e instanceof RefusedException refusal && refusal.isFinal();
+    }
+  }
+
+  private boolean exists() throws IOException {
+    String path = KubeSource.METALLB + KubeResource.encode(namespace) + "/bgpadvertisements";
+    AtomicBoolean found = new AtomicBoolean();
+    try (InputStream in = api.get(path + "?limit=1", times.list(), times.list());
+        JsonParser json = api.json().createParser(in)) {
+      ObjectList.read(
+          json,
+          item -> {
+            Json.skip(item);
+            found.set(true);
+            return null;
+          });
+    }
+    return found.get();
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}
