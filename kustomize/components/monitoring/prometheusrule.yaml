@@ -50,8 +50,7 @@ spec:
           expr: >-
             sum by (namespace) (starling_owned_ips)
             > max by (namespace) (
-            sum by (namespace, pod) (starling_service_ips)
-            - sum by (namespace, pod) (starling_unowned_ips)
+            starling_service_ips - sum without (reason) (starling_unowned_ips)
             )
           for: 1m
           labels:
@@ -68,7 +67,11 @@ spec:
             summary: '{{ $value }} IPs have no owner ({{ $labels.reason }})'
             description: At least one speaker finds no owner for these IPs. `starling status` says why, in the column STATE.
         - alert: StarlingStrangerClaims
-          expr: increase(starling_conflicts_total[5m]) > 0
+          # increase() misses what a series has counted before its first sample.
+          expr: >-
+            increase(starling_conflicts_total[5m]) > 0
+            or (starling_conflicts_total > 0
+            unless count_over_time(starling_conflicts_total[1h] offset 5m))
           labels:
             severity: critical
           annotations:
@@ -119,8 +122,17 @@ spec:
           annotations:
             summary: '{{ $labels.node }} has been {{ $labels.state }} for a minute'
             description: It answers for nothing. docs/troubleshooting.md says what each state means, and what to do.
+        - alert: StarlingProblem
+          expr: starling_problems{cause!="settings_differ"} == 1
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $labels.node }} reports {{ $labels.cause }}{{ with $labels.peer }} ({{ . }}){{ end }}'
+            description: '`starling status` and the log of that speaker give the cause and the remedy.'
         - alert: StarlingLinkUnusable
-          expr: starling_link_usable == 0
+          # An older speaker has no starling_link_needed, and then every link counts.
+          expr: starling_link_usable == 0 unless starling_link_needed == 0
           for: 1m
           labels:
             severity: warning
@@ -142,7 +154,11 @@ spec:
             summary: A failover to {{ $labels.node }} took {{ $value }} s
             description: The log line of that failover has its phases.
         - alert: StarlingOverloaded
-          expr: increase(starling_lost_total[10m]) > 0
+          # increase() misses what a series has counted before its first sample.
+          expr: >-
+            increase(starling_lost_total[10m]) > 0
+            or (starling_lost_total > 0
+            unless count_over_time(starling_lost_total[1h] offset 10m))
           labels:
             severity: warning
           annotations:
@@ -182,15 +198,25 @@ spec:
             summary: A clock is more than a minute off the clock of {{ $labels.node }}
             description: Speakers cannot meet again once one of them restarts. Mend the clocks.
         - alert: StarlingKeyLag
+          # An older key in the key file has few holders by design: one common key is enough.
           expr: >-
-            starling_key_holders
-            < on (namespace, pod) group_left () starling_view_members
+            starling_key_holders > 0
+            unless ignoring (key_id)
+            starling_key_holders >= ignoring (key_id) group_left () starling_view_members
           for: 15m
           labels:
             severity: warning
           annotations:
             summary: Not every member holds key {{ $labels.key_id }}
-            description: A rotation is not done. `starling status` names who lags.
+            description: A key rotation has not finished. `starling status` names the members that lag.
+        - alert: StarlingSettingsDiffer
+          expr: starling_problems{cause="settings_differ"} == 1
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $labels.node }} and {{ $labels.peer }} have different services'
+            description: Some IPs have fewer candidates than intended. `starling status` says what differs.
         - alert: StarlingConfigRefused
           expr: starling_config_refused == 1
           labels:

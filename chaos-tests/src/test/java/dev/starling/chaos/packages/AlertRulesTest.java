@@ -13,9 +13,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.Test;
 /** The alert rules speak of metrics and of values that there are. */
 final class AlertRulesTest {
   private static final Path FOLDER = PackageFiles.HOME.resolve("kustomize/components/monitoring");
+  static final Path CASES =
+      PackageFiles.HOME.resolve("chaos-tests/src/test/resources/alert-cases.yaml");
   private static final Pattern METRIC = Pattern.compile("(starling_\\w+)(?:\\{([^}]*)})?");
   private static final Pattern MATCHER = Pattern.compile("(\\w+)(?:=~?|!~|!=)\"([^\"]*)\"");
 
@@ -31,7 +36,7 @@ final class AlertRulesTest {
       Map.of(
           "reason", reasons(),
           "state", words(SpeakerState.values()),
-          "cause", words(FlightRecord.Cause.values()),
+          "cause", causes(),
           "kind", List.of("services", "endpointslices", "nodes", "pods", "writer"),
           "result", List.of("applied", "refused", "ended"));
 
@@ -66,6 +71,28 @@ final class AlertRulesTest {
     }
   }
 
+  /** {@link AlertRulesIT} runs the cases. */
+  @Test
+  void everyRuleHasACaseInWhichItFiresAndThenClears() throws IOException {
+    List<String> alerts = rules().stream().map(rule -> rule.path("alert").asText()).toList();
+    Set<String> covered = new TreeSet<>();
+    for (JsonNode test : PackageFiles.documents(CASES).getFirst().path("tests")) {
+      Map<String, Integer> firedAt = new HashMap<>();
+      for (JsonNode check : test.path("alert_rule_test")) {
+        String alert = check.path("alertname").asText();
+        int minute = Integer.parseInt(check.path("eval_time").asText().replaceFirst("m$", ""));
+        // promtool finds no alerts for a misspelt name either.
+        assertThat(alerts).contains(alert);
+        if (!check.path("exp_alerts").isEmpty()) {
+          firedAt.put(alert, minute);
+        } else if (minute > firedAt.getOrDefault(alert, Integer.MAX_VALUE)) {
+          covered.add(alert);
+        }
+      }
+    }
+    assertThat(covered).containsAll(alerts);
+  }
+
   @Test
   void theScrapeFindsTheServiceAndTheRulesItsJob() throws IOException {
     JsonNode service = PackageFiles.documents(FOLDER.resolve("service.yaml")).getFirst();
@@ -89,7 +116,7 @@ final class AlertRulesTest {
                 expression.contains("job=\"" + service.at("/metadata/name").asText() + "\""));
   }
 
-  private static List<JsonNode> rules() throws IOException {
+  static List<JsonNode> rules() throws IOException {
     List<JsonNode> rules = new ArrayList<>();
     PackageFiles.documents(FOLDER.resolve("prometheusrule.yaml"))
         .getFirst()
@@ -103,6 +130,12 @@ final class AlertRulesTest {
         .filter(metric -> metric.title().equals(title))
         .findFirst()
         .orElseThrow(() -> new AssertionError("no metric " + title));
+  }
+
+  private static List<String> causes() {
+    List<String> causes = new ArrayList<>(words(FlightRecord.Cause.values()));
+    causes.add("settings_differ");
+    return causes;
   }
 
   private static List<String> reasons() {

@@ -122,7 +122,7 @@ public final class Metrics {
           "starling_conflicts_total",
           Metric.Type.COUNTER,
           List.of("link"),
-          "Claims of our IPs by strangers, one in ten seconds an IP: told and answered.");
+          "Claims of owned IPs by other hosts; at most one in ten seconds for each IP.");
   static final Metric DATAGRAMS_DROPPED =
       new Metric(
           "starling_datagrams_dropped_total",
@@ -152,7 +152,7 @@ public final class Metrics {
           "starling_strained",
           Metric.Type.GAUGE,
           List.of(),
-          "1 while this speaker is often late, for want of processor time: silences count later.");
+          "1 while this speaker is short of CPU, which lengthens failure detection.");
   static final Metric CONFIG_RELOADS =
       new Metric(
           "starling_config_reload_total",
@@ -164,13 +164,13 @@ public final class Metrics {
           "starling_config_refused",
           Metric.Type.GAUGE,
           List.of(),
-          "1 while the files say something else than what is in force, since they were refused.");
+          "1 while the settings files differ from what is in force, because they were refused.");
   static final Metric KUBERNETES_WATCHING =
       new Metric(
           "starling_kubernetes_watching",
           Metric.Type.GAUGE,
           List.of("kind"),
-          "1 while changes of such objects are heard at once. Only with Kubernetes, as all below.");
+          "1 while the watch of this kind works. This and the following metrics need Kubernetes.");
   static final Metric KUBERNETES_OBJECTS =
       new Metric(
           "starling_kubernetes_objects",
@@ -194,7 +194,7 @@ public final class Metrics {
           "starling_kubernetes_snapshots_total",
           Metric.Type.COUNTER,
           List.of(),
-          "Changes of the cluster that were planned anew.");
+          "Changes of the cluster that led to a new plan.");
   static final Metric KUBERNETES_WRITES =
       new Metric(
           "starling_kubernetes_writes_total",

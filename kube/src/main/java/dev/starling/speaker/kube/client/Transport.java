@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.net.http.HttpClient.Builder;
 import java.security.GeneralSecurityException;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
@@ -60,14 +59,14 @@ public final class Transport implements AutoCloseable {
     }
 
     @Override
-    protected void additionalConfig(Builder builder) {
+    protected void additionalConfig(java.net.http.HttpClient.Builder builder) {
       builder.sslContext(tls);
     }
 
     /** fabric8 does not expose the client that it builds, so this builder records it. */
     @Override
-    protected Builder createNewHttpClientBuilder() {
-      Builder real = super.createNewHttpClientBuilder();
+    protected java.net.http.HttpClient.Builder createNewHttpClientBuilder() {
+      java.net.http.HttpClient.Builder real = super.createNewHttpClientBuilder();
       InvocationHandler recording =
           (proxy, method, arguments) -> {
             try {
@@ -75,14 +74,16 @@ public final class Transport implements AutoCloseable {
               if (result instanceof java.net.http.HttpClient client) {
                 built = client;
               }
-              return result instanceof Builder ? proxy : result;
+              return result instanceof java.net.http.HttpClient.Builder ? proxy : result;
             } catch (InvocationTargetException e) {
               throw Objects.requireNonNullElse(e.getCause(), e);
             }
           };
-      return (Builder)
+      return (java.net.http.HttpClient.Builder)
           Proxy.newProxyInstance(
-              Transport.class.getClassLoader(), new Class<?>[] {Builder.class}, recording);
+              Transport.class.getClassLoader(),
+              new Class<?>[] {java.net.http.HttpClient.Builder.class},
+              recording);
     }
   }
 }

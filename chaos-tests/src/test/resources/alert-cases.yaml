@@ -1,0 +1,423 @@
+# Cases for `promtool test rules`, run by AlertRulesIT. It writes rules.yaml from the PrometheusRule,
+# without the descriptions. Each rule needs a case in which it fires and later clears.
+rule_files: [rules.yaml]
+evaluation_interval: 1m
+tests:
+  - name: no speaker can be scraped
+    interval: 1m
+    input_series:
+      - {series: 'up{job="starling-metrics", node="n1"}', values: 0x20}
+      - {series: 'up{job="starling-metrics", node="n2"}', values: 1x4 0x4 1x10}
+    alert_rule_test:
+      - {alertname: StarlingAbsent, eval_time: 4m, exp_alerts: []}
+      - {alertname: StarlingAbsent, eval_time: 6m, exp_alerts: []}
+      - alertname: StarlingAbsent
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: 'No speaker can be scraped'}
+      - {alertname: StarlingAbsent, eval_time: 11m, exp_alerts: []}
+
+  - name: one speaker cannot be scraped
+    interval: 1m
+    input_series:
+      - {series: 'up{job="starling-metrics", node="n1"}', values: 1x4 0x4 1x10}
+      - {series: 'up{job="other"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: StarlingSpeakerDown, eval_time: 6m, exp_alerts: []}
+      - alertname: StarlingSpeakerDown
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling-metrics, node: n1}
+            exp_annotations: {summary: 'The speaker on n1 cannot be scraped'}
+      - {alertname: StarlingSpeakerDown, eval_time: 11m, exp_alerts: []}
+
+  - name: a speaker is missing from the view
+    interval: 1m
+    input_series:
+      - {series: 'starling_view_members{node="n1"}', values: 3x4 2x4 3x10}
+      - {series: 'starling_expected_speakers{node="n1"}', values: 3x20}
+    alert_rule_test:
+      - {alertname: StarlingSpeakerMissing, eval_time: 6m, exp_alerts: []}
+      - alertname: StarlingSpeakerMissing
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1}
+            exp_annotations: {summary: 'n1 misses a speaker in its view'}
+      - {alertname: StarlingSpeakerMissing, eval_time: 11m, exp_alerts: []}
+
+  - name: the views differ in size
+    interval: 1m
+    input_series:
+      - {series: 'starling_view_members{node="n1"}', values: 3x4 2x4 3x10}
+      - {series: 'starling_view_members{node="n2"}', values: 3x4 1x4 3x10}
+    alert_rule_test:
+      - {alertname: StarlingSplit, eval_time: 5m, exp_alerts: []}
+      - alertname: StarlingSplit
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: 'The speakers do not agree on who is alive'}
+      - {alertname: StarlingSplit, eval_time: 11m, exp_alerts: []}
+
+  - name: more IPs are owned than have an owner
+    interval: 1m
+    input_series:
+      - {series: 'starling_owned_ips{node="n1"}', values: 1x20}
+      - {series: 'starling_owned_ips{node="n2"}', values: 1x4 2x4 1x10}
+      - {series: 'starling_service_ips{node="n1"}', values: 3x20}
+      - {series: 'starling_unowned_ips{node="n1", reason="no_candidate"}', values: 1x20}
+      - {series: 'starling_unowned_ips{node="n1", reason="no_majority"}', values: 0x20}
+      - {series: 'starling_service_ips{node="n2"}', values: 3x20}
+      - {series: 'starling_unowned_ips{node="n2", reason="no_candidate"}', values: 1x20}
+      - {series: 'starling_unowned_ips{node="n2", reason="no_majority"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: StarlingTwoOwners, eval_time: 4m, exp_alerts: []}
+      - alertname: StarlingTwoOwners
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: 'More than one speaker announces an IP'}
+      - {alertname: StarlingTwoOwners, eval_time: 11m, exp_alerts: []}
+
+  - name: IPs have no owner
+    interval: 1m
+    input_series:
+      - {series: 'starling_unowned_ips{node="n1", reason="no_candidate"}', values: 0x4 2x4 0x10}
+    alert_rule_test:
+      - {alertname: StarlingNoOwner, eval_time: 5m, exp_alerts: []}
+      - alertname: StarlingNoOwner
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, reason: no_candidate}
+            exp_annotations: {summary: '2 IPs have no owner (no_candidate)'}
+      - {alertname: StarlingNoOwner, eval_time: 11m, exp_alerts: []}
+
+  - name: a stranger claims an IP
+    interval: 1m
+    input_series:
+      - {series: 'starling_conflicts_total{node="n1", link="eth0"}', values: 0x9 1x20}
+    alert_rule_test:
+      - {alertname: StarlingStrangerClaims, eval_time: 9m, exp_alerts: []}
+      - alertname: StarlingStrangerClaims
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: critical, node: n1, link: eth0}
+            exp_annotations: {summary: 'A stranger claims a service IP on eth0 of n1'}
+      - {alertname: StarlingStrangerClaims, eval_time: 17m, exp_alerts: []}
+
+  - name: a stranger claims an IP before the first scrape
+    interval: 1m
+    input_series:
+      - {series: 'starling_conflicts_total{node="n1", link="eth0"}', values: 1x20}
+    alert_rule_test:
+      - alertname: StarlingStrangerClaims
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, node: n1, link: eth0}
+            exp_annotations: {summary: 'A stranger claims a service IP on eth0 of n1'}
+      - {alertname: StarlingStrangerClaims, eval_time: 7m, exp_alerts: []}
+
+  - name: a Service is not announced, and then its series vanishes
+    interval: 1m
+    input_series:
+      - series: 'starling_kubernetes_not_announced{node="n1", reason="ipNotAllowed"}'
+        values: 2x14 stale
+      - series: 'starling_kubernetes_not_announced{node="n1", reason="noServableEndpoint"}'
+        values: 1x20
+      - series: 'starling_kubernetes_not_announced{node="n1", reason="noIPAllocated"}'
+        values: 1x20
+    alert_rule_test:
+      - {alertname: StarlingNotAnnounced, eval_time: 9m, exp_alerts: []}
+      - alertname: StarlingNotAnnounced
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, reason: ipNotAllowed}
+            exp_annotations: {summary: '2 Services or objects are not announced (ipNotAllowed)'}
+      - {alertname: StarlingNotAnnounced, eval_time: 16m, exp_alerts: []}
+
+  - name: a watch is lost; a missing CRD is no fault
+    interval: 1m
+    input_series:
+      - {series: 'starling_kubernetes_watching{node="n1", kind="services"}', values: 1x4 0x9 1x5}
+      - {series: 'starling_kubernetes_watching{node="n1", kind="ipaddresspools"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: StarlingApiAway, eval_time: 9m, exp_alerts: []}
+      - alertname: StarlingApiAway
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, kind: services}
+            exp_annotations: {summary: 'n1 does not hear of changes of services'}
+      - {alertname: StarlingApiAway, eval_time: 16m, exp_alerts: []}
+
+  - name: objects are left out
+    interval: 1m
+    input_series:
+      - {series: 'starling_kubernetes_left_out{node="n1", kind="services"}', values: 0x4 9x4 0x10}
+    alert_rule_test:
+      - {alertname: StarlingNoRoom, eval_time: 6m, exp_alerts: []}
+      - alertname: StarlingNoRoom
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, kind: services}
+            exp_annotations: {summary: 'n1 leaves out 9 services'}
+      - {alertname: StarlingNoRoom, eval_time: 11m, exp_alerts: []}
+
+  - name: the writer ends, until the Pod restarts
+    interval: 1m
+    input_series:
+      - series: 'starling_kubernetes_writes_total{node="n1", kind="writer", result="ended"}'
+        values: _x5 1x4 stale
+      - series: 'starling_kubernetes_writes_total{node="n1", kind="status", result="written"}'
+        values: 0+1x20
+    alert_rule_test:
+      - {alertname: StarlingWritesEnded, eval_time: 4m, exp_alerts: []}
+      - alertname: StarlingWritesEnded
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, kind: writer, result: ended}
+            exp_annotations: {summary: 'n1 writes nothing to the API server any more'}
+      - {alertname: StarlingWritesEnded, eval_time: 11m, exp_alerts: []}
+
+  - name: a speaker is isolated
+    interval: 1m
+    input_series:
+      - {series: 'starling_state{node="n1", state="isolated"}', values: 0x4 1x4 0x10}
+      - {series: 'starling_state{node="n1", state="active"}', values: 1x4 0x4 1x10}
+    alert_rule_test:
+      - {alertname: StarlingDoubtsItself, eval_time: 5m, exp_alerts: []}
+      - alertname: StarlingDoubtsItself
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, state: isolated}
+            exp_annotations: {summary: 'n1 has been isolated for a minute'}
+      - {alertname: StarlingDoubtsItself, eval_time: 11m, exp_alerts: []}
+
+  - name: problems with and without a peer come and go
+    interval: 1m
+    input_series:
+      - series: 'starling_problems{node="n1", cause="clock_offset", peer="n2"}'
+        values: _x5 1x4 stale
+      - {series: 'starling_problems{node="n1", cause="link_dead"}', values: _x5 1x4 stale}
+      - series: 'starling_problems{node="n1", cause="settings_differ", peer="n3"}'
+        values: _x5 1x4 stale
+    alert_rule_test:
+      - {alertname: StarlingProblem, eval_time: 6m, exp_alerts: []}
+      - alertname: StarlingProblem
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, cause: clock_offset, peer: n2}
+            exp_annotations: {summary: 'n1 reports clock_offset (n2)'}
+          - exp_labels: {severity: warning, node: n1, cause: link_dead}
+            exp_annotations: {summary: 'n1 reports link_dead'}
+      - {alertname: StarlingProblem, eval_time: 11m, exp_alerts: []}
+
+  - name: the service lists differ
+    interval: 1m
+    input_series:
+      - {series: 'starling_problems{node="n1", cause="link_dead"}', values: _x5 1x4 stale}
+      - series: 'starling_problems{node="n1", cause="settings_differ", peer="n3"}'
+        values: _x5 1x4 stale
+    alert_rule_test:
+      - {alertname: StarlingSettingsDiffer, eval_time: 6m, exp_alerts: []}
+      - alertname: StarlingSettingsDiffer
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, cause: settings_differ, peer: n3}
+            exp_annotations: {summary: 'n1 and n3 have different services'}
+      - {alertname: StarlingSettingsDiffer, eval_time: 11m, exp_alerts: []}
+
+  - name: a needed link fails; a spare port is no fault
+    interval: 1m
+    input_series:
+      - {series: 'starling_link_usable{node="n1", link="eth0"}', values: 1x4 0x4 1x10}
+      - {series: 'starling_link_needed{node="n1", link="eth0"}', values: 1x20}
+      - {series: 'starling_link_usable{node="n1", link="eth1"}', values: 0x20}
+      - {series: 'starling_link_needed{node="n1", link="eth1"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: StarlingLinkUnusable, eval_time: 4m, exp_alerts: []}
+      - alertname: StarlingLinkUnusable
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, link: eth0}
+            exp_annotations: {summary: 'Link eth0 of n1 is not usable'}
+      - {alertname: StarlingLinkUnusable, eval_time: 11m, exp_alerts: []}
+
+  - name: a link of an older speaker fails and vanishes
+    interval: 1m
+    input_series:
+      - {series: 'starling_link_usable{node="n1", link="eth0"}', values: 1x4 0x4 stale}
+    alert_rule_test:
+      - alertname: StarlingLinkUnusable
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, link: eth0}
+            exp_annotations: {summary: 'Link eth0 of n1 is not usable'}
+      - {alertname: StarlingLinkUnusable, eval_time: 11m, exp_alerts: []}
+
+  - name: speakers are suspected repeatedly
+    interval: 1m
+    input_series:
+      - {series: 'starling_suspicions_total{node="n1"}', values: 0x19 2x4 8x30}
+    alert_rule_test:
+      - {alertname: StarlingFlapping, eval_time: 24m, exp_alerts: []}
+      - alertname: StarlingFlapping
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: 'Speakers are suspected again and again'}
+      - {alertname: StarlingFlapping, eval_time: 42m, exp_alerts: []}
+
+  - name: a failover is slow
+    interval: 1m
+    input_series:
+      - series: 'starling_failover_duration_seconds_max{node="n1", cause="death"}'
+        values: 0.2x4 1.5x2 0x10
+      - {series: 'starling_failover_duration_seconds_max{node="n1", cause="drain"}', values: 2x20}
+    alert_rule_test:
+      - {alertname: StarlingSlowFailover, eval_time: 4m, exp_alerts: []}
+      - alertname: StarlingSlowFailover
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, cause: death}
+            exp_annotations: {summary: 'A failover to n1 took 1.5 s'}
+      - {alertname: StarlingSlowFailover, eval_time: 9m, exp_alerts: []}
+
+  - name: a queue overflows
+    interval: 1m
+    input_series:
+      - {series: 'starling_lost_total{node="n1", kind="ForeignClaim"}', values: 0x14 40x20}
+    alert_rule_test:
+      - {alertname: StarlingOverloaded, eval_time: 14m, exp_alerts: []}
+      - alertname: StarlingOverloaded
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, kind: ForeignClaim}
+            exp_annotations: {summary: 'n1 has dropped ForeignClaim'}
+      - {alertname: StarlingOverloaded, eval_time: 27m, exp_alerts: []}
+
+  - name: the first burst creates the series
+    interval: 1m
+    input_series:
+      - {series: 'starling_lost_total{node="n1", kind="ForeignClaim"}', values: _x15 40x20}
+    alert_rule_test:
+      - {alertname: StarlingOverloaded, eval_time: 14m, exp_alerts: []}
+      - alertname: StarlingOverloaded
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, kind: ForeignClaim}
+            exp_annotations: {summary: 'n1 has dropped ForeignClaim'}
+      - alertname: StarlingOverloaded
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, kind: ForeignClaim}
+            exp_annotations: {summary: 'n1 has dropped ForeignClaim'}
+      - {alertname: StarlingOverloaded, eval_time: 27m, exp_alerts: []}
+
+  - name: a gap in the scrapes does not repeat an old burst
+    interval: 1m
+    input_series:
+      - {series: 'starling_lost_total{node="n1", kind="ForeignClaim"}', values: 40x19 _x20 40x10}
+    alert_rule_test:
+      - {alertname: StarlingOverloaded, eval_time: 15m, exp_alerts: []}
+      - {alertname: StarlingOverloaded, eval_time: 42m, exp_alerts: []}
+
+  - name: a speaker is short of CPU
+    interval: 1m
+    input_series:
+      - {series: 'starling_strained{node="n1"}', values: 0x4 1x14 0x5}
+    alert_rule_test:
+      - {alertname: StarlingStrained, eval_time: 14m, exp_alerts: []}
+      - alertname: StarlingStrained
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1}
+            exp_annotations: {summary: 'n1 is short of processor time'}
+      - {alertname: StarlingStrained, eval_time: 21m, exp_alerts: []}
+
+  - name: a peer has another key
+    interval: 1m
+    input_series:
+      - series: 'starling_datagrams_dropped_total{node="n1", reason="unknown_key"}'
+        values: 0x4 0+60x10 600x10
+    alert_rule_test:
+      - {alertname: StarlingWrongKey, eval_time: 9m, exp_alerts: []}
+      - alertname: StarlingWrongKey
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, reason: unknown_key}
+            exp_annotations: {summary: 'n1 hears datagrams under a key that it does not hold'}
+      - {alertname: StarlingWrongKey, eval_time: 22m, exp_alerts: []}
+
+  - name: datagrams are forged; a few replays are no fault
+    interval: 1m
+    input_series:
+      - series: 'starling_datagrams_dropped_total{node="n1", reason="bad_tag"}'
+        values: 0x4 0+600x10 6000x10
+      - {series: 'starling_datagrams_dropped_total{node="n1", reason="replay"}', values: 0+6x25}
+    alert_rule_test:
+      - {alertname: StarlingForgedDatagrams, eval_time: 9m, exp_alerts: []}
+      - alertname: StarlingForgedDatagrams
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, reason: bad_tag}
+            exp_annotations: {summary: 'n1 refuses datagrams (bad_tag)'}
+      - {alertname: StarlingForgedDatagrams, eval_time: 22m, exp_alerts: []}
+
+  - name: a clock is off
+    interval: 1m
+    input_series:
+      - series: 'starling_datagrams_dropped_total{node="n1", reason="stale"}'
+        values: 0x4 0+60x10 600x10
+    alert_rule_test:
+      - {alertname: StarlingClocksDiffer, eval_time: 9m, exp_alerts: []}
+      - alertname: StarlingClocksDiffer
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, reason: stale}
+            exp_annotations: {summary: 'A clock is more than a minute off the clock of n1'}
+      - {alertname: StarlingClocksDiffer, eval_time: 22m, exp_alerts: []}
+
+  - name: a member lags in a rotation, and then catches up
+    interval: 1m
+    input_series:
+      - {series: 'starling_view_members{node="n1"}', values: 3x60}
+      - {series: 'starling_key_holders{node="n1", key_id="old"}', values: 3x4 2x19 1x9 stale}
+      - {series: 'starling_key_holders{node="n1", key_id="new"}', values: _x5 2x19 3x35}
+    alert_rule_test:
+      - {alertname: StarlingKeyLag, eval_time: 19m, exp_alerts: []}
+      - alertname: StarlingKeyLag
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, key_id: old}
+            exp_annotations: {summary: 'Not every member holds key old'}
+          - exp_labels: {severity: warning, node: n1, key_id: new}
+            exp_annotations: {summary: 'Not every member holds key new'}
+      - {alertname: StarlingKeyLag, eval_time: 26m, exp_alerts: []}
+      - {alertname: StarlingKeyLag, eval_time: 60m, exp_alerts: []}
+
+  - name: a finished rotation is quiet, also with an old key listed or left at 0
+    interval: 1m
+    input_series:
+      - {series: 'starling_view_members{node="n1"}', values: 3x60}
+      - {series: 'starling_key_holders{node="n1", key_id="new"}', values: 3x60}
+      - {series: 'starling_key_holders{node="n1", key_id="listed"}', values: 1x60}
+      - {series: 'starling_key_holders{node="n1", key_id="dropped"}', values: 0x60}
+      - {series: 'starling_view_members{node="n2"}', values: 3x60}
+      - {series: 'starling_key_holders{node="n2", key_id="new"}', values: 3x60}
+    alert_rule_test:
+      - {alertname: StarlingKeyLag, eval_time: 30m, exp_alerts: []}
+      - {alertname: StarlingKeyLag, eval_time: 60m, exp_alerts: []}
+
+  - name: a configuration is refused
+    interval: 1m
+    input_series:
+      - {series: 'starling_config_refused{node="n1"}', values: 0x4 1x4 0x10}
+    alert_rule_test:
+      - {alertname: StarlingConfigRefused, eval_time: 4m, exp_alerts: []}
+      - alertname: StarlingConfigRefused
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1}
+            exp_annotations: {summary: 'n1 refuses its configuration'}
+      - {alertname: StarlingConfigRefused, eval_time: 11m, exp_alerts: []}
