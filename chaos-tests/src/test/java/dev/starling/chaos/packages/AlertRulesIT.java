@@ -9,15 +9,15 @@ import dev.starling.chaos.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Prometheus' own engine evaluates the alert rules on the series in {@code alert-cases.yaml}. */
 final class AlertRulesIT {
-  private static final long LIMIT_MINUTES = 10;
+  private static final Duration LIMIT = Duration.ofMinutes(10);
 
   @TempDir private Path folder;
 
@@ -56,7 +56,7 @@ final class AlertRulesIT {
             .redirectOutput(output.toFile())
             .start();
     try {
-      assertThat(process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)).as(command[0]).isTrue();
+      assertThat(process.waitFor(LIMIT)).as(command[0]).isTrue();
       return new Result(process.exitValue(), Files.readString(output));
     } finally {
       process.destroyForcibly();

@@ -99,7 +99,7 @@ class ConnectionMonitorIT {
   @Test
   void aServerThatIsSlowEvenWithPingsFinishesItsListAndKeepsItsWatch() {
     server.answer(LIVEZ, server.delay(Duration.ofMillis(900)));
-    server.answer(THINGS, server.delay(Duration.ofMillis(2_000)));
+    server.answer(THINGS, server.delay(Duration.ofSeconds(2)));
     Reflector<String> things = watch(THINGS, names);
     await().until(() -> names.held().contains("a"));
     server.answer(THINGS, null);
