@@ -24,7 +24,7 @@ final class PermissionsIT extends PackageCase {
 
   private static final String ONLY_SECRET =
       "/api/v1/namespaces/starling-system/secrets"
-          + "?watch=1&timeoutSeconds=1&fieldSelector=metadata.name%3Dmemberlist";
+          + "?watch=1&timeoutSeconds=1&resourceVersion=0&fieldSelector=metadata.name%3Dmemberlist";
   private static final String ANY_SECRET =
       "/api/v1/namespaces/starling-system/secrets?watch=1&timeoutSeconds=1";
 

@@ -9,6 +9,7 @@ import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.model.Snapshot;
 import io.fabric8.kubernetes.client.internal.CertUtils;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -204,6 +205,20 @@ class RealApiIT {
   @Test
   void watchesShareOneConnectionAndLeaveItWhenItIsDead() throws IOException {
     blackHole(new ConnectionMonitor.Times(200, 1_000, 10_000), Duration.ZERO);
+  }
+
+  @Test
+  void aWatchThatIsNotReadHoldsUpNoOtherAndLosesNothing() throws IOException {
+    String maps = "/api/v1/namespaces/default/configmaps";
+    int bytes = 900_000;
+    try (InputStream unread = api.get(maps + "?watch=true&resourceVersion=0", 20_000, 0)) {
+      server.create(maps, "{'metadata':{'name':'large'},'data':{'a':'" + "x".repeat(bytes) + "'}}");
+      create("beside");
+      await().until(() -> !snapshots.getLast().services().isEmpty());
+      assertThat(unread.readNBytes(bytes)).hasSize(bytes);
+    } finally {
+      server.delete(SERVICES + "/beside");
+    }
   }
 
   /** The connection dies right after a ping, which is the worst case. */

@@ -1,5 +1,7 @@
 package dev.starling.chaos.kube.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Kubectl;
@@ -92,6 +94,18 @@ final class MetalLb {
       Thread.currentThread().interrupt();
       throw new LabException("interrupted while MetalLB's speakers end");
     }
+  }
+
+  /** Takes the Secret from the controller's Deployment, as the manual says. */
+  void disownSecret() {
+    String namespace = "--namespace=" + NAMESPACE;
+    String[] owners = {
+      "get", "secret", "memberlist", namespace, "-o=jsonpath={.metadata.ownerReferences[*].kind}"
+    };
+    assertThat(kubectl.run(owners).strip()).isEqualTo("Deployment");
+    String patch = "{\"metadata\":{\"ownerReferences\":null}}";
+    kubectl.run("patch", "secret", "memberlist", namespace, "--type=merge", "-p", patch);
+    assertThat(kubectl.run(owners)).isBlank();
   }
 
   /** The key in its Secret; empty without one. */

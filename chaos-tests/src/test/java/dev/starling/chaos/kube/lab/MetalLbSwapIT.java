@@ -131,6 +131,7 @@ class MetalLbSwapIT {
     assertThat(macsOf(before, lab.plan().ipv4())).containsExactly(Plan.macOf(owner));
     assertThat(nodesOf(before.values())).as("MetalLB's owners").hasSizeGreaterThan(1);
 
+    metalLb.disownSecret();
     installStarling();
     Steadiness.await(lab);
     assertThat(answersSince(whole.nanos())).as("beside MetalLB's speakers").isEqualTo(before);
