@@ -32,6 +32,7 @@ final class ModuleRulesTest {
     "dev.starling.arpndp.responder",
     "dev.starling.membership",
     "dev.starling.membership.detect",
+    "dev.starling.membership.diagnose",
     "dev.starling.membership.seal",
     "dev.starling.speaker.config",
     "dev.starling.speaker.core..",
@@ -94,6 +95,7 @@ final class ModuleRulesTest {
           .resideInAnyPackage(
               "dev.starling.membership",
               "dev.starling.membership.detect",
+              "dev.starling.membership.diagnose",
               "dev.starling.membership.seal")
           .should()
           .onlyDependOnClassesThat()
@@ -101,6 +103,7 @@ final class ModuleRulesTest {
               language(
                   "dev.starling.membership",
                   "dev.starling.membership.detect",
+                  "dev.starling.membership.diagnose",
                   "dev.starling.membership.seal",
                   "java.net",
                   "java.nio",

@@ -70,6 +70,8 @@ class ParsersTest {
           Map.entry(ARP_NDP + "responder.Solicited", "ResponderFuzzTest"),
           Map.entry("dev.starling.election.ServiceIp", "LiteralsFuzzTest"),
           Map.entry(MEMBERSHIP + "KeyFile", "KeyFileFuzzTest"),
+          Map.entry(MEMBERSHIP + "diagnose.ClusterNotice", "InquiryFuzzTest"),
+          Map.entry(MEMBERSHIP + "diagnose.Inquiry", "InquiryFuzzTest"),
           Map.entry(MEMBERSHIP + "jgroups.HelloHeader", "HeadersFuzzTest"),
           Map.entry(MEMBERSHIP + "jgroups.SignalHeader", "HeadersFuzzTest"),
           Map.entry(MEMBERSHIP + "seal.FrameHeader", "FrameFuzzTest"),

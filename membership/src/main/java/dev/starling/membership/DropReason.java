@@ -1,5 +1,7 @@
 package dev.starling.membership;
 
+import org.jetbrains.annotations.ApiStatus.Internal;
+
 /** Why a datagram that came to the cluster's port was not let in. */
 public enum DropReason {
   /** From an address that is neither expected nor a member's. */
@@ -23,5 +25,23 @@ public enum DropReason {
   /** Changed on its way, forged, or of another cluster. */
   BAD_TAG,
   /** Has come before, or lags too far behind. */
-  REPLAY
+  REPLAY;
+
+  /** Returns words that complete "5 datagrams", for the log and the status. */
+  @Internal
+  public String describe() {
+    return switch (this) {
+      case UNEXPECTED_SOURCE -> "from an address that is no peer's";
+      case OTHER_NAME -> "under a wrong node name";
+      case TOO_SHORT -> "too short";
+      case TOO_LONG -> "too long";
+      case BAD_VERSION -> "of another protocol";
+      case OWN -> "sent by this speaker itself";
+      case UNKNOWN_KEY -> "with an unknown key or cluster name";
+      case STALE -> "with a time more than 60 s off";
+      case TOO_MANY_SESSIONS -> "over the limit of new sessions";
+      case BAD_TAG -> "altered or forged";
+      case REPLAY -> "repeated or too late";
+    };
+  }
 }

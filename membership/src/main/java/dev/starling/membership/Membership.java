@@ -2,6 +2,8 @@ package dev.starling.membership;
 
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The group of speakers as one of them sees it. What happens in it is told to a {@link Listener};
@@ -61,6 +63,29 @@ public interface Membership extends AutoCloseable {
 
   /** What a person or a metric wants to know; assembled on each call. */
   MembershipStatus status();
+
+  /** Returns what is wrong between this speaker and its peers. One volatile read. */
+  @Internal
+  default List<Problem> problems() {
+    return List.of();
+  }
+
+  /** Returns what the group's protocol is in the middle of, as of a moment ago. */
+  @Internal
+  default Activity activity() {
+    return Activity.NONE;
+  }
+
+  /** An operation of the group's protocol that ends by itself within seconds. */
+  @Internal
+  enum Activity {
+    /** None, or the speaker has not started, or cannot open its port. */
+    NONE,
+    /** It has no view yet. */
+    JOINING,
+    /** A merge is running, and no other view can come before its end. */
+    MERGING
+  }
 
   /** Leaves the group, telling it so where it can, within about a second. */
   @Override

@@ -38,6 +38,7 @@ import dev.starling.speaker.source.FilePlanSource;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.status.NoteReporter;
 import dev.starling.speaker.status.ProblemMonitor;
+import dev.starling.speaker.status.ProgressDeadline;
 import dev.starling.speaker.status.StatusProvider;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -72,6 +73,7 @@ final class RunningSpeaker {
   private final MulticastGroups groups;
   private final LinkWorker links;
   private final PlanSource plans;
+  private final ProgressDeadline deadline;
   private final ProblemMonitor problems;
   private @Nullable ConfigReloader reloader;
   private @Nullable HttpEndpoint http;
@@ -118,11 +120,14 @@ final class RunningSpeaker {
     loop.start();
     watchdog = new Watchdog(loop::turnNanos, fatalErrors);
     watchdog.start();
+    deadline =
+        new ProgressDeadline(
+            membership::activity, loop::transientState, config.settle(), System::nanoTime);
     problems = new ProblemMonitor(problemSources());
   }
 
   private List<Supplier<List<Problem>>> problemSources() {
-    return List.of();
+    return List.of(deadline, membership::problems);
   }
 
   /**
@@ -178,6 +183,7 @@ final class RunningSpeaker {
                 reloading::status,
                 notifications,
                 this::scheduling,
+                deadline::overruns,
                 () -> plans.report(links.withheld())),
             identity.version(),
             identity.executed(),

@@ -1,9 +1,13 @@
 package dev.starling.speaker.cli;
 
+import dev.starling.membership.DropReason;
 import java.io.PrintWriter;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A speaker's status for people. */
 final class StatusTable {
@@ -13,6 +17,9 @@ final class StatusTable {
   private static final long DAY_MILLIS = 24L * HOUR_MILLIS;
 
   private final PrintWriter out;
+
+  /** The explanations of the words that the tables have used. */
+  private final Set<String> legend = new LinkedHashSet<>();
 
   StatusTable(PrintWriter out) {
     this.out = out;
@@ -30,6 +37,21 @@ final class StatusTable {
     if (!scheduling.isEmpty() && !scheduling.equals("normal")) {
       line("priority", scheduling);
     }
+    if (!legend.isEmpty()) {
+      out.println();
+      legend.forEach(out::println);
+    }
+  }
+
+  private String explained(String word, String meaning) {
+    legend.add(String.format(Locale.ROOT, "%-10s = %s", word, meaning));
+    return word;
+  }
+
+  private String markIf(boolean self) {
+    return self
+        ? " " + explained("*", "this node; as a usable link, any link for services that name none")
+        : "";
   }
 
   private void head(JsonTree status) {
@@ -66,6 +88,11 @@ final class StatusTable {
     if (alone && !view.names().isEmpty() && status.number("expected") > 1) {
       line("witness", witness(status));
     }
+    // Only a speaker of an earlier version does not list this among its problems.
+    String problem = status.object("membership").text("problem");
+    if (!problem.isEmpty() && status.objects("problems").isEmpty()) {
+      line("problem", problem);
+    }
     group(status.object("membership"));
   }
 
@@ -94,10 +121,6 @@ final class StatusTable {
   }
 
   private void group(JsonTree membership) {
-    String problem = membership.text("problem");
-    if (!problem.isEmpty()) {
-      line("problem", problem);
-    }
     for (JsonTree key : membership.objects("keys")) {
       List<String> laggards = key.texts("laggards");
       line(
@@ -116,9 +139,17 @@ final class StatusTable {
     String dropped =
         drops.names().stream()
             .filter(reason -> drops.number(reason) > 0)
-            .map(reason -> reason + " " + drops.text(reason))
+            .map(reason -> drops.text(reason) + " " + dropWords(reason))
             .collect(Collectors.joining(", "));
-    line("dropped", dropped.isEmpty() ? "no datagrams" : dropped);
+    line("dropped", dropped.isEmpty() ? "no datagrams" : "datagrams since the start: " + dropped);
+  }
+
+  private static String dropWords(String code) {
+    return Stream.of(DropReason.values())
+        .filter(reason -> reason.name().equalsIgnoreCase(code))
+        .map(reason -> reason.describe() + " (" + code + ")")
+        .findFirst()
+        .orElse(code);
   }
 
   private void peers(JsonTree membership) {
@@ -143,8 +174,9 @@ final class StatusTable {
               : member.flag("draining")
                   ? "draining"
                   : member.flag("settled") ? "settled" : "settling";
+      explained("LIFE", "the id of a speaker's process; it changes with each restart");
       table.row(
-          member.text("node") + (member.flag("self") ? " *" : ""),
+          member.text("node") + markIf(member.flag("self")),
           member.text("member"),
           state,
           String.join(" ", member.texts("usableLinks")));
@@ -160,12 +192,12 @@ final class StatusTable {
     section(table);
   }
 
-  private static String link(JsonTree link) {
+  private String link(JsonTree link) {
     if (link.flag("usable")) {
       return "usable";
     }
     if (!link.flag("present")) {
-      return "gone";
+      return explained("gone", "this host has no interface of that name");
     }
     if (!link.flag("up")) {
       return "down";
@@ -182,14 +214,17 @@ final class StatusTable {
               ? "answering"
               : !ip.text("silence").isEmpty()
                   ? ip.text("silence")
-                  : ip.flag("owned") ? "owned, silent" : "elsewhere";
+                  : ip.flag("owned")
+                      ? "owned, silent"
+                      : explained(
+                          "elsewhere", "another node owns the IP; its status shows if it answers");
       JsonTree excluded = ip.object("excluded");
       List<String> reasons =
           excluded.names().stream().map(node -> node + ":" + excluded.text(node)).toList();
       table.row(
           ip.text("ip"),
           ip.text("service"),
-          ip.text("owner") + (ip.flag("owned") ? " *" : ""),
+          ip.text("owner") + markIf(ip.flag("owned")),
           state,
           age(ip.number("sinceMillis")),
           String.join(" ", ip.texts("candidates")),

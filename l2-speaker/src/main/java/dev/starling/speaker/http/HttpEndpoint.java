@@ -38,7 +38,7 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final String INDEX =
       """
       starling
-      /healthz  the loop and the captures make progress
+      /healthz  the speaker makes progress
       /readyz   it has settled
       /status   the whole state, as JSON
       /metrics  for Prometheus

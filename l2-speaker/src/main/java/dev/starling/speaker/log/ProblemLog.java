@@ -47,11 +47,14 @@ public final class ProblemLog {
       current.computeIfAbsent(key, _ -> new ArrayList<>()).add(problem);
     }
     // Ends come first, which keeps the table as small as the list of problems.
-    for (Key key : List.copyOf(logged.keySet())) {
-      if (!current.containsKey(key) && creditNanos >= NANOS_PER_LINE) {
-        writeEnd(key, logged.remove(key), nowNanos);
-      }
-    }
+    new LinkedHashMap<>(logged)
+        .forEach(
+            (key, before) -> {
+              if (!current.containsKey(key) && creditNanos >= NANOS_PER_LINE) {
+                logged.remove(key);
+                writeEnd(key, before, nowNanos);
+              }
+            });
     current.forEach((key, group) -> writeIfNew(key, group, nowNanos));
   }
 

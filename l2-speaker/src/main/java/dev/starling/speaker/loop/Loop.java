@@ -4,6 +4,7 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Speaker;
+import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class Loop {
   private volatile boolean permitHeld = true;
   private volatile boolean stopped;
   private volatile boolean settled;
+  private volatile @Nullable SpeakerState transientState;
   private volatile long lagNanos;
   private volatile long turnNanos;
   private volatile Supplier<SpeakerStatus> lastStatus;
@@ -90,6 +92,11 @@ public final class Loop {
   /** Whether the speaker has settled, is confirmed by the others, and nothing waits for it. */
   public boolean isCalm() {
     return settled && permitHeld && queue.depth() == 0;
+  }
+
+  /** Returns {@link Speaker#transientState} as of the last step. */
+  public @Nullable SpeakerState transientState() {
+    return transientState;
   }
 
   /** How long the last item had waited. */
@@ -210,6 +217,7 @@ public final class Loop {
     executor.execute(core.step(event, now), now);
     executor.owners(core.owners());
     settled = core.isSettled();
+    transientState = core.transientState();
   }
 
   private boolean isDue(long now) {

@@ -62,6 +62,7 @@ public final class StatusProvider {
       Supplier<ConfigStatus> config,
       NotificationDispatcher notifications,
       Supplier<String> scheduling,
+      Supplier<List<String>> overruns,
       Supplier<@Nullable KubernetesReport> kubernetes) {}
 
   public StatusProvider(Parts parts, String version, Instant executed, LongSupplier clock) {
@@ -135,7 +136,7 @@ public final class StatusProvider {
         parts.scheduling.get());
   }
 
-  /** Whether the loop makes progress, and so do the captures: any link that could be one is. */
+  /** Whether the threads make progress, any link is captured, and no wait is past its deadline. */
   Health health() {
     long now = clock.getAsLong();
     List<String> reasons = new ArrayList<>();
@@ -157,6 +158,7 @@ public final class StatusProvider {
       }
     }
     reasons.addAll(refusals());
+    reasons.addAll(parts.overruns.get());
     return Health.of(reasons);
   }
 

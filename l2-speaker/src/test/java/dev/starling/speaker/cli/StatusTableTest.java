@@ -32,7 +32,7 @@ class StatusTableTest {
       key        0a1b2c3d, the newest for 1.0 s, not yet at n3
       key        55443322, loaded 5.0 s ago, accepted while the key file lists it
       key        99887766, loaded 1 min 0 s ago, accepted until 10 min after all members have the newest
-      dropped    bad_tag 7
+      dropped    datagrams since the start: 7 altered or forged (bad_tag)
 
       MEMBER  LIFE     STATE     USABLE LINKS
       n1 *    n1/ab12  settled   eth0
@@ -58,6 +58,10 @@ class StatusTableTest {
       config     starling.yaml, in force since 2026-11-30T03:15:25Z
       refused    starling.yaml:1:1: bad
       priority   realtime refused: why
+
+      LIFE       = the id of a speaker's process; it changes with each restart
+      *          = this node; as a usable link, any link for services that name none
+      gone       = this host has no interface of that name
       """;
 
   @Test

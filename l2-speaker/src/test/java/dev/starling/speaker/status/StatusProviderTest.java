@@ -65,6 +65,7 @@ class StatusProviderTest {
               this::now, opener, (link, ips, anew) -> {}, TreeMap::new, new FakeInterfaces()),
           permit,
           Runnable::run);
+  private List<String> overruns = List.of();
   private long watched;
   private long linksTicked;
   private @Nullable KubernetesReport report;
@@ -82,6 +83,7 @@ class StatusProviderTest {
               () -> new ConfigStatus("starling.yaml", Instant.EPOCH, List.of()),
               notifications,
               () -> "normal",
+              () -> overruns,
               () -> report),
           "test",
           Instant.now(),
@@ -120,6 +122,12 @@ class StatusProviderTest {
 
     assertThat(statusProvider.health().reasons())
         .containsExactly("the interfaces are not watched", "eth0 is not captured: told to");
+  }
+
+  @Test
+  void aWaitPastItsDeadlineFailsTheHealthCheck() {
+    overruns = List.of("still joining");
+    assertThat(statusProvider.health().reasons()).containsExactly("still joining");
   }
 
   @Test

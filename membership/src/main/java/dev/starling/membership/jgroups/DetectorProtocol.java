@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jgroups.Address;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class DetectorProtocol extends Protocol {
   private final Detector detector;
   private final Membership.Listener listener;
+  private final Consumer<MemberId> goodbyes;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Permit permit;
@@ -52,7 +54,8 @@ final class DetectorProtocol extends Protocol {
   private boolean running;
   private volatile @Nullable CrashHint crashHint;
 
-  DetectorProtocol(Detector detector, Membership.Listener listener) {
+  DetectorProtocol(Detector detector, Membership.Listener listener, Consumer<MemberId> goodbyes) {
+    this.goodbyes = goodbyes;
     this.detector = detector;
     this.listener = listener;
     permit = new Permit(detector.permitUntilNanos());
@@ -335,6 +338,7 @@ final class DetectorProtocol extends Protocol {
 
   private void received(MemberId from, SignalHeader header) {
     if (header.isGoodbye()) {
+      goodbyes.accept(from);
       lock.lock();
       try {
         leaving.add(from);
@@ -352,6 +356,11 @@ final class DetectorProtocol extends Protocol {
   @Nullable PhysicalAddress physical(MemberId member) {
     return (PhysicalAddress)
         down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, Addresses.address(member)));
+  }
+
+  /** The members that this speaker exchanges heartbeats with. */
+  Set<MemberId> observed() {
+    return locked(() -> Set.copyOf(detector.subjects()));
   }
 
   /** See {@link Detector#isStrained}. */

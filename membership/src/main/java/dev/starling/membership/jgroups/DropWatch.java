@@ -21,11 +21,11 @@ final class DropWatch {
     String rises =
         drops.entrySet().stream()
             .filter(entry -> rise(entry.getKey(), entry.getValue()) > 0)
-            .map(entry -> entry.getKey() + " " + rise(entry.getKey(), entry.getValue()))
+            .map(entry -> rise(entry.getKey(), entry.getValue()) + " " + entry.getKey().describe())
             .collect(Collectors.joining(", "));
     boolean due = !toldBefore || nowNanos - toldNanos >= PAUSE_NANOS;
     if (!rises.isEmpty() && due) {
-      LOG.warn("datagrams not let in since the last such line: {}", rises);
+      LOG.warn("datagrams refused since the last such line: {}", rises);
       told = drops;
       toldNanos = nowNanos;
       toldBefore = true;

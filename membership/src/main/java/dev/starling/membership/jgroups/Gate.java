@@ -6,8 +6,12 @@ import dev.starling.membership.MasterKey;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Rotation;
 import dev.starling.membership.Rotation.Heard;
+import dev.starling.membership.diagnose.ClusterNotice;
+import dev.starling.membership.diagnose.Evidence;
+import dev.starling.membership.diagnose.Inquiry;
 import dev.starling.membership.jgroups.peers.Addresses;
 import dev.starling.membership.jgroups.peers.Hosts;
+import dev.starling.membership.seal.FrameHeader;
 import dev.starling.membership.seal.Opened;
 import dev.starling.membership.seal.Opener;
 import dev.starling.membership.seal.Route;
@@ -26,23 +30,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jgroups.Address;
 import org.jgroups.PhysicalAddress;
+import org.jgroups.View;
 import org.jgroups.stack.IpAddress;
-import org.jgroups.util.NameCache;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that passes between JGroups and the wire: which keys are held, who has announced which, whose
  * datagrams are read at all, and the counts. Outlives a protocol stack. Safe for many threads.
  */
 final class Gate {
-  private static final Logger LOG = LoggerFactory.getLogger(Gate.class);
 
   private static final int SOURCES_MAX = 4096;
   private static final long SOURCE_IDLE_NANOS = 600_000_000_000L;
-
-  /** Speakers that are told of by name, at most. */
-  private static final int MISNAMED_MAX = 64;
 
   private final Sealer sealer;
   private final Opener opener;
@@ -51,7 +50,7 @@ final class Gate {
   private final boolean onlyExpected;
   private final Map<PhysicalAddress, Source> sources = new ConcurrentHashMap<>();
   private final Map<DropReason, LongAdder> drops = new ConcurrentHashMap<>();
-  private final Set<String> misnamed = ConcurrentHashMap.newKeySet();
+  private final Evidence evidence = new Evidence();
   private final LongAdder sealed = new LongAdder();
   private final LongAdder opened = new LongAdder();
   private final LongAdder knocks = new LongAdder();
@@ -61,7 +60,7 @@ final class Gate {
   private volatile Keyring ring;
 
   /** What is known of the process behind an address. */
-  record Source(Heard heard, long lastNanos) {}
+  record Source(Heard heard, int aheadSeconds, long lastNanos) {}
 
   Gate(Config config, Hosts hosts, long session) {
     sealer = new Sealer(session, config.cluster());
@@ -78,10 +77,15 @@ final class Gate {
    * The frames that carry {@code data} to {@code destination}: mostly one, one a key if unheard.
    */
   List<byte[]> seal(IpAddress destination, byte[] data, int offset, int length) {
+    return seal(self, destination, data, offset, length);
+  }
+
+  /** The same from another port of this host. */
+  List<byte[]> seal(IpAddress from, IpAddress destination, byte[] data, int offset, int length) {
     List<MasterKey> keys = keysFor(destination);
     int newest = ring.newest().id();
     long seconds = System.currentTimeMillis() / 1000;
-    Route route = route(self, destination);
+    Route route = route(from, destination);
     sealed.add(keys.size());
     return keys.stream()
         .map(key -> sealer.seal(key, newest, seconds, route, data, offset, length))
@@ -102,48 +106,83 @@ final class Gate {
 
   /** What a datagram carries, if it may come in; counted otherwise. */
   Optional<byte[]> open(IpAddress source, byte[] datagram, int offset, int length) {
-    if (onlyExpected && !admitted.contains(source.getIpAddress())) {
+    long nowNanos = System.nanoTime();
+    if (!isAdmitted(source)) {
+      if (FrameHeader.peek(datagram, offset, length).isPresent()) {
+        evidence.strangerSeen(source.getIpAddress(), nowNanos);
+      }
       return drop(DropReason.UNEXPECTED_SOURCE);
     }
     if (length == CrashHint.KNOCK_LENGTH) {
       knocks.increment();
       return Optional.empty();
     }
-    long nowNanos = System.nanoTime();
+    Optional<ClusterNotice> notice = ClusterNotice.decode(datagram, offset, length);
+    if (notice.isPresent()) {
+      evidence.noticed(source.getIpAddress(), notice.get(), nowNanos);
+      return Optional.empty();
+    }
     long seconds = System.currentTimeMillis() / 1000;
     Route route = route(source, self);
     return switch (opener.open(ring, route, datagram, offset, length, seconds, nowNanos)) {
-      case Opened.Dropped dropped -> drop(dropped.reason());
-      case Opened.Frame frame -> {
+      case Opened.Dropped(DropReason reason) -> {
+        int ahead =
+            FrameHeader.peek(datagram, offset, length)
+                .map(header -> header.secondsAheadOf(seconds))
+                .orElse(0);
+        evidence.refused(Addresses.socket(source), reason, ahead, nowNanos);
+        yield drop(reason);
+      }
+      case Opened.Frame(FrameHeader header, byte[] data) -> {
         opened.increment();
-        note(source, new Heard(frame.header().newestId(), frame.header().keyId()), nowNanos);
-        yield Optional.of(frame.data());
+        // The sources steer keys and retransmissions, which a diagnosis must not do.
+        if (!Inquiry.isMarked(data)) {
+          Heard heard = new Heard(header.newestId(), header.keyId());
+          note(source, new Source(heard, header.secondsAheadOf(seconds), nowNanos));
+        }
+        yield Optional.of(data);
       }
     };
   }
 
+  /** Takes a datagram that came to the inquiry socket at {@code local}. */
+  void openReply(IpAddress source, IpAddress local, byte[] datagram, int length) {
+    if (!isAdmitted(source)) {
+      drop(DropReason.UNEXPECTED_SOURCE);
+      return;
+    }
+    long nowNanos = System.nanoTime();
+    long seconds = System.currentTimeMillis() / 1000;
+    switch (opener.open(ring, route(source, local), datagram, 0, length, seconds, nowNanos)) {
+      case Opened.Dropped(DropReason reason) -> drop(reason);
+      case Opened.Frame frame -> {
+        opened.increment();
+        Inquiry.decode(frame.data())
+            .ifPresent(reply -> evidence.inquired(source.getIpAddress(), reply, false, nowNanos));
+      }
+    }
+  }
+
+  private boolean isAdmitted(IpAddress source) {
+    return !onlyExpected || admitted.contains(source.getIpAddress());
+  }
+
   /**
-   * Whether a speaker is at an expected host's address, and gives the node a name that nobody
-   * expects: then it is counted and told once. Let in, it would own IPs by its name, and for the
-   * others that are another node's.
+   * Whether a speaker sends from a listed address under another name than the list has. It is then
+   * refused: it would own IPs by a name that is nobody's, or displace the host that has the name. A
+   * member with a known name stays, because the list may be ahead of a change of addresses.
    */
-  boolean isMisnamed(Address member, PhysicalAddress address) {
-    Optional<Hosts.Host> expected =
-        onlyExpected
-            ? Addresses.member(member).flatMap(who -> hosts.replacedBy(who, address))
-            : Optional.empty();
-    if (expected.isEmpty()) {
+  boolean isMisnamed(Address sender, IpAddress source, @Nullable View view) {
+    Hosts.Host listed = onlyExpected ? hosts.at(source).orElse(null) : null;
+    MemberId member = listed == null ? null : Addresses.member(sender).orElse(null);
+    if (listed == null || member == null || member.node() == listed.node()) {
       return false;
     }
-    drop(DropReason.OTHER_NAME);
-    String given = String.valueOf(NameCache.get(member));
-    if (misnamed.size() < MISNAMED_MAX && misnamed.add(given + "@" + address)) {
-      LOG.warn(
-          "the speaker at {} calls its node {}, and here it is {}: not let in until they agree",
-          address,
-          given,
-          expected.get().name());
+    if (hosts.isKnown(member.node()) && view != null && view.containsMember(sender)) {
+      return false;
     }
+    evidence.refused(Addresses.socket(source), DropReason.OTHER_NAME, 0, System.nanoTime());
+    drop(DropReason.OTHER_NAME);
     return true;
   }
 
@@ -152,14 +191,15 @@ final class Gate {
     return Optional.empty();
   }
 
-  private void note(IpAddress source, Heard heard, long nowNanos) {
+  private void note(IpAddress source, Source latest) {
+    long nowNanos = latest.lastNanos();
     if (sources.size() >= SOURCES_MAX && !sources.containsKey(source)) {
       sources.values().removeIf(known -> nowNanos - known.lastNanos() >= SOURCE_IDLE_NANOS);
       if (sources.size() >= SOURCES_MAX) {
         return;
       }
     }
-    sources.put(source, new Source(heard, nowNanos));
+    sources.put(source, latest);
   }
 
   /** Takes up changed keys. */
@@ -220,6 +260,10 @@ final class Gate {
   /** What is known of the process at {@code address}. */
   Optional<Source> source(PhysicalAddress address) {
     return Optional.ofNullable(sources.get(address));
+  }
+
+  Evidence evidence() {
+    return evidence;
   }
 
   Rotation rotation() {

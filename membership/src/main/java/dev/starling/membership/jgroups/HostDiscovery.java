@@ -31,7 +31,15 @@ final class HostDiscovery extends Discovery {
   /** Between further ones: where many start at once, all of them ask the same busy leader. */
   private static final long LATER_GAP_NANOS = 350_000_000;
 
+  /** How long a join may take: four lost requests, and more where many join at once. */
+  private static final long JOIN_NANOS = 2_000_000_000L;
+
+  private static final long JOIN_NANOS_PER_HOST = 80_000_000;
+  private static final long JOIN_NANOS_MAX = 10_000_000_000L;
+
   private final Hosts hosts;
+  private @Nullable Responses joinAnswers;
+  private long joinBeganNanos;
   private int asked;
   private long askedNanos;
 
@@ -45,6 +53,31 @@ final class HostDiscovery extends Discovery {
   @Override
   public boolean isDynamic() {
     return true;
+  }
+
+  /**
+   * Ends a join at its deadline. GMS adds all answers to those of its first attempt and waits for
+   * any host among them, dead or not. Without answers it forms a group of one, which merges later.
+   */
+  @Override
+  public Object down(Event event) {
+    if (event.getType() != Event.FIND_INITIAL_MBRS) {
+      return super.down(event);
+    }
+    Responses first = joinAnswers;
+    if (first == null) {
+      joinBeganNanos = System.nanoTime();
+      Responses fresh = (Responses) super.down(event);
+      joinAnswers = fresh;
+      return fresh;
+    }
+    long limitNanos =
+        Math.min(JOIN_NANOS_MAX, JOIN_NANOS + JOIN_NANOS_PER_HOST * hosts.list().size());
+    if (System.nanoTime() - joinBeganNanos < limitNanos) {
+      return super.down(event);
+    }
+    first.clear();
+    return new Responses(true).done();
   }
 
   @Override

@@ -1,8 +1,8 @@
 package dev.starling.membership.jgroups;
 
+import java.util.function.Predicate;
 import org.jgroups.Address;
 import org.jgroups.Message;
-import org.jgroups.PhysicalAddress;
 import org.jgroups.util.MaxOneThreadPerSender;
 
 /**
@@ -12,18 +12,16 @@ import org.jgroups.util.MaxOneThreadPerSender;
  * All else goes to the pool as usual, but for what comes from a speaker under a wrong name.
  */
 final class InlineSignals extends MaxOneThreadPerSender {
-  private final Gate gate;
+  private final Predicate<Address> misnamed;
 
-  InlineSignals(Gate gate) {
-    this.gate = gate;
+  InlineSignals(Predicate<Address> misnamed) {
+    this.misnamed = misnamed;
   }
 
   @Override
   public boolean process(Message message, boolean outOfBand) {
     Address source = message.getSrc();
-    // Its first question tells the address, and is answered.
-    PhysicalAddress address = source == null ? null : tp.getPhysicalAddressFromCache(source);
-    if (address != null && gate.isMisnamed(source, address)) {
+    if (source != null && misnamed.test(source)) {
       return true;
     }
     if (!waitsForNothing(message)) {

@@ -5,11 +5,14 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Peer;
+import dev.starling.membership.Problem;
 import dev.starling.membership.detect.Detector;
+import dev.starling.membership.diagnose.Diagnoser;
 import dev.starling.membership.jgroups.peers.Addresses;
 import dev.starling.membership.jgroups.peers.Hosts;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -27,6 +30,7 @@ import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The group of speakers over JGroups. What the listener hears comes on JGroups' own threads without
@@ -53,6 +57,7 @@ public final class JGroupsMembership implements Membership {
   private final Gate gate;
   private final DropWatch dropWatch = new DropWatch();
   private final KeyWatch keyWatch = new KeyWatch();
+  private final PeerDiagnostics diagnostics;
   private final ScheduledThreadPoolExecutor keeper;
   private final Object stateLock = new Object();
   private @Nullable Thread joiner;
@@ -61,6 +66,8 @@ public final class JGroupsMembership implements Membership {
   private volatile @Nullable ProtocolStack stack;
   private volatile Seeker seeker = peer -> {};
   private volatile String problem = "";
+  private volatile Activity activity = Activity.NONE;
+  private boolean diagnosisFailed;
   private boolean toldOfStrain;
 
   /** A membership that has not begun: {@link #start} begins it. */
@@ -78,6 +85,7 @@ public final class JGroupsMembership implements Membership {
     hosts = new Hosts(self.node());
     hosts.expect(config.peers(), System.nanoTime());
     gate = new Gate(config, hosts, config.random().nextLong());
+    diagnostics = new PeerDiagnostics(config, gate, hosts);
     keeper =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("membership-keeper").factory());
@@ -100,6 +108,8 @@ public final class JGroupsMembership implements Membership {
       }
       joiner = Thread.ofPlatform().daemon().name("membership-joiner").start(this::join);
       var _ = keeper.scheduleWithFixedDelay(this::keep, 1, 1, TimeUnit.SECONDS);
+      long round = Diagnoser.ROUND_MILLIS;
+      var _ = keeper.scheduleWithFixedDelay(this::diagnose, round, round, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -164,10 +174,13 @@ public final class JGroupsMembership implements Membership {
   /** A new stack, as JGroups reuses none that has failed. */
   private JChannel open() throws Exception {
     WireIds.register();
-    var detector = new DetectorProtocol(new Detector(self, config.detector()), listener);
+    SealedTransport transport = transports.apply(gate, hosts);
+    var detector =
+        new DetectorProtocol(
+            new Detector(self, config.detector()), listener, transport::goodbyeHeard);
     ProtocolStack fresh =
         new ProtocolStack(
-            transports.apply(gate, hosts),
+            transport,
             detector,
             new HostDiscovery(hosts),
             new PartitionMerger(hosts, listener, seeker, detector::pace));
@@ -287,6 +300,45 @@ public final class JGroupsMembership implements Membership {
         gate.drops());
   }
 
+  @Override
+  public List<Problem> problems() {
+    String failure = problem;
+    if (failure.isEmpty() || activity != Activity.NONE) {
+      return diagnostics.problems();
+    }
+    return List.of(
+        new Problem(
+            "cannot_bind",
+            "",
+            "This speaker " + failure + ".",
+            "Check that `bind` is an address of this host and that no other program has the port"
+                + " (`ss -ulpn`). The speaker tries again every second."));
+  }
+
+  @Override
+  public Activity activity() {
+    return activity;
+  }
+
+  private void diagnose() {
+    try {
+      ProtocolStack current = stack;
+      if (current == null || !current.transport().isListening()) {
+        activity = Activity.NONE;
+        return;
+      }
+      activity =
+          current.transport().view() == null
+              ? Activity.JOINING
+              : current.merger().isMerging() ? Activity.MERGING : Activity.NONE;
+      diagnostics.round(current);
+    } catch (RuntimeException e) {
+      // Four rounds a second would flood the log.
+      LOG.atLevel(diagnosisFailed ? Level.DEBUG : Level.ERROR).setCause(e).log("no diagnosis");
+      diagnosisFailed = true;
+    }
+  }
+
   private boolean isStrained() {
     ProtocolStack current = stack;
     return current != null && current.detector().isStrained();
@@ -356,6 +408,7 @@ public final class JGroupsMembership implements Membership {
       joining = joiner;
     }
     keeper.shutdownNow();
+    diagnostics.close();
     // JGroups cannot be told to stop joining; the joiner leaves again when it is through.
     if ((joining == null || ended(joining)) && leaving != null) {
       leaving.close();

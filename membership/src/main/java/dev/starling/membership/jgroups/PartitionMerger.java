@@ -2,7 +2,9 @@ package dev.starling.membership.jgroups;
 
 import dev.starling.membership.Membership;
 import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.CoordinatorHandover;
 import dev.starling.membership.jgroups.peers.ExclusionDetector;
+import dev.starling.membership.jgroups.peers.HandoverRequests;
 import dev.starling.membership.jgroups.peers.HelloTargets;
 import dev.starling.membership.jgroups.peers.Hosts;
 import dev.starling.membership.jgroups.peers.NeighbourRefresh;
@@ -23,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jgroups.Address;
+import org.jgroups.BytesMessage;
 import org.jgroups.EmptyMessage;
 import org.jgroups.Event;
 import org.jgroups.Message;
@@ -71,6 +74,9 @@ final class PartitionMerger extends MERGE3 {
 
   private static final int OUTSIDERS_MAX = 2 * Hosts.PEERS_MAX;
 
+  /** The body of a hello that asks its receiver to take over as coordinator. */
+  private static final byte HANDOVER = 1;
+
   private final Hosts hosts;
   private final Membership.Listener listener;
   private final NeighbourRefresh seeking;
@@ -83,6 +89,8 @@ final class PartitionMerger extends MERGE3 {
   private final AtomicInteger deferrals = new AtomicInteger();
   private final HelloTargets greetings = new HelloTargets();
   private final ExclusionDetector leftOut = new ExclusionDetector();
+  private final HandoverRequests handovers = new HandoverRequests();
+  private final CoordinatorHandover handover = new CoordinatorHandover();
   private volatile boolean isSomebodyAwaited;
 
   /** Makes this life's numbers differ from an earlier one's on the same host. */
@@ -109,6 +117,7 @@ final class PartitionMerger extends MERGE3 {
     if (now != null) {
       seeking.viewChanged(lastView, now);
       greetings.viewInstalled(NeighbourRefresh.nodes(now));
+      handover.viewChanged(gms(), lastView, now);
       lastView = now;
       timer.execute(seeking::round);
     }
@@ -131,7 +140,7 @@ final class PartitionMerger extends MERGE3 {
 
     @Override
     public void run() {
-      stack.<GMS>findProtocol(GMS.class).setMergeTimeout(pace.get().mergeMillis());
+      gms().setMergeTimeout(pace.get().mergeMillis());
       sayHello(absent -> greetings.round(absent, makers()));
     }
   }
@@ -173,7 +182,7 @@ final class PartitionMerger extends MERGE3 {
     Set<Hosts.Host> greeted = new LinkedHashSet<>(seeking.roundForAbsent(present, absent));
     greeted.addAll(choice.apply(absent));
     for (Hosts.Host host : greeted) {
-      send(host.address(), current, heardAt(host.address()));
+      send(new EmptyMessage(host.address()), current, heardAt(host.address()));
     }
   }
 
@@ -207,7 +216,7 @@ final class PartitionMerger extends MERGE3 {
     }
   }
 
-  private void send(PhysicalAddress to, View current, @Nullable OutsiderState heard) {
+  private void send(Message message, View current, @Nullable OutsiderState heard) {
     Object self = down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, local_addr));
     if (self instanceof PhysicalAddress from) {
       HelloHeader.Hello hello =
@@ -219,7 +228,7 @@ final class PartitionMerger extends MERGE3 {
               heard != null,
               heard == null ? 0 : heard.number);
       down_prot.down(
-          new EmptyMessage(to)
+          message
               .putHeader(WireIds.HELLO, new HelloHeader(hello))
               .setFlag(Message.Flag.OOB, Message.Flag.DONT_BUNDLE)
               .setFlag(Message.TransientFlag.DONT_LOOPBACK, Message.TransientFlag.DONT_BLOCK));
@@ -232,7 +241,9 @@ final class PartitionMerger extends MERGE3 {
     if (header == null) {
       return super.up(message);
     }
-    heard(message.getSrc(), header.hello());
+    boolean asksForHandover =
+        message.getLength() > 0 && message.getArray()[message.getOffset()] == HANDOVER;
+    heard(message.getSrc(), header.hello(), asksForHandover);
     return true;
   }
 
@@ -250,7 +261,7 @@ final class PartitionMerger extends MERGE3 {
     }
   }
 
-  private void heard(Address sender, HelloHeader.Hello hello) {
+  private void heard(Address sender, HelloHeader.Hello hello, boolean asksForHandover) {
     View current = view;
     if (current == null || sender.equals(local_addr) || hello.view().equals(current.getViewId())) {
       return;
@@ -271,17 +282,50 @@ final class PartitionMerger extends MERGE3 {
       proven = outside.isProven(now);
     }
     if (reply) {
-      send(hello.address(), current, outside);
+      send(new EmptyMessage(hello.address()), current, outside);
     }
     if (proven) {
       tell(sender, hello, current, now);
       arm(current);
+      if (!current.containsMember(sender)) {
+        if (asksForHandover) {
+          handover.requested(gms(), current);
+        } else if (isHandoverDue(hello, current, now)) {
+          send(new BytesMessage(hello.address(), new byte[] {HANDOVER}), current, outside);
+        }
+      }
       if (leftOut.heard(sender, current, now)) {
         LOG.info("the others have gone on without this speaker, which comes back to them now");
         // GMS makes the next view on the thread that brings it a suspicion, and waits for answers.
         getTransport().getThreadPool().execute(() -> beAlone(current));
       }
     }
+  }
+
+  /** A speaker that does not expect the other coordinator has the wrong list, and stays out. */
+  private boolean isHandoverDue(HelloHeader.Hello hello, View current, long now) {
+    Address coordinator = hello.view().getCreator();
+    if (!current.getCreator().equals(local_addr)
+        || current.containsMember(coordinator)
+        || Addresses.member(coordinator).flatMap(member -> hosts.of(member.node())).isEmpty()) {
+      return false;
+    }
+    synchronized (outsiders) {
+      if (isProven(coordinator, now)) {
+        handovers.reachable(hello.view());
+        return false;
+      }
+    }
+    return handovers.unreachable(hello.view(), hello.viewSize(), current, now);
+  }
+
+  private GMS gms() {
+    return stack.findProtocol(GMS.class);
+  }
+
+  /** Whether a merge is running, which holds up every other change of the view. */
+  boolean isMerging() {
+    return isMergeRunning();
   }
 
   /** Has a view made of this speaker only, which can be merged with as any other. */

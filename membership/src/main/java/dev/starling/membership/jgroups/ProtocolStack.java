@@ -69,6 +69,7 @@ record ProtocolStack(
     views.setMergeTimeout(Pace.USUAL.mergeMillis());
     views.setViewAckCollectionTimeout(VIEW_ACK_MILLIS);
     views.setValue("all_clients_retry_timeout", ALL_JOINING_RETRY_MILLIS);
+    // An attempt takes from 50 ms to seconds, so HostDiscovery limits the time instead.
     views.setMaxJoinAttempts(0);
     views.printLocalAddress(false);
     views.logCollectMessages(false);

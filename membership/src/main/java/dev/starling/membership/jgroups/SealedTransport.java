@@ -1,9 +1,11 @@
 package dev.starling.membership.jgroups;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.diagnose.Inquiry;
 import dev.starling.membership.jgroups.peers.Addresses;
 import dev.starling.membership.jgroups.peers.Hosts;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.MulticastSocket;
 import java.util.ArrayList;
@@ -36,6 +38,9 @@ class SealedTransport extends UDP {
   /** Members that were heard at their address; every member tells of itself in every view. */
   private final Set<Address> heardOnce = new HashSet<>();
 
+  /** The source of the datagram that the one receiving thread is handling. */
+  private @Nullable IpAddress receivingFrom;
+
   @SuppressWarnings("NullAway")
   SealedTransport(Gate gate, Hosts hosts) {
     this.gate = gate;
@@ -43,7 +48,7 @@ class SealedTransport extends UDP {
     setId(WireIds.TRANSPORT);
     ip_mcast = false;
     message_processing_policy = null; // or JGroups replaces the next one by its own
-    msg_processing_policy = new InlineSignals(gate);
+    msg_processing_policy = new InlineSignals(this::isMisnamed);
   }
 
   /** A disabled one: JGroups' own answers anybody, and changes settings for anybody. */
@@ -86,9 +91,43 @@ class SealedTransport extends UDP {
   @Override
   public void receive(Address sender, byte[] datagram, int offset, int length) {
     if (sender instanceof IpAddress source) {
-      Optional<byte[]> data = gate.open(source, datagram, offset, length);
-      data.ifPresent(bytes -> super.receive(sender, bytes, 0, bytes.length));
+      gate.open(source, datagram, offset, length).ifPresent(data -> deliver(source, data));
     }
+  }
+
+  private void deliver(IpAddress source, byte[] data) {
+    if (Inquiry.isMarked(data)) {
+      Inquiry.decode(data).ifPresent(inquiry -> answer(source, inquiry));
+    } else {
+      receivingFrom = source;
+      super.receive(source, data, 0, data.length);
+    }
+  }
+
+  /** Replies to both of the peer's ports, so that it learns whether one of them is blocked. */
+  private void answer(IpAddress source, Inquiry inquiry) {
+    InetAddress peer = source.getIpAddress();
+    gate.evidence()
+        .inquired(peer, inquiry, true, System.nanoTime())
+        .map(Inquiry::encode)
+        .ifPresent(
+            reply -> {
+              sendUnicast(new IpAddress(peer, inquiry.port()), reply, 0, reply.length);
+              sendUnicast(source, reply, 0, reply.length);
+            });
+  }
+
+  /** {@code member} has said that it leaves. */
+  void goodbyeHeard(MemberId member) {
+    PhysicalAddress address = getPhysicalAddressFromCache(Addresses.address(member));
+    if (address != null) {
+      gate.evidence().left(Addresses.socket(address), System.nanoTime());
+    }
+  }
+
+  private boolean isMisnamed(Address sender) {
+    IpAddress source = receivingFrom;
+    return source != null && gate.isMisnamed(sender, source, view);
   }
 
   /** Members of expected hosts are found without asking, so that a first message is not lost. */
@@ -179,6 +218,12 @@ class SealedTransport extends UDP {
       gate.members(addressesOf(current));
     }
     return corrected;
+  }
+
+  /** Whether the cluster port is open. */
+  boolean isListening() {
+    DatagramSocket socket = sock;
+    return socket != null && socket.isBound() && !socket.isClosed();
   }
 
   /** Frames that the kernel did not take. */

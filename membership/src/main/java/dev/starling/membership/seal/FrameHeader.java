@@ -1,6 +1,8 @@
 package dev.starling.membership.seal;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The clear part of a frame, {@value #LENGTH} bytes, big-endian: version (1), key id (4), session
@@ -33,6 +35,20 @@ public record FrameHeader(int keyId, long session, int unixSeconds, long counter
   static FrameHeader read(byte[] frame, int offset) {
     ByteBuffer in = ByteBuffer.wrap(frame, offset + 1, LENGTH - 1);
     return new FrameHeader(in.getInt(), in.getLong(), in.getInt(), in.getLong(), in.getInt());
+  }
+
+  /** Returns the header, unauthenticated, if the {@code length} bytes have a frame's shape. */
+  @Internal
+  public static Optional<FrameHeader> peek(byte[] datagram, int offset, int length) {
+    return length >= OVERHEAD && datagram[offset] == VERSION
+        ? Optional.of(read(datagram, offset))
+        : Optional.empty();
+  }
+
+  /** Returns by how many seconds the sender's clock was ahead of {@code nowUnixSeconds}. */
+  @Internal
+  public int secondsAheadOf(long nowUnixSeconds) {
+    return unixSeconds - (int) nowUnixSeconds;
   }
 
   /** Puts the header at the front of {@code frame}. */

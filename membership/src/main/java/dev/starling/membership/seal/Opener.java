@@ -12,6 +12,7 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Opens frames: any bytes give a {@link Opened}, none an exception. The cheap checks come first, so
@@ -19,9 +20,7 @@ import javax.crypto.spec.GCMParameterSpec;
  */
 public final class Opener {
   /** How far a sender's clock may be off, for the first frame of its session. */
-  static final long CLOCK_TOLERANCE_SECONDS = 60;
-
-  private static final long UNSIGNED_INT = 0xffff_ffffL;
+  @Internal public static final long CLOCK_TOLERANCE_SECONDS = 60;
 
   private final long ownSession;
   private final byte[] cluster;
@@ -142,7 +141,7 @@ public final class Opener {
       boolean recent = header.counter() > earlier.get().window.highest() - ReplayWindow.WIDTH;
       return recent ? Optional.empty() : Optional.of(DropReason.REPLAY);
     }
-    int differenceSeconds = header.unixSeconds() - (int) (unixSeconds & UNSIGNED_INT);
+    int differenceSeconds = header.secondsAheadOf(unixSeconds);
     if (Math.abs((long) differenceSeconds) > CLOCK_TOLERANCE_SECONDS) {
       return Optional.of(DropReason.STALE);
     }

@@ -15,11 +15,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /** Speakers in one JVM, each on a loopback address of its own. */
 final class Cluster implements AutoCloseable {
   static final Keyring KEYS = ring(1);
+  private static final Set<Integer> USED_PORTS = ConcurrentHashMap.newKeySet();
 
   final List<Speaker> speakers = new ArrayList<>();
   final int port;
@@ -67,7 +70,9 @@ final class Cluster implements AutoCloseable {
 
   private static int freePort() {
     try (DatagramSocket socket = new DatagramSocket(Speaker.address(0, 1))) {
-      return socket.getLocalPort();
+      // Clusters that run side by side bind their ports later.
+      int port = socket.getLocalPort();
+      return USED_PORTS.add(port) ? port : freePort();
     } catch (SocketException e) {
       throw new IllegalStateException(e);
     }
@@ -129,6 +134,12 @@ final class Cluster implements AutoCloseable {
                 assertThat(group).as(speaker.node()).allMatch(speaker::sees);
               }
             });
+  }
+
+  /** Whether each of {@code group} has a view of exactly {@code group}. */
+  static boolean hasViewOf(Collection<Speaker> group) {
+    return group.stream()
+        .allMatch(each -> each.viewSize() == group.size() && group.stream().allMatch(each::sees));
   }
 
   List<Speaker> without(Speaker gone) {

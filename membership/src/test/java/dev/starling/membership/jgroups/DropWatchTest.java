@@ -45,8 +45,8 @@ final class DropWatchTest {
     assertThat(lines.list)
         .extracting(ILoggingEvent::getFormattedMessage)
         .containsExactly(
-            "datagrams not let in since the last such line: BAD_TAG 1000",
-            "datagrams not let in since the last such line: BAD_TAG 60000");
+            "datagrams refused since the last such line: 1000 altered or forged",
+            "datagrams refused since the last such line: 60000 altered or forged");
   }
 
   private void look(long badTags, long nowNanos) {

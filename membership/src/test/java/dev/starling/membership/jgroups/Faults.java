@@ -1,20 +1,30 @@
 package dev.starling.membership.jgroups;
 
+import dev.starling.membership.diagnose.Inquiry;
 import dev.starling.membership.jgroups.peers.Hosts;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jgroups.Address;
+import org.jgroups.Message;
+import org.jgroups.MessageFactory;
 import org.jgroups.PhysicalAddress;
+import org.jgroups.stack.IpAddress;
+import org.jgroups.util.ByteArrayDataInputStream;
 
 /** What goes wrong between one speaker and the others. */
 final class Faults {
+  private static final int VERSION_AND_FLAGS_BYTES = 3;
+
   private volatile Set<Address> lostTo = Set.of();
   private volatile Set<Address> lostFrom = Set.of();
   private volatile boolean dead;
   private volatile Consumer<byte[]> recorder = frame -> {};
   private volatile Consumer<byte[]> sentRecorder = frame -> {};
+
+  private volatile Consumer<Message> afterSending = message -> {};
 
   /** Loses both ways between this speaker and these. */
   void part(Collection<Speaker> others) {
@@ -48,6 +58,16 @@ final class Faults {
     sentRecorder = frames;
   }
 
+  /** The message of every datagram goes to {@code messages} after it was sent or lost. */
+  void afterSending(Consumer<Message> messages) {
+    afterSending = messages;
+  }
+
+  /** As a firewall in front of the cluster port, which does not look at the source port. */
+  private static boolean isSameHost(Address one, Address other) {
+    return ((IpAddress) one).getIpAddress().equals(((IpAddress) other).getIpAddress());
+  }
+
   private static Set<Address> addresses(Collection<Speaker> speakers) {
     return speakers.stream().map(Speaker::physical).collect(Collectors.toUnmodifiableSet());
   }
@@ -65,6 +85,23 @@ final class Faults {
     }
 
     @Override
+    public void sendUnicast(PhysicalAddress destination, byte[] data, int offset, int length) {
+      super.sendUnicast(destination, data, offset, length);
+      if (Inquiry.isMarked(data)) {
+        return;
+      }
+      var in = new ByteArrayDataInputStream(data, offset, length);
+      try {
+        in.skipBytes(VERSION_AND_FLAGS_BYTES);
+        Message message = MessageFactory.create(in.readShort());
+        message.readFrom(in);
+        afterSending.accept(message);
+      } catch (IOException | ClassNotFoundException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+
+    @Override
     void transmit(PhysicalAddress destination, byte[] frame) {
       sentRecorder.accept(frame);
       if (!dead && !lostTo.contains(destination)) {
@@ -74,7 +111,7 @@ final class Faults {
 
     @Override
     public void receive(Address sender, byte[] datagram, int offset, int length) {
-      if (!dead && !lostFrom.contains(sender)) {
+      if (!dead && lostFrom.stream().noneMatch(lost -> isSameHost(lost, sender))) {
         byte[] copy = new byte[length];
         System.arraycopy(datagram, offset, copy, 0, length);
         recorder.accept(copy);

@@ -200,7 +200,7 @@ final class HealingIT {
           .atMost(Duration.ofSeconds(5))
           .until(() -> group.stream().mapToLong(HealingIT::misnamed).sum() >= 5);
       cluster.awaitViewOf(group);
-      assertThat(other.viewSize()).isZero();
+      cluster.awaitViewOf(List.of(other));
       Peer agreed = new Peer(other.node(), Speaker.address(cluster.port, 3));
       List<Peer> peers = List.of(cluster.peers.get(0), cluster.peers.get(1), agreed);
       group.forEach(speaker -> speaker.membership.expect(peers));

@@ -150,6 +150,21 @@ public final class Speaker {
     return own.effective().settled() && !memberTable.isReplaced();
   }
 
+  /**
+   * Returns the state if it keeps the speaker from answering and should end by itself. Returns null
+   * otherwise, and while the speaker has no plan or no view, or another has taken its name.
+   */
+  @Internal
+  public @Nullable SpeakerState transientState() {
+    if (plan == null || memberTable.view() == null) {
+      return null;
+    }
+    return switch (clock.state()) {
+      case SETTLING, YIELDING, LOCAL_STALL -> memberTable.isReplaced() ? null : clock.state();
+      case ACTIVE, ISOLATED, DRAINING -> null;
+    };
+  }
+
   /** Who owns what; another object after each step that changed it. Null before there is a plan. */
   public @Nullable Owners owners() {
     return owners;

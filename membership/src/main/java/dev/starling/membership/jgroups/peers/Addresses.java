@@ -59,6 +59,12 @@ public final class Addresses {
     return addresses.flatMap(address -> member(address).stream()).toList();
   }
 
+  /** Where a host listens, as Java writes it. */
+  public static InetSocketAddress socket(PhysicalAddress address) {
+    IpAddress ip = (IpAddress) address;
+    return new InetSocketAddress(ip.getIpAddress(), ip.getPort());
+  }
+
   /** Where a host listens, as JGroups writes it. */
   public static PhysicalAddress physical(InetSocketAddress address) {
     return new IpAddress(address.getAddress(), address.getPort());

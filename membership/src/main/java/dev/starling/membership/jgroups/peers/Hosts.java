@@ -22,6 +22,8 @@ public final class Hosts {
   private final long self;
   private volatile Table table = new Table(List.of(), Map.of(), Map.of(), Map.of());
 
+  private volatile boolean expectsNone;
+
   /** An expected host. */
   public record Host(long node, String name, PhysicalAddress address) {}
 
@@ -48,7 +50,8 @@ public final class Hosts {
         byNode.put(node, new Host(node, peer.node(), Addresses.physical(peer.address())));
       }
     }
-    if (byNode.isEmpty()) {
+    expectsNone = byNode.isEmpty();
+    if (expectsNone) {
       return;
     }
     Map<PhysicalAddress, Host> byAddress = new HashMap<>();
@@ -70,6 +73,11 @@ public final class Hosts {
     return table.list();
   }
 
+  /** Like {@link #list}, but empty if the latest list was. */
+  public List<Host> expected() {
+    return expectsNone ? List.of() : list();
+  }
+
   /** The host of a member's node. */
   public Optional<Host> of(long node) {
     return Optional.ofNullable(table.byNode().get(node));
@@ -80,19 +88,13 @@ public final class Hosts {
     return table.sinceNanos().getOrDefault(node, nowNanos);
   }
 
-  /**
-   * The host whose place {@code member} has taken: it is at that host's address, and on a node that
-   * is not expected anywhere.
-   */
-  public Optional<Host> replacedBy(MemberId member, PhysicalAddress address) {
-    Table current = table;
-    return current.byNode().containsKey(member.node()) || member.node() == self
-        ? Optional.empty()
-        : Optional.ofNullable(current.byAddress().get(address));
+  /** Whether the list has {@code node}, or it is this speaker's own. */
+  public boolean isKnown(long node) {
+    return node == self || table.byNode().containsKey(node);
   }
 
   /** The host that listens at {@code address}. */
-  Optional<Host> at(PhysicalAddress address) {
+  public Optional<Host> at(PhysicalAddress address) {
     return Optional.ofNullable(table.byAddress().get(address));
   }
 }

@@ -1,0 +1,230 @@
+package dev.starling.membership.diagnose;
+
+import dev.starling.membership.Peer;
+import dev.starling.membership.Problem;
+import dev.starling.membership.seal.Opener;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The cause, the sentence and the remedy of each diagnosis. */
+final class Messages {
+  static final String NOT_JOINED = "peer_not_joined";
+  static final String UNEXPECTED_SENDER = "unexpected_sender";
+
+  private static final String HINT = " These datagrams are not authenticated, so this is a hint.";
+  private static final String SET_CLOCKS =
+      "Synchronize both clocks with NTP; `timedatectl` shows which one is wrong.";
+  private static final String SAME_KEY = "Put the same key into the key file of both hosts";
+  private static final String SAME_CLUSTER = "set the same `cluster` on both hosts";
+
+  private final Peer self;
+  private final String cluster;
+
+  Messages(Peer self, String cluster) {
+    this.self = self;
+    this.cluster = cluster;
+  }
+
+  Problem otherKey(Peer peer) {
+    return new Problem(
+        "key_mismatch",
+        peer.node(),
+        named(peer) + " uses a key that this speaker does not have." + HINT,
+        SAME_KEY + "; `starling status` shows the key ids of each.");
+  }
+
+  Problem otherKeyOrCluster(Peer peer) {
+    return new Problem(
+        "key_mismatch",
+        peer.node(),
+        named(peer) + " uses another key or another cluster name." + HINT,
+        SAME_KEY + ", and " + SAME_CLUSTER + ".");
+  }
+
+  Problem otherCluster(Peer peer) {
+    return new Problem(
+        "cluster_mismatch",
+        peer.node(),
+        "%s uses another cluster name than \"%s\".%s".formatted(named(peer), cluster, HINT),
+        "Set the same `cluster` on both hosts, and restart the speaker that you changed.");
+  }
+
+  Problem clockRefused(Peer peer, int aheadSeconds) {
+    return clock(peer, aheadSeconds, "its datagrams are refused." + HINT);
+  }
+
+  Problem clockDrifted(Peer peer, int aheadSeconds) {
+    return clock(peer, aheadSeconds, "the two speakers will not find each other after a restart.");
+  }
+
+  private static Problem clock(Peer peer, int aheadSeconds, String consequence) {
+    return new Problem(
+        "clock_offset",
+        peer.node(),
+        "The clock of %s is %s %s this host's; the limit is %s s, so %s"
+            .formatted(
+                named(peer),
+                span(Duration.ofSeconds(aheadSeconds).abs()),
+                aheadSeconds > 0 ? "ahead of" : "behind",
+                Opener.CLOCK_TOLERANCE_SECONDS,
+                consequence),
+        SET_CLOCKS);
+  }
+
+  Problem badTag(Peer peer) {
+    return new Problem(
+        "datagrams_altered",
+        peer.node(),
+        "Datagrams from " + named(peer) + " have the right key id but fail authentication." + HINT,
+        "Remove any address translation (NAT) between the two hosts.");
+  }
+
+  Problem otherProtocol(Peer peer) {
+    return new Problem(
+        "other_protocol",
+        peer.node(),
+        named(peer) + " sends datagrams of another protocol, or another version of it." + HINT,
+        "Check which program has UDP port %s there (`ss -ulpn`); MetalLB's speaker uses 7946 too."
+            .formatted(peer.address().getPort()));
+  }
+
+  Problem outboundBlocked(Peer peer) {
+    return new Problem(
+        "udp_blocked_outbound",
+        peer.node(),
+        "UDP from this host to %s is blocked: %s is heard here, and reports that it hears nothing."
+            .formatted(named(peer), peer.node()),
+        allow(self, peer, "of " + peer.node()));
+  }
+
+  Problem inboundBlocked(Peer peer) {
+    return new Problem(
+        "udp_blocked_inbound",
+        peer.node(),
+        "UDP from %s to this host is blocked: %s hears this speaker, but nothing arrives on port %s."
+            .formatted(named(peer), peer.node(), self.address().getPort()),
+        allow(peer, self, "of this host"));
+  }
+
+  private static String allow(Peer from, Peer to, String whose) {
+    return "Allow UDP from %s to %s port %s; check the firewall %s first."
+        .formatted(ip(from), ip(to), to.address().getPort(), whose);
+  }
+
+  Problem silent(Peer peer) {
+    return new Problem(
+        "peer_silent",
+        peer.node(),
+        "Nothing arrives from %s: its host or speaker is off, or UDP is blocked from it to this host"
+                .formatted(named(peer))
+            + " or in both directions.",
+        "Start its speaker. If it runs, allow UDP port %s both ways between %s and %s, and check"
+                .formatted(peer.address().getPort(), ip(self), ip(peer))
+            + " that its `peers` has this host; its own status may say more.");
+  }
+
+  Problem notJoined(Peer peer) {
+    return new Problem(
+        NOT_JOINED,
+        peer.node(),
+        named(peer) + " is heard, but is not in this speaker's group.",
+        "Read `starling status` on %s and on the first member of this group."
+            .formatted(peer.node()));
+  }
+
+  Problem peerNameDiffers(Peer peer, String given) {
+    return new Problem(
+        "node_name_mismatch",
+        peer.node(),
+        "The speaker at %s calls itself \"%s\", but this host lists it as \"%s\" and refuses it."
+            .formatted(ip(peer), given, peer.node()),
+        "Set `node: %s` there and restart it, or change its entry in `peers` here."
+            .formatted(peer.node()));
+  }
+
+  Problem peerNameUnknown(Peer peer) {
+    return new Problem(
+        "node_name_mismatch",
+        peer.node(),
+        "The speaker at %s does not call itself \"%s\" as this host lists it, and is refused."
+            .formatted(ip(peer), peer.node()),
+        "Set `node: %s` there and restart it, or change its entry in `peers` here."
+            .formatted(peer.node()));
+  }
+
+  Problem ownNameDiffers(Peer peer, String listed) {
+    return new Problem(
+        "node_name_mismatch",
+        peer.node(),
+        "This speaker calls itself \"%s\", but %s lists it as \"%s\" and refuses it."
+            .formatted(self.node(), named(peer), listed),
+        "Set `node: %s` here and restart, or change this host's entry in `peers` on %s."
+            .formatted(listed, peer.node()));
+  }
+
+  Problem peerNameTaken(Peer peer, Peer owner) {
+    if (owner.equals(self)) {
+      return new Problem(
+          "duplicate_node_name",
+          peer.node(),
+          "The name \"%s\" is used twice: by this host, and by the speaker at %s."
+              .formatted(self.node(), ip(peer)),
+          "Give each host its own `node` and restart it; this host lists %s as \"%s\"."
+              .formatted(ip(peer), peer.node()));
+    }
+    return new Problem(
+        "duplicate_node_name",
+        peer.node(),
+        "The name \"%s\" is used twice: it belongs to %s, and the speaker at %s uses it too."
+            .formatted(owner.node(), ip(owner), ip(peer)),
+        "Set `node: %s` on %s and restart its speaker.".formatted(peer.node(), ip(peer)));
+  }
+
+  Problem ownNameTaken(Peer peer, String listed) {
+    return new Problem(
+        "duplicate_node_name",
+        peer.node(),
+        "The name \"%s\" is used twice: %s knows another host by it, and lists this one as \"%s\"."
+            .formatted(self.node(), named(peer), listed),
+        "Set `node: %s` here and restart the speaker.".formatted(listed));
+  }
+
+  Problem nameTwiceInView(List<Peer> members) {
+    String name = members.getFirst().node();
+    return new Problem(
+        "duplicate_node_name",
+        name,
+        "The name \"%s\" is used twice: by the members at %s. Only the last to join owns IPs."
+            .formatted(
+                name, members.stream().map(Messages::ip).collect(Collectors.joining(" and "))),
+        "Give each host its own `node`, and restart the speaker that you changed.");
+  }
+
+  Problem stranger(InetAddress source) {
+    String address = source.getHostAddress();
+    return new Problem(
+        UNEXPECTED_SENDER,
+        address,
+        "A speaker at " + address + " sends to this host, but is not among its peers." + HINT,
+        "Add it to `peers` here under a name of its own, or remove this host from its `peers`.");
+  }
+
+  private static String span(Duration span) {
+    if (span.toDays() > 0) {
+      return span.toDays() + " d " + span.toHoursPart() + " h";
+    }
+    return span.toHours() > 0
+        ? span.toHours() + " h " + span.toMinutesPart() + " min"
+        : span.toSeconds() + " s";
+  }
+
+  private static String named(Peer peer) {
+    return peer.node() + " (" + ip(peer) + ")";
+  }
+
+  private static String ip(Peer peer) {
+    return peer.address().getAddress().getHostAddress();
+  }
+}

@@ -1,0 +1,188 @@
+package dev.starling.membership.diagnose;
+
+import dev.starling.membership.DropReason;
+import dev.starling.membership.Peer;
+import dev.starling.membership.Problem;
+import dev.starling.membership.seal.Opener;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads the recent evidence about one peer, and picks the most specific cause. */
+final class PeerCase {
+  /** Datagrams of a leaving speaker may follow its goodbye for this long. */
+  private static final long LEAVING_NANOS = 1_000_000_000L;
+
+  private final Context context;
+  private final PeerFacts facts;
+  private final PeerEvidence evidence;
+  private final Peer peer;
+  private final long sinceNanos;
+
+  /**
+   * What all cases of one round share.
+   *
+   * @param byName this speaker and its expected peers
+   * @param sinceNanos older evidence does not count
+   */
+  record Context(
+      Peer self,
+      ClusterNotice notice,
+      Messages messages,
+      Map<String, Peer> byName,
+      long sinceNanos) {}
+
+  PeerCase(Context context, PeerFacts facts, PeerEvidence evidence) {
+    this.context = context;
+    this.facts = facts;
+    this.evidence = evidence;
+    peer = facts.peer();
+    sinceNanos = context.sinceNanos();
+  }
+
+  Optional<Problem> problem() {
+    return names().or(this::refusal).or(this::path).or(this::clock).or(this::outside);
+  }
+
+  /** Whether the peer should get inquiries. */
+  boolean isTroubled() {
+    return facts.role() == PeerFacts.Role.ABSENT || isSilent() || isRefused(DropReason.OTHER_NAME);
+  }
+
+  /** Whether anything comes from its address, so that an inquiry will not wait in the kernel. */
+  boolean showsLife() {
+    return isHeard() || inquiry().isPresent() || isAnyRefused();
+  }
+
+  /** Whether the peer seems to have no key in common with this speaker. */
+  boolean needsNotice() {
+    return !isAuthenticated() && isRefused(DropReason.UNKNOWN_KEY);
+  }
+
+  Inquiry ownInquiry() {
+    boolean nameTaken = inquiry().flatMap(this::ownerOfName).isPresent();
+    Peer self = context.self();
+    return new Inquiry(
+        false, isSilent(), nameTaken, self.address().getPort(), self.node(), peer.node());
+  }
+
+  private Optional<Problem> names() {
+    Messages say = context.messages();
+    Inquiry told = inquiry().orElse(null);
+    if (told == null) {
+      return isRefused(DropReason.OTHER_NAME)
+          ? Optional.of(say.peerNameUnknown(peer))
+          : Optional.empty();
+    }
+    if (!told.sender().equals(peer.node())) {
+      return ownerOfName(told)
+          .map(owner -> say.peerNameTaken(peer, owner))
+          .or(() -> Optional.of(say.peerNameDiffers(peer, told.sender())));
+    }
+    if (told.receiver().equals(context.self().node())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        told.nameTaken()
+            ? say.ownNameTaken(peer, told.receiver())
+            : say.ownNameDiffers(peer, told.receiver()));
+  }
+
+  private Optional<Peer> ownerOfName(Inquiry told) {
+    return Optional.ofNullable(context.byName().get(told.sender()))
+        .filter(owner -> !owner.node().equals(peer.node()));
+  }
+
+  /** A peer that is heard also sends copies under other keys, so its refusals mean nothing. */
+  private Optional<Problem> refusal() {
+    Messages say = context.messages();
+    if (isAuthenticated()) {
+      return Optional.empty();
+    }
+    return refused(DropReason.STALE)
+        .map(ahead -> say.clockRefused(peer, evidence.steady(ahead)))
+        .or(() -> refused(DropReason.BAD_TAG).map(_ -> say.badTag(peer)))
+        .or(() -> refused(DropReason.UNKNOWN_KEY).map(_ -> keyOrCluster()))
+        .or(() -> refused(DropReason.BAD_VERSION).map(_ -> say.otherProtocol(peer)));
+  }
+
+  private Problem keyOrCluster() {
+    Messages say = context.messages();
+    return Seen.since(evidence.notice, sinceNanos)
+        .map(
+            notice ->
+                notice.clusterHash() == context.notice().clusterHash()
+                    ? say.otherKey(peer)
+                    : say.otherCluster(peer))
+        .orElseGet(() -> say.otherKeyOrCluster(peer));
+  }
+
+  private Optional<Problem> path() {
+    Messages say = context.messages();
+    // Each request is answered to the peer's cluster port, so its silence is not for want of data.
+    if (Seen.since(evidence.request, sinceNanos).filter(Inquiry::silent).isPresent()) {
+      return Optional.of(say.outboundBlocked(peer));
+    }
+    if (!isSilent()) {
+      return Optional.empty();
+    }
+    if (Seen.since(evidence.replyAtInquirySocket, sinceNanos).isPresent()) {
+      return Optional.of(say.inboundBlocked(peer));
+    }
+    return hasLeft() ? Optional.empty() : Optional.of(say.silent(peer));
+  }
+
+  /** The time is checked for new sessions only, so a clock can drift while the peer is a member. */
+  private Optional<Problem> clock() {
+    return Seen.since(facts.heard(), sinceNanos)
+        .filter(ahead -> Math.abs((long) ahead) > Opener.CLOCK_TOLERANCE_SECONDS)
+        .map(ahead -> context.messages().clockDrifted(peer, evidence.steady(ahead)));
+  }
+
+  private Optional<Problem> outside() {
+    return facts.role() == PeerFacts.Role.ABSENT && isHeard()
+        ? Optional.of(context.messages().notJoined(peer))
+        : Optional.empty();
+  }
+
+  private boolean isSilent() {
+    return facts.role() != PeerFacts.Role.MEMBER
+        && evidence.trackedSinceNanos - sinceNanos < 0
+        && !isHeard()
+        && !isAnyRefused();
+  }
+
+  private boolean hasLeft() {
+    Seen<Boolean> goodbye = evidence.goodbye;
+    return goodbye != null && Seen.since(facts.heard(), goodbye.nanos() + LEAVING_NANOS).isEmpty();
+  }
+
+  /** Whether an authentic datagram has come from cluster port to cluster port. */
+  private boolean isHeard() {
+    return Seen.since(facts.heard(), sinceNanos).isPresent()
+        || Seen.since(evidence.replyAtClusterPort, sinceNanos).isPresent();
+  }
+
+  /** A member that need not send counts as heard: a forged datagram must not accuse it. */
+  private boolean isAuthenticated() {
+    return facts.role() == PeerFacts.Role.MEMBER || isHeard() || inquiry().isPresent();
+  }
+
+  private Optional<Inquiry> inquiry() {
+    return Seen.since(evidence.inquiry, sinceNanos);
+  }
+
+  private boolean isAnyRefused() {
+    return Stream.of(
+            DropReason.STALE, DropReason.BAD_TAG, DropReason.UNKNOWN_KEY, DropReason.BAD_VERSION)
+        .anyMatch(this::isRefused);
+  }
+
+  private boolean isRefused(DropReason reason) {
+    return refused(reason).isPresent();
+  }
+
+  private Optional<Integer> refused(DropReason reason) {
+    return Seen.since(evidence.refusals.get(reason), sinceNanos);
+  }
+}

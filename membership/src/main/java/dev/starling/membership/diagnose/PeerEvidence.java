@@ -1,0 +1,58 @@
+package dev.starling.membership.diagnose;
+
+import dev.starling.membership.DropReason;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The latest observation of each kind about one peer. Safe for many threads. */
+final class PeerEvidence {
+  /** The clocks are compared in whole seconds, and a message should not change with each. */
+  private static final int CLOCK_JITTER_SECONDS = 2;
+
+  final long trackedSinceNanos;
+  final Map<DropReason, Seen<Integer>> refusals = new ConcurrentHashMap<>();
+  volatile @Nullable Seen<ClusterNotice> notice;
+  volatile @Nullable Seen<Inquiry> inquiry;
+  volatile @Nullable Seen<Inquiry> request;
+  volatile @Nullable Seen<Inquiry> replyAtClusterPort;
+  volatile @Nullable Seen<Inquiry> replyAtInquirySocket;
+  volatile @Nullable Seen<Boolean> goodbye;
+
+  /** What this speaker has to tell the peer. */
+  volatile @Nullable Inquiry own;
+
+  private int reportedAheadSeconds;
+
+  PeerEvidence(long nowNanos) {
+    trackedSinceNanos = nowNanos;
+  }
+
+  void refused(DropReason reason, int aheadSeconds, long nowNanos) {
+    refusals.put(reason, new Seen<>(aheadSeconds, nowNanos));
+  }
+
+  Optional<Inquiry> inquired(Inquiry received, boolean atClusterPort, long nowNanos) {
+    Seen<Inquiry> seen = new Seen<>(received, nowNanos);
+    inquiry = seen;
+    if (!received.reply()) {
+      request = seen;
+      return Optional.ofNullable(own).map(Inquiry::asReply);
+    }
+    if (atClusterPort) {
+      replyAtClusterPort = seen;
+    } else {
+      replyAtInquirySocket = seen;
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the offset that was reported last, unless this one really differs. For one thread. */
+  int steady(int aheadSeconds) {
+    if (Math.abs((long) aheadSeconds - reportedAheadSeconds) > CLOCK_JITTER_SECONDS) {
+      reportedAheadSeconds = aheadSeconds;
+    }
+    return reportedAheadSeconds;
+  }
+}

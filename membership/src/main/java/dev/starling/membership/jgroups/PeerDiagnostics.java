@@ -1,0 +1,90 @@
+package dev.starling.membership.jgroups;
+
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Peer;
+import dev.starling.membership.Problem;
+import dev.starling.membership.diagnose.Diagnoser;
+import dev.starling.membership.diagnose.PeerFacts;
+import dev.starling.membership.diagnose.Seen;
+import dev.starling.membership.jgroups.peers.Addresses;
+import dev.starling.membership.jgroups.peers.Hosts;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jgroups.PhysicalAddress;
+import org.jgroups.View;
+
+/** Feeds the {@link Diagnoser} with the state of the group, and sends its inquiries. */
+final class PeerDiagnostics implements AutoCloseable {
+  private final Peer self;
+  private final long selfNode;
+  private final Gate gate;
+  private final Hosts hosts;
+  private final Diagnoser diagnoser;
+  private final InquirySocket socket;
+  private volatile List<Problem> problems = List.of();
+  private boolean closed;
+
+  PeerDiagnostics(Config config, Gate gate, Hosts hosts) {
+    this.gate = gate;
+    this.hosts = hosts;
+    self = new Peer(config.node(), config.bind());
+    selfNode = MemberId.hash(config.node());
+    diagnoser = new Diagnoser(self, config.cluster(), gate.evidence());
+    socket = new InquirySocket(config.bind().getAddress(), gate);
+  }
+
+  /** The result of the last round. */
+  List<Problem> problems() {
+    return problems;
+  }
+
+  synchronized void round(ProtocolStack stack) {
+    if (closed) {
+      return;
+    }
+    socket.receive();
+    View view = stack.transport().view();
+    List<MemberId> ids = view == null ? List.of() : Addresses.members(view.getMembers().stream());
+    Set<MemberId> observed = stack.detector().observed();
+    List<Peer> members = new ArrayList<>();
+    Map<Long, PeerFacts> present = new HashMap<>();
+    for (MemberId member : ids) {
+      PhysicalAddress address = stack.detector().physical(member);
+      Hosts.Host host = hosts.of(member.node()).orElse(null);
+      if (address != null && member.node() == selfNode) {
+        members.add(new Peer(self.node(), Addresses.socket(address)));
+      } else if (address != null && host != null) {
+        var role = observed.contains(member) ? PeerFacts.Role.OBSERVED : PeerFacts.Role.MEMBER;
+        PeerFacts facts = facts(host.name(), address, role);
+        present.putIfAbsent(member.node(), facts);
+        members.add(facts.peer());
+      }
+    }
+    List<PeerFacts> peers = new ArrayList<>();
+    for (Hosts.Host host : hosts.expected()) {
+      PeerFacts member = present.get(host.node());
+      peers.add(
+          member != null ? member : facts(host.name(), host.address(), PeerFacts.Role.ABSENT));
+    }
+    Diagnoser.Round round = diagnoser.round(peers, members, System.nanoTime());
+    problems = round.problems();
+    socket.send(round, diagnoser.notice().encode());
+  }
+
+  private PeerFacts facts(String name, PhysicalAddress address, PeerFacts.Role role) {
+    Seen<Integer> heard =
+        gate.source(address)
+            .map(source -> new Seen<>(source.aheadSeconds(), source.lastNanos()))
+            .orElse(null);
+    return new PeerFacts(new Peer(name, Addresses.socket(address)), role, heard);
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    socket.close();
+  }
+}
