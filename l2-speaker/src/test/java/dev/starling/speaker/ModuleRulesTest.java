@@ -206,6 +206,8 @@ final class ModuleRulesTest {
       noClasses()
           .that()
           .resideOutsideOfPackage("dev.starling.arpndp.pcap..")
+          .and()
+          .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.AddressEvents.*")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.pcap4j..", "com.sun.jna..");

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 
 /**
  * Looks at the configured interfaces ten times a second and reports each one at first and whenever
- * it has changed: gone, new, up, down, carrier, MAC address. One daemon thread; a change is told
- * within 100 ms and the time of a poll; one of the MTU, of its own IP addresses or of its name
- * within a second.
+ * it has changed: gone, new, up, down, carrier, MAC address, IP addresses. One daemon thread; a
+ * change is told within 100 ms and the time of a poll; one of the MTU or of its name within a
+ * second.
  */
 public final class LinkWatcher implements AutoCloseable {
   /** How many interfaces are watched at most. */
@@ -24,7 +24,7 @@ public final class LinkWatcher implements AutoCloseable {
   /** The time between two polls. */
   public static final Duration INTERVAL = Duration.ofMillis(100);
 
-  /** What nobody waits for is read once a second: the interface's own addresses, its MTU. */
+  /** The MTU is read once a second, and so are the addresses, in case netlink is unavailable. */
   private static final int POLLS_PER_FULL_READ = 10;
 
   private static final Path SYSFS = Path.of("/sys/class/net");
@@ -92,16 +92,22 @@ public final class LinkWatcher implements AutoCloseable {
   }
 
   private void run() {
-    for (int poll = 0; !closed; poll++) {
-      try {
-        poll(poll % POLLS_PER_FULL_READ == 0);
-      } catch (RuntimeException e) {
-        faults.incrementAndGet();
+    try (AddressEvents addresses = new AddressEvents()) {
+      for (int poll = 0; !closed; poll++) {
+        pollAndRest(addresses.poll() || poll % POLLS_PER_FULL_READ == 0);
       }
-      lastPollNanos = System.nanoTime();
-      LockSupport.parkNanos(this, INTERVAL.toNanos());
     }
     open.closeAll();
+  }
+
+  private void pollAndRest(boolean full) {
+    try {
+      poll(full);
+    } catch (RuntimeException e) {
+      faults.incrementAndGet();
+    }
+    lastPollNanos = System.nanoTime();
+    LockSupport.parkNanos(this, INTERVAL.toNanos());
   }
 
   private void poll(boolean full) {

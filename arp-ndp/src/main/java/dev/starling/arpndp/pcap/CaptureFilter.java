@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Which frames the kernel hands to a capture: ARP, and neighbour solicitations and advertisements,
@@ -49,6 +50,16 @@ public record CaptureFilter(String expression) {
       branches.add(narrowed(ICMPV6, v6, "ip6[60:4]", "ip6[20:4]"));
     }
     return new CaptureFilter(join(branches));
+  }
+
+  /**
+   * Returns a filter that also passes every unicast reply. The targets of link probes change with
+   * the peers, and a change of the filter loses frames.
+   */
+  @Internal
+  public CaptureFilter withUnicastReplies() {
+    String replies = "not ether multicast and ((arp and arp[6:2]=2) or (icmp6 and ip6[40]=136))";
+    return new CaptureFilter(join(List.of(expression, replies)));
   }
 
   private static String join(List<String> branches) {

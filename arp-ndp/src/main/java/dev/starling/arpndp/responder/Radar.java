@@ -2,6 +2,7 @@ package dev.starling.arpndp.responder;
 
 import dev.starling.arpndp.wire.MacAddress;
 import java.net.InetAddress;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Hears what frames tell beside what they ask. Called on the link's capture thread; must only hand
@@ -49,4 +50,10 @@ public interface Radar {
 
   /** The witness has answered us on this link. */
   void witnessHeard(InetAddress witness);
+
+  /**
+   * A neighbour that {@link Responder#expectReply} named has replied to this link from {@code mac}.
+   */
+  @Internal
+  default void probeAnswered(InetAddress neighbour, MacAddress mac) {}
 }

@@ -9,7 +9,9 @@ import dev.starling.arpndp.wire.NdpOption;
 import dev.starling.arpndp.wire.NeighborAdvertisement;
 import dev.starling.arpndp.wire.NeighborSolicitation;
 import dev.starling.arpndp.wire.Octets;
+import java.net.InetAddress;
 import java.util.function.LongSupplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,9 @@ public final class Responder {
   private final Counters counters = new Counters();
   private final RadarGate radar;
 
+  private final ProbeReplies replies;
   private volatile AnswerTable published = AnswerTable.EMPTY;
+  private volatile Deferral deferral = Deferral.NONE;
 
   /**
    * A responder that answers nothing until a table is published.
@@ -51,6 +55,7 @@ public final class Responder {
     this.permitUntilNanos = permitUntilNanos;
     this.limit = limit;
     this.radar = new RadarGate(radar, counters);
+    replies = new ProbeReplies(radar, clock);
   }
 
   /**
@@ -63,6 +68,18 @@ public final class Responder {
   /** Answers by {@code table} from the next frame on. */
   public void publish(AnswerTable table) {
     published = table;
+  }
+
+  /** Tells the radar of the replies of {@code neighbour} from now on. For one thread. */
+  @Internal
+  public void expectReply(InetAddress neighbour) {
+    replies.expect(neighbour);
+  }
+
+  /** Leaves the probes of peers unanswered as {@code next} says, from the next frame on. */
+  @Internal
+  public void defer(Deferral next) {
+    deferral = next;
   }
 
   /** What was published last. */
@@ -133,7 +150,11 @@ public final class Responder {
     int sender = table.find(senderIp);
     boolean asks = Octets.u16(frame, at + ArpPacket.OPERATION) == 1;
     boolean states = !asks || senderIp == targetIp;
-    observe(table, sender, senderMac, states ? statement(table, frame, !asks) : Statement.NONE);
+    Statement statement = states ? statement(table, frame, !asks) : Statement.NONE;
+    observe(table, sender, senderMac, statement);
+    if (statement == Statement.TO_US) {
+      replies.arpReply(senderIp, senderMac);
+    }
     if ((states && table.isService(sender)) || table.isOwned(sender)) {
       return DropReason.FOREIGN_CLAIM.verdict();
     }
@@ -145,7 +166,8 @@ public final class Responder {
       reason = DropReason.BAD_TARGET_IP;
     }
     if (reason == null) {
-      reason = refusal(table, table.find(targetIp));
+      boolean deferred = deferral.ignoresArp(senderMac, senderIp, targetIp);
+      reason = deferred ? DropReason.NOT_OWNED : refusal(table, table.find(targetIp));
     }
     if (reason != null) {
       return reason.verdict();
@@ -198,7 +220,11 @@ public final class Responder {
     if (!Solicited.isAsked(frame, ip)) {
       return DropReason.WRONG_DESTINATION.verdict();
     }
-    DropReason reason = refusal(table, Solicited.target(table, frame, ip));
+    long targetHigh = Octets.i64(frame, ip + Icmpv6.TARGET);
+    long targetLow = Octets.i64(frame, ip + Icmpv6.TARGET + 8);
+    boolean deferred = deferral.ignoresSolicitation(sourceMac, high, low, targetHigh, targetLow);
+    DropReason reason =
+        deferred ? DropReason.NOT_OWNED : refusal(table, table.find(targetHigh, targetLow));
     if (reason != null) {
       return reason.verdict();
     }
@@ -219,7 +245,14 @@ public final class Responder {
     }
     int target = Solicited.target(table, frame, ip);
     long claimant = named == Icmpv6.ABSENT ? Octets.u48(frame, Ethernet.SOURCE) : named;
-    observe(table, target, claimant, statement(table, frame, true));
+    Statement statement = statement(table, frame, true);
+    observe(table, target, claimant, statement);
+    if (statement == Statement.TO_US) {
+      replies.advertisement(
+          Octets.i64(frame, ip + Icmpv6.TARGET),
+          Octets.i64(frame, ip + Icmpv6.TARGET + 8),
+          claimant);
+    }
     boolean claim = table.isService(target);
     return (claim ? DropReason.FOREIGN_CLAIM : DropReason.NOT_A_QUESTION).verdict();
   }

@@ -2,6 +2,7 @@ package dev.starling.arpndp.responder;
 
 import dev.starling.arpndp.wire.ArpPacket;
 import dev.starling.arpndp.wire.Ethernet;
+import dev.starling.arpndp.wire.Icmpv6;
 import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.arpndp.wire.NdpOption;
@@ -14,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The question to a witness whose answer proves that a link works in both directions. */
 public final class WitnessProbe {
@@ -39,6 +41,27 @@ public final class WitnessProbe {
               .map(source -> solicitation(v6, mac, source));
       default -> Optional.empty();
     };
+  }
+
+  /**
+   * Returns the same probe as a unicast to {@code to}, as a kernel confirms a neighbour (RFC 1122
+   * section 2.3.2.1, RFC 4861 section 7.3.3). No other host on the segment has to look at it.
+   */
+  @Internal
+  public static Optional<byte[]> unicastFrame(
+      InetAddress witness, MacAddress to, MacAddress mac, Collection<? extends InetAddress> own) {
+    return frame(witness, mac, own)
+        .map(
+            frame -> {
+              int payload = Ethernet.payloadOffset(frame);
+              Ethernet.write(frame, to.value(), mac.value(), Ethernet.typeAt(frame, payload));
+              if (witness instanceof Inet6Address) {
+                System.arraycopy(
+                    frame, payload + Icmpv6.TARGET, frame, payload + Icmpv6.DESTINATION, 16);
+                Icmpv6.seal(frame, payload);
+              }
+              return frame;
+            });
   }
 
   private static byte[] request(

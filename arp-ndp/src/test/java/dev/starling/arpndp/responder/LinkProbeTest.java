@@ -1,0 +1,110 @@
+package dev.starling.arpndp.responder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.arpndp.wire.IpAddresses;
+import dev.starling.arpndp.wire.MacAddress;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The frames of link checks: unicast probes, their replies, and probes that are not answered. */
+class LinkProbeTest {
+  private static final MacAddress PEER = ReferenceTable.ASKER;
+
+  private final List<String> replies = new ArrayList<>();
+  private final Responder responder =
+      new Responder(
+          () -> 0,
+          () -> Long.MAX_VALUE,
+          new Radar() {
+            @Override
+            public void foreignClaim(InetAddress ip, MacAddress claimant, boolean states) {}
+
+            @Override
+            public void witnessHeard(InetAddress witness) {}
+
+            @Override
+            public void probeAnswered(InetAddress neighbour, MacAddress mac) {
+              replies.add(neighbour.getHostAddress() + " at " + mac);
+            }
+          },
+          Responder.answerLimit());
+
+  LinkProbeTest() {
+    List<InetAddress> ips = List.of(ReferenceTable.V4, ReferenceTable.V6);
+    responder.publish(AnswerTable.of(ReferenceTable.OWN, ips, List.of()).withOwned(ips));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAReplyToThisLinkFromAProbedNeighbourIsReported(boolean ipv6) {
+    InetAddress neighbour = sourceOf(ipv6);
+    respond(FramesToUs.answer(neighbour, PEER));
+    responder.expectReply(neighbour);
+    Announcements.frames(neighbour, PEER).forEach(this::respond);
+    assertThat(replies).isEmpty();
+
+    respond(FramesToUs.answer(neighbour, PEER));
+    assertThat(replies).containsExactly(neighbour.getHostAddress() + " at " + PEER);
+
+    IntStream.range(0, 1_000).forEach(_ -> respond(FramesToUs.answer(neighbour, PEER)));
+    assertThat(replies).as("a flood").hasSize(ProbeReplies.TARGETS_MAX);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aUnicastProbeIsAnsweredByItsTargetOnly(boolean ipv6) {
+    List<InetAddress> own = List.of(sourceOf(ipv6));
+
+    assertThat(
+            respond(
+                WitnessProbe.unicastFrame(targetOf(ipv6), ReferenceTable.OWN, PEER, own)
+                    .orElseThrow()))
+        .isTrue();
+    assertThat(
+            respond(
+                WitnessProbe.unicastFrame(targetOf(ipv6), ReferenceTable.STRANGER, PEER, own)
+                    .orElseThrow()))
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeferredIpIsAnsweredForAllButPeersWithAnAddress(boolean ipv6) {
+    InetAddress ip = targetOf(ipv6);
+    List<InetAddress> routable = List.of(sourceOf(ipv6));
+    responder.defer(new Deferral(Set.of(ip), Set.of(PEER), Set.of()));
+
+    assertThat(asks(ip, PEER, routable)).isFalse();
+    assertThat(asks(ip, PEER, List.of(IpAddresses.linkLocal(PEER)))).isTrue();
+    assertThat(asks(ip, ReferenceTable.STRANGER, routable)).isTrue();
+    assertThat(asks(targetOf(!ipv6), PEER, List.of(sourceOf(!ipv6)))).isTrue();
+
+    responder.defer(new Deferral(Set.of(ip), Set.of(), Set.copyOf(routable)));
+    assertThat(asks(ip, ReferenceTable.STRANGER, routable)).isFalse();
+
+    responder.defer(Deferral.NONE);
+    assertThat(asks(ip, PEER, routable)).isTrue();
+  }
+
+  private static InetAddress targetOf(boolean ipv6) {
+    return ipv6 ? ReferenceTable.V6 : ReferenceTable.V4;
+  }
+
+  private static InetAddress sourceOf(boolean ipv6) {
+    return ipv6 ? ReferenceTable.V6_ASKER : ReferenceTable.V4_ASKER;
+  }
+
+  private boolean asks(InetAddress ip, MacAddress from, List<InetAddress> sources) {
+    return respond(WitnessProbe.frame(ip, from, sources).orElseThrow());
+  }
+
+  private boolean respond(byte[] frame) {
+    return responder.respond(frame, frame.length, new byte[Responder.LONGEST_ANSWER]) > 0;
+  }
+}
