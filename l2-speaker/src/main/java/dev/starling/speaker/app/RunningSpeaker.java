@@ -127,7 +127,7 @@ final class RunningSpeaker {
   }
 
   private List<Supplier<List<Problem>>> problemSources() {
-    return List.of(deadline, membership::problems);
+    return List.of(deadline, membership::problems, () -> loop.diagnosis().problems());
   }
 
   /**

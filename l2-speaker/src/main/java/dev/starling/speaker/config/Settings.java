@@ -120,9 +120,9 @@ public final class Settings {
           1,
           16,
           true,
-          "Neighbours that a speaker asks, when it hears no other speaker, to learn whether its own"
-              + " link is the fault. One answer is enough. Neither a speaker nor a service IP is"
-              + " asked, not even as the gateway.");
+          "Neighbours that a speaker probes to [test its links](link-checks.md), and to learn"
+              + " whether it is cut off when it hears no peer. One reply is enough. A speaker or a"
+              + " service IP is never a witness, not even as the gateway.");
   static final Setting DRAIN =
       optional("drain", Kind.FLAG, "false", 0, 0, true)
           .saying("Hands every IP over to the other nodes, and claims none, for as long as true.");

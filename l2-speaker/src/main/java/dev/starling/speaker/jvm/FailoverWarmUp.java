@@ -12,8 +12,11 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.Plan;
@@ -34,6 +37,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -91,13 +95,24 @@ final class FailoverWarmUp {
             this::now,
             permit,
             cause -> broken = cause);
-    queue.post(
-        new Event.Configured(
-            new Plan(
-                new TreeSet<>(NODES),
-                List.of(
-                    ServicePlan.alike("web", ips, new TreeSet<>(List.of(LINK)), null, false)))));
+    configure(ips);
     queue.post(new Event.LinkSeen(port.state()));
+  }
+
+  private void configure(SortedSet<ServiceIp> ips) {
+    var service = ServicePlan.alike("web", ips, new TreeSet<>(List.of(LINK)), null, false);
+    ServiceIp own = ServiceIp.of("192.0.2.11");
+    Set<InetAddress> peers = Set.of(ServiceIp.of("192.0.2.12").address());
+    var policy =
+        new LinkPolicy(
+            NODES.getFirst(), own.address(), new LinkPolicy.BindLink(), List.of(), peers, false);
+    queue.post(
+        new Event.PlanChanged(
+            new Plan(new TreeSet<>(NODES), List.of(service)), policy, true, true));
+    queue.post(new Event.LinksConfigured());
+    queue.post(
+        new Event.LinkAddressed(
+            LINK, List.of(new LinkAddress(own, 24)), List.of(ServiceIp.of("192.0.2.254"))));
   }
 
   private long now() {
@@ -148,7 +163,10 @@ final class FailoverWarmUp {
     turnAll();
     Description description = new Description(true, false, new TreeSet<>(List.of(LINK)));
     for (MemberId member : present.subList(1, present.size())) {
-      PeerMessage said = new PeerMessage.Described(views, id, description, true, new TreeSet<>());
+      var plain =
+          new PeerMessage.Described(
+              views, id, description, true, Capability.addTo(new TreeSet<>()));
+      PeerMessage said = new PeerMessage.Extended(plain, membership.lastFields());
       events.messageReceived(member, PeerMessage.encode(said), now);
     }
     confirm(present);

@@ -9,12 +9,14 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.PeerMessage;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The membership of a {@link FailoverWarmUp}; it discards all messages. */
 final class NoOpMembership implements Membership {
   private final MemberId self;
   private long lastSequence;
+  private SortedMap<Integer, List<Byte>> lastFields = new TreeMap<>();
 
   NoOpMembership(MemberId self) {
     this.self = self;
@@ -23,6 +25,11 @@ final class NoOpMembership implements Membership {
   /** The number of the last description that was sent. */
   long lastSequence() {
     return lastSequence;
+  }
+
+  /** The fields of the last description that had some. */
+  SortedMap<Integer, List<Byte>> lastFields() {
+    return lastFields;
   }
 
   @Override
@@ -44,8 +51,13 @@ final class NoOpMembership implements Membership {
 
   @Override
   public void broadcast(byte[] payload) {
-    if (PeerMessage.parse(payload) instanceof PeerMessage.Described described) {
-      lastSequence = described.sequence();
+    switch (PeerMessage.parse(payload)) {
+      case PeerMessage.Described described -> lastSequence = described.sequence();
+      case PeerMessage.Extended extended -> {
+        lastSequence = extended.described().sequence();
+        lastFields = extended.fields();
+      }
+      case null, default -> {}
     }
   }
 

@@ -21,4 +21,9 @@ record LinkRadar(String link, EventQueue queue) implements Radar {
   public void witnessHeard(InetAddress witness) {
     queue.offer(new Event.WitnessHeard());
   }
+
+  @Override
+  public void probeAnswered(InetAddress neighbour, MacAddress mac) {
+    queue.offer(new Event.ProbeAnswered(link, new ServiceIp(neighbour), mac));
+  }
 }

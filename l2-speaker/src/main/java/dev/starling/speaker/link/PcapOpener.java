@@ -19,7 +19,7 @@ public final class PcapOpener implements LinkOpener {
   @Override
   public Opening open(
       LinkInfo info, Collection<InetAddress> named, FrameHandler handler, LinkListener listener) {
-    CaptureFilter filter = CaptureFilter.of(named);
+    CaptureFilter filter = CaptureFilter.of(named).withUnicastReplies();
     return switch (PcapLink.open(info, filter, handler, listener)) {
       case OpenResult.Opened(PcapLink link) -> {
         filters.put(link, filter);
@@ -32,7 +32,7 @@ public final class PcapOpener implements LinkOpener {
 
   @Override
   public void refilter(Link link, Collection<InetAddress> named) {
-    CaptureFilter filter = CaptureFilter.of(named);
+    CaptureFilter filter = CaptureFilter.of(named).withUnicastReplies();
     // A change costs a few milliseconds of frames.
     if (link instanceof PcapLink open && !filter.equals(filters.put(link, filter))) {
       open.replaceFilter(filter);

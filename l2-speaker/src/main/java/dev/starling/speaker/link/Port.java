@@ -6,21 +6,25 @@ import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.LinkListener;
 import dev.starling.arpndp.link.SendResult;
 import dev.starling.arpndp.responder.AnnouncementSchedule;
+import dev.starling.arpndp.responder.Deferral;
 import dev.starling.arpndp.responder.Responder;
 import dev.starling.arpndp.responder.WitnessProbe;
 import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.speaker.core.LinkAddress;
 import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.l2.LinkAddresses;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +55,7 @@ public final class Port {
   private volatile @Nullable AnnouncementFrames rounds;
   private volatile @Nullable Link link;
   private volatile String refusal = "";
+  private volatile Deferral deferral = Deferral.NONE;
 
   /**
    * A port of which nothing is known yet.
@@ -277,9 +282,46 @@ public final class Port {
   void ask(List<ServiceIp> ips) {
     Link open = link;
     if (open != null) {
-      List<InetAddress> asked = ips.stream().map(ServiceIp::address).toList();
-      questions(info, asked, sources(info)).forEach(frame -> open.send(frame, frame.length));
+      Map<Boolean, List<InetAddress>> byDeferral =
+          ips.stream().map(ServiceIp::address).collect(Collectors.partitioningBy(deferral::has));
+      LinkInfo now = info;
+      // Without a routable source, so that a peer that defers too still answers.
+      byDeferral.forEach(
+          (deferred, asked) ->
+              questions(now, asked, sources(now, deferred ? List.of() : now.addresses()))
+                  .forEach(frame -> open.send(frame, frame.length)));
     }
+  }
+
+  /** Sends one probe of a link check, by broadcast if {@code to} is null. For the loop's thread. */
+  void probe(InetAddress target, @Nullable MacAddress to) {
+    Link open = link;
+    LinkInfo now = info;
+    MacAddress mac = now.mac();
+    if (open != null && mac != null) {
+      responder().expectReply(target);
+      // A service IP as the source would redirect the neighbour's traffic for it to this node.
+      SortedSet<ServiceIp> serviceIps = addresses.ips();
+      List<InetAddress> own =
+          now.addresses().stream().filter(ip -> !serviceIps.contains(new ServiceIp(ip))).toList();
+      List<InetAddress> from = sources(now, own);
+      (to == null
+              ? WitnessProbe.frame(target, mac, from)
+              : WitnessProbe.unicastFrame(target, to, mac, from))
+          .ifPresent(frame -> open.send(frame, frame.length));
+    }
+  }
+
+  void defer(Deferral next) {
+    deferral = next;
+    responder().defer(next);
+  }
+
+  /** Returns the link's own addresses, for the link checks. */
+  List<LinkAddress> linkAddresses() {
+    return info.assigned().stream()
+        .map(own -> new LinkAddress(new ServiceIp(own.address()), subnetOf(own)))
+        .toList();
   }
 
   /** Asks the segment once for {@code peer}, in the name of the card's address {@code from}. */
@@ -292,8 +334,8 @@ public final class Port {
   }
 
   /* The answer to a link-local address of the card's comes to the card, assigned or not. */
-  private static List<InetAddress> sources(LinkInfo now) {
-    List<InetAddress> sources = new ArrayList<>(now.addresses());
+  private static List<InetAddress> sources(LinkInfo now, List<InetAddress> own) {
+    List<InetAddress> sources = new ArrayList<>(own);
     MacAddress mac = now.mac();
     if (mac != null) {
       sources.add(IpAddresses.linkLocal(mac));

@@ -1,16 +1,21 @@
 package dev.starling.speaker.link;
 
 import dev.starling.arpndp.responder.AnnouncementSchedule;
+import dev.starling.arpndp.responder.Deferral;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.loop.LinkOutput;
+import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +27,7 @@ public final class PortTable implements LinkOutput {
   private final LongSupplier clock;
   private final LongSupplier permitUntilNanos;
   private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
+  private Deferral deferral = Deferral.NONE;
   private volatile boolean silent;
 
   public PortTable(LongSupplier clock, LongSupplier permitUntilNanos) {
@@ -39,6 +45,7 @@ public final class PortTable implements LinkOutput {
 
   public synchronized void add(Port port) {
     ports.put(port.name(), port);
+    port.defer(deferral);
     port.own(answers.getOrDefault(port.name(), Collections.emptySortedSet()));
     if (silent) {
       port.silence();
@@ -84,6 +91,21 @@ public final class PortTable implements LinkOutput {
     if (port != null) {
       port.ask(ips);
     }
+  }
+
+  @Override
+  public void probe(Effect.ProbeLink probe) {
+    Port port = ports.get(probe.link());
+    if (port != null) {
+      port.probe(probe.target().address(), probe.mac());
+    }
+  }
+
+  @Override
+  public synchronized void defer(Effect.Defer defer) {
+    Set<InetAddress> ips = defer.ips().stream().map(ServiceIp::address).collect(Collectors.toSet());
+    deferral = new Deferral(ips, defer.macs(), defer.speakers());
+    ports.values().forEach(port -> port.defer(deferral));
   }
 
   private boolean isPermitted() {

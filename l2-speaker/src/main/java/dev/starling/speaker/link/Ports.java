@@ -10,6 +10,7 @@ import dev.starling.arpndp.responder.Responder;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
 import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.l2.LinkAddresses;
 import dev.starling.speaker.core.l2.LinkPlan;
@@ -44,6 +45,8 @@ public final class Ports {
   private final LongSupplier permitUntilNanos;
   private final Executor thread;
   private final SortedMap<String, LinkState> posted = new TreeMap<>();
+  private final SortedMap<String, Event.LinkAddressed> addressed = new TreeMap<>();
+  private final SortedMap<String, Event.LinkAddressed> postedAddresses = new TreeMap<>();
   private final SortedMap<String, String> refusals = new TreeMap<>();
   private SortedMap<String, List<InetAddress>> gateways = new TreeMap<>();
   private final SortedMap<String, List<InetAddress>> lastGateways = new TreeMap<>();
@@ -155,6 +158,11 @@ public final class Ports {
     LinkAddresses all = planned.get(port.name());
     LinkAddresses next = all == null ? port.addresses() : reserved.filter(port.name(), all);
     port.configure(next, witnesses(port.name(), next));
+    if (plan != null) {
+      List<LinkAddress> own = port.linkAddresses();
+      List<ServiceIp> witnesses = plan.checkedWitnesses(routers(port.name()), next.ips(), own);
+      addressed.put(port.name(), new Event.LinkAddressed(port.name(), own, witnesses));
+    }
   }
 
   /**
@@ -218,6 +226,8 @@ public final class Ports {
   private void drop(Port port) {
     table.remove(port);
     refusals.remove(port.name());
+    addressed.remove(port.name());
+    postedAddresses.remove(port.name());
     solicited.forget(port.name());
     reserved.forget(port.name());
     port.close();
@@ -312,7 +322,14 @@ public final class Ports {
     // Nothing is known of it until the watcher has looked.
     boolean unseen = !posted.containsKey(port.name()) && !state.present() && !port.isSeen();
     boolean early = posted.isEmpty() && !table.all().stream().allMatch(Port::isSeen);
-    if (!unseen && !early && !state.equals(posted.put(port.name(), state))) {
+    if (unseen || early) {
+      return;
+    }
+    Event.LinkAddressed addresses = addressed.get(port.name());
+    if (addresses != null && !addresses.equals(postedAddresses.put(port.name(), addresses))) {
+      queue.post(addresses);
+    }
+    if (!state.equals(posted.put(port.name(), state))) {
       queue.post(new Event.LinkSeen(state));
     }
   }

@@ -61,6 +61,8 @@ public final class EffectExecutor {
         case Effect.Send send -> membership.send(send.to(), PeerMessage.encode(send.message()));
         case Effect.AskWitness(String link) -> ports.askWitness(link);
         case Effect.Ask ask -> ports.ask(ask.link(), ask.ips());
+        case Effect.ProbeLink probe -> ports.probe(probe);
+        case Effect.Defer defer -> ports.defer(defer);
         case Effect.Hail _ -> membership.hail();
         case Effect.Tell tell -> notifications.post(tell.note(), nowNanos);
         case Effect.Leave _ -> leave.run();

@@ -73,7 +73,7 @@ public final class EventQueue {
       Event.@Nullable PlanChanged waiting, Event.@Nullable PlanChanged next) {
     Event.PlanChanged later = Objects.requireNonNull(next);
     boolean asked = later.asked() || (waiting != null && waiting.asked());
-    return new Event.PlanChanged(later.plan(), later.linkPolicy(), asked);
+    return new Event.PlanChanged(later.plan(), later.linkPolicy(), asked, later.fromFile());
   }
 
   /** Adds an event that may be lost; says whether it was taken. */
@@ -130,6 +130,8 @@ public final class EventQueue {
       case Event.OutsiderHeard _ -> "OutsiderHeard";
       case Event.PermitChanged _ -> "PermitChanged";
       case Event.LinkSeen _ -> "LinkSeen";
+      case Event.LinkAddressed _ -> "LinkAddressed";
+      case Event.ProbeAnswered _ -> "ProbeAnswered";
       case Event.WitnessHeard _ -> "WitnessHeard";
       case Event.ForeignClaim _ -> "ForeignClaim";
       case Event.Announced _ -> "Announced";

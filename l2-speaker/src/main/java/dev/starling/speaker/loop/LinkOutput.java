@@ -2,6 +2,7 @@ package dev.starling.speaker.loop;
 
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -21,4 +22,10 @@ public interface LinkOutput {
 
   /** Probes a link for hosts that answer for these IPs. */
   void ask(String link, List<ServiceIp> ips);
+
+  /** Sends one probe of a link check. */
+  void probe(Effect.ProbeLink probe);
+
+  /** Leaves the peers' probes for some IPs unanswered, on every link. */
+  void defer(Effect.Defer defer);
 }

@@ -2,6 +2,7 @@ package dev.starling.speaker.loop;
 
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.Diagnosis;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.SpeakerState;
@@ -50,6 +51,7 @@ public final class Loop {
   private volatile long turnNanos;
   private volatile Supplier<SpeakerStatus> lastStatus;
   private volatile List<Capability.Support> capabilities = List.of();
+  private volatile Diagnosis diagnosis = Diagnosis.NONE;
 
   /**
    * A loop that has not begun.
@@ -139,6 +141,11 @@ public final class Loop {
     return capabilities;
   }
 
+  /** Returns what the core had found wrong at the last step. */
+  public Diagnosis diagnosis() {
+    return diagnosis;
+  }
+
   /** The state now, to be put into words later; for the loop's thread. */
   public Supplier<SpeakerStatus> captureNow() {
     Supplier<SpeakerStatus> captured = core.status(permit.ofGroupNanos(), clock.getAsLong());
@@ -218,6 +225,7 @@ public final class Loop {
     executor.owners(core.owners());
     settled = core.isSettled();
     transientState = core.transientState();
+    diagnosis = core.diagnosis();
   }
 
   private boolean isDue(long now) {

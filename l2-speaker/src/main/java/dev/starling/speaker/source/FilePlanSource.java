@@ -63,7 +63,7 @@ public final class FilePlanSource implements PlanSource {
             speakers,
             /* reservesHostAddresses= */ false);
     var plan = new Plan(expected, services, config.drain() ? "drain: true" : "");
-    return new Event.PlanChanged(plan, policy, /* asked= */ true);
+    return new Event.PlanChanged(plan, policy, /* asked= */ true, /* fromFile= */ true);
   }
 
   private static ServicePlan service(SpeakerConfig.Service service) {

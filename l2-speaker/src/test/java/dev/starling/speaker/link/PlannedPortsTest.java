@@ -7,6 +7,7 @@ import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Silence;
@@ -102,6 +103,10 @@ class PlannedPortsTest extends PortsCase {
                     Map.of(
                         ServiceIp.of("192.0.2.1"), Silence.IP_OF_LINK,
                         ServiceIp.of("192.0.2.254"), Silence.IP_OF_GATEWAY))),
+            new Event.LinkAddressed(
+                "eth0",
+                List.of(new LinkAddress(ServiceIp.of("192.0.2.1"), 24)),
+                List.of(ServiceIp.of("192.0.2.254"))),
             new Event.LinkSeen(table.all().iterator().next().state()));
 
     routes.put("eth0", List.of(InetAddress.ofLiteral("192.0.2.80")));

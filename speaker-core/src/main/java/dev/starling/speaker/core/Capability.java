@@ -16,7 +16,13 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 @Internal
 public enum Capability {
   /** The speaker reads {@link PeerMessage.Extended}, and skips the fields that it does not know. */
-  EXTENSION_FIELDS(0, "extension-fields");
+  EXTENSION_FIELDS(0, "extension-fields"),
+
+  /** The speaker reports what its links reach, and verifies them when a peer's link is silent. */
+  LINK_CHECKS(1, "link-checks"),
+
+  /** The speaker sends the service list of its file, and elects by those of its peers. */
+  SERVICE_LISTS(2, "service-lists");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;

@@ -1,12 +1,17 @@
 package dev.starling.speaker.core;
 
 import dev.starling.arpndp.responder.AnnouncementSchedule;
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import java.net.InetAddress;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
 
 /** What a speaker wants done, in this order. */
 public sealed interface Effect {
@@ -30,6 +35,29 @@ public sealed interface Effect {
 
   /** Ask on {@code link} who has each of {@code ips}. */
   record Ask(String link, List<ServiceIp> ips) implements Effect {}
+
+  /**
+   * Send one ARP request or neighbour solicitation, and post the reply as {@link
+   * Event.ProbeAnswered}.
+   *
+   * @param mac where to send it, or null for a broadcast
+   */
+  @Internal
+  record ProbeLink(String link, ServiceIp target, @Nullable MacAddress mac) implements Effect {}
+
+  /**
+   * From now on, leave the peers' probes for these IPs unanswered, and probe for them without a
+   * source address. A peer that can serve them then claims them, although the two share no view.
+   *
+   * @param macs the MAC addresses of the peers
+   * @param speakers the IP addresses of the peers
+   */
+  @Internal
+  record Defer(SortedSet<ServiceIp> ips, Set<MacAddress> macs, Set<InetAddress> speakers)
+      implements Effect {
+    /** Answers every probe. */
+    public static final Defer NONE = new Defer(Collections.emptySortedSet(), Set.of(), Set.of());
+  }
 
   /** Send to every other member. */
   record Broadcast(PeerMessage message) implements Effect {}

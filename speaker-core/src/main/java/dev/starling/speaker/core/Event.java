@@ -1,10 +1,12 @@
 package dev.starling.speaker.core;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -29,9 +31,17 @@ public sealed interface Event {
    * itself, by {@link Effect.ConfigureLinks}.
    *
    * @param asked whether an operator changed a file, so that the plan is logged in any case
+   * @param fromFile whether the services come from this node's own file, which may differ from
+   *     those of its peers
    */
   @Internal
-  record PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) implements Event {}
+  record PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked, boolean fromFile)
+      implements Event {
+    /** A plan from a source that all nodes share. */
+    public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) {
+      this(plan, linkPolicy, asked, false);
+    }
+  }
 
   /** The links are configured for the last {@link Effect.ConfigureLinks}. */
   @Internal
@@ -66,6 +76,25 @@ public sealed interface Event {
 
   /** A link appeared, vanished or changed. */
   record LinkSeen(LinkState link) implements Event {}
+
+  /**
+   * The addresses and witnesses of a link; posted before its {@link LinkSeen}, and on each change.
+   *
+   * @param witnesses the gateways or configured witnesses that are expected on this link
+   */
+  @Internal
+  record LinkAddressed(String link, List<LinkAddress> addresses, List<ServiceIp> witnesses)
+      implements Event {
+    /** Copies the lists. */
+    public LinkAddressed {
+      addresses = List.copyOf(addresses);
+      witnesses = List.copyOf(witnesses);
+    }
+  }
+
+  /** The target of an {@link Effect.ProbeLink} has replied from {@code mac}. */
+  @Internal
+  record ProbeAnswered(String link, ServiceIp target, MacAddress mac) implements Event {}
 
   /** The witness of a link has answered. */
   record WitnessHeard() implements Event {}

@@ -54,9 +54,12 @@ record IpWriter(
   }
 
   private static String word(Exclusion reason, String name, OwnerTable.Wanted wanted) {
-    return reason == Exclusion.NODE_NOT_LISTED
+    if (reason != Exclusion.NODE_NOT_LISTED) {
+      return reason.name();
+    }
+    return wanted.service().eligibility().of(name) == null
         ? wanted.service().why().getOrDefault(name, reason.name())
-        : reason.name();
+        : "SETTINGS_DIFFER";
   }
 
   private Silence silence(

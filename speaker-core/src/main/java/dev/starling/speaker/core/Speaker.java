@@ -14,9 +14,11 @@ import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.cluster.Settling;
 import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
+import dev.starling.speaker.core.servicelist.ServiceLists;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.List;
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * A step handles the event, and then derives all state from what is known and from the time, always
  * in this order:
  *
- *   merge hold-down -> isolation -> settling -> own description -> election -> advertisers -> state
+ *   merge hold-down -> link checks -> isolation -> service lists -> settling -> own description
+ *   -> election -> advertisers -> state
  *
  * Effects are ordered too: answer tables, announcements, messages, notes. So a speaker releases an
  * IP before it informs its peers, and announces a claim before it acknowledges anything.
@@ -72,6 +75,8 @@ public final class Speaker {
   private final OwnershipReconciler ownership;
   private final L2Advertiser l2;
   private final List<Advertiser> advertisers;
+  private final LinkChecks linkChecks;
+  private final ServiceLists serviceLists;
   private final StateClock clock;
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
@@ -83,6 +88,7 @@ public final class Speaker {
   private boolean viewIsNew;
   private boolean viewIsTrusted;
   private boolean viewHadMajority;
+  private boolean awaitsReports;
 
   /**
    * A speaker that knows nothing yet.
@@ -99,6 +105,8 @@ public final class Speaker {
     l2 = new L2Advertiser(node, memberTable, links, listening, seed);
     advertisers = List.of(l2);
     ownership = new OwnershipReconciler(node, patience.leaseNanos(), advertisers);
+    linkChecks = new LinkChecks(node, memberTable, ownership.table());
+    serviceLists = new ServiceLists(node, memberTable, ownership.table());
     // Half of a lease: any other side that reaches a quorum waits for a whole one.
     keepNanos = Math.min(SPEAK_NANOS, patience.leaseNanos() / 2);
     clock = new StateClock(nowNanos);
@@ -108,6 +116,10 @@ public final class Speaker {
   public List<Effect> step(Event event, long nowNanos) {
     StepEffects out = new StepEffects();
     handle(event, nowNanos, out);
+    if (linkChecks.handle(event)) {
+      // The capture reports a witness once in 100 ms, and may have spent that on this reply.
+      isolation.witnessHeard(listening.at(nowNanos));
+    }
     for (Advertiser advertiser : advertisers) {
       advertiser.handle(event, nowNanos, out);
     }
@@ -130,7 +142,9 @@ public final class Speaker {
     next = Instants.earlier(next, holdDown.deadlineNanos());
     next = Instants.earlier(next, listening.when(isolation.deadlineNanos()));
     next = Instants.earlier(next, drainState.deadlineNanos());
-    if (ownership.waitsForDescriptions()) {
+    next = Instants.earlier(next, listening.when(linkChecks.deadlineNanos()));
+    next = Instants.earlier(next, serviceLists.deadlineNanos());
+    if (ownership.waitsForDescriptions() || awaitsReports) {
       next = Instants.earlier(next, viewNanos + DESCRIBE_NANOS);
     }
     if (ownership.keepsForNow()) {
@@ -177,6 +191,12 @@ public final class Speaker {
         .capture(clock, inputs, nowNanos);
   }
 
+  /** Returns what the link checks and the comparison of the files have found. */
+  @Internal
+  public Diagnosis diagnosis() {
+    return new Diagnosis(linkChecks.evidence(), linkChecks.problems(), serviceLists.problems());
+  }
+
   /** Returns, for each capability of this build, the members that lack it. */
   @Internal
   public List<Capability.Support> capabilities() {
@@ -188,7 +208,10 @@ public final class Speaker {
   private void handle(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.Configured(Plan next, boolean asked) -> configured(next, asked, out);
-      case Event.PlanChanged(Plan next, _, boolean asked) -> configured(next, asked, out);
+      case Event.PlanChanged changed -> {
+        configured(changed.plan(), changed.asked(), out);
+        serviceLists.plan(changed, nowNanos);
+      }
       case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos, out);
       case Event.Suspected suspected -> suspected(suspected, nowNanos, out);
       case Event.Unsuspected(MemberId member) -> ownership.unsuspected(memberTable.nameOf(member));
@@ -203,6 +226,8 @@ public final class Speaker {
       case Event.ForeignClaim _,
           Event.LinksConfigured _,
           Event.AddressesReserved _,
+          Event.LinkAddressed _,
+          Event.ProbeAnswered _,
           Event.TimePassed _ -> {}
     }
   }
@@ -232,7 +257,11 @@ public final class Speaker {
     viewHadMajority = isolation.permitHeld() && quorum(nowNanos).majority();
     boolean mustSettle = memberTable.install(view);
     viewNanos = nowNanos;
-    isolation.viewInstalled(leavers.values().stream().allMatch(Description::draining));
+    boolean drained = leavers.values().stream().allMatch(Description::draining);
+    isolation.viewInstalled(drained);
+    if (drained && !leavers.isEmpty()) {
+      isolation.peersDrained(listening.at(nowNanos));
+    }
     holdDown.viewInstalled();
     settling.viewInstalled(nowNanos);
     viewIsTrusted = isolation.permitHeld() && !view.isMerge();
@@ -288,11 +317,16 @@ public final class Speaker {
       return;
     }
     holdDown.update(nowNanos);
+    checkLinks(nowNanos, out);
     checkIsolation(nowNanos, out);
+    compareServices(nowNanos);
     describe(plan, view, nowNanos, out);
     reconcile(plan, nowNanos, out);
     if (own.updateAttributes(
         ownership.isCutShort(), links.macs(), memberTable.others(), nowNanos)) {
+      sendDescription(view.id(), out);
+    } else if (exchange.isNews(fields())) {
+      own.resend(memberTable.others(), nowNanos);
       sendDescription(view.id(), out);
     }
     finishDrain(nowNanos, out);
@@ -301,25 +335,60 @@ public final class Speaker {
     clock.update(now.state(), now.why(), nowNanos).forEach(out::note);
   }
 
+  private void checkLinks(long nowNanos, StepEffects out) {
+    boolean reported = memberTable.hasAllFields() || nowNanos - viewNanos >= DESCRIBE_NANOS;
+    var group =
+        new LinkChecks.Group(
+            memberTable.members().size(), quorum(nowNanos).isAlone(), reported, isCandidate());
+    linkChecks.update(group, listening.at(nowNanos), out);
+    awaitsReports = !reported && linkChecks.isPending();
+    links.demote(linkChecks.demotion());
+  }
+
+  private boolean isCandidate() {
+    return settling.isSettled() && own.wanted().settled();
+  }
+
+  private void compareServices(long nowNanos) {
+    var refusals =
+        serviceLists.update(
+            links.advertisedNames(),
+            list -> exchange.isAcknowledged(FieldCodec.SERVICE_LIST, list),
+            nowNanos);
+    if (refusals != null) {
+      ownership.refuse(refusals, /* edited= */ !viewIsNew);
+    }
+  }
+
+  private SortedMap<Integer, List<Byte>> fields() {
+    SortedMap<Integer, List<Byte>> fields = new TreeMap<>();
+    fields.put(FieldCodec.LINK_REPORTS, linkChecks.field());
+    fields.compute(FieldCodec.SERVICE_LIST, (_, _) -> serviceLists.field());
+    return fields;
+  }
+
   private void checkIsolation(long nowNanos, StepEffects out) {
     var group =
         new IsolationDetector.GroupState(
             quorum(nowNanos).isAlone(),
             memberTable.expectedMembers() == 2,
             memberTable.isAnyPeerDraining());
-    isolation.update(group, links.all(), listening.at(nowNanos)).forEach(out::send);
-    links.doubtWitnessed(isolation.doubtsWitnessedLinks());
+    isolation
+        .update(group, links.all(), linkChecks::reachesPeer, listening.at(nowNanos))
+        .forEach(out::send);
+    links.doubt(isolation.doubtedLinks());
   }
 
   private void describe(Plan current, View view, long nowNanos, StepEffects out) {
     boolean complete =
         knowsAll(nowNanos) && isolation.permitHeld() && memberTable.covers(current.expected());
     boolean assured = isolation.witnessAnswers() || quorum(nowNanos).majority();
+    boolean awaitsLinks = linkChecks.isPending() && !isCandidate();
     settling.update(complete, assured, nowNanos);
     drainState.update(current.drain(), nowNanos);
     Description wanted =
         new Description(
-            settling.isSettled(),
+            settling.isSettled() && !awaitsLinks,
             drainState.isDraining(),
             links.advertisedNames(),
             links.lostSubnets());
@@ -336,8 +405,9 @@ public final class Speaker {
     own.applyIfConfirmed(ownership.requiredAcks(memberTable, own), nowNanos);
   }
 
-  private PeerMessage.Described sendDescription(ViewId view, StepEffects out) {
-    PeerMessage.Described said = own.message(view, ownership.isEstablished(), links.macs());
+  private PeerMessage sendDescription(ViewId view, StepEffects out) {
+    PeerMessage said =
+        exchange.withFields(own.message(view, ownership.isEstablished(), links.macs()), fields());
     // Before any confirmation of ours in this step, so that a newcomer knows us when it counts.
     out.sendFirst(new Effect.Broadcast(said));
     return said;

@@ -37,6 +37,7 @@ final class Cluster {
   final Faults faults;
   final Wires wires;
   final SimLinks links;
+  final ServiceNetwork network;
   final List<SimNode> nodes = new ArrayList<>();
   final List<ServiceIp> ips;
   final ServiceIp uniqueIp = ServiceIp.of("192.0.2.200");
@@ -49,10 +50,13 @@ final class Cluster {
   /** Whether all watch all, without which nothing is promised for the unique IP. */
   boolean allWatchAll = true;
 
+  /** Whether each node has a settings file of its own, or all share one source. */
+  boolean fromFiles;
+
   /** How often a speaker took another for a stranger. */
   int conflicts;
 
-  private final Configuration configuration = new Configuration(this);
+  final Configuration configuration = new Configuration(this);
 
   private final SplittableRandom random;
   private final Groups groups;
@@ -67,6 +71,8 @@ final class Cluster {
     faults = new Faults(size);
     wires = new Wires(this, random.split());
     links = new SimLinks(this, seed);
+    network = new ServiceNetwork(this, size, seed);
+    fromFiles = new SplittableRandom(seed + 1).nextBoolean();
     groups = new Groups(this);
     segment = new Segment(this, size, random.split());
     this.check = check;
@@ -183,7 +189,18 @@ final class Cluster {
     String mac = segment.macOf(node.index);
     var state =
         new LinkState(
-            SimNode.LINK, true, usable, usable, usable, mac, 2, true, 0, false, List.of());
+            SimNode.LINK,
+            true,
+            usable,
+            usable,
+            usable,
+            mac,
+            2,
+            network.hasRouter,
+            0,
+            false,
+            List.of());
+    whenAwake(node, () -> step(node, network.addressed(node.index)));
     whenAwake(node, () -> step(node, new Event.LinkSeen(state)));
   }
 
@@ -260,6 +277,8 @@ final class Cluster {
           links.requireConfigured(node, asked);
           segment.ask(node, asked);
         }
+        case Effect.ProbeLink probe -> network.probe(node, probe);
+        case Effect.Defer defer -> node.deferred = defer.ips();
         case Effect.Hail _ -> groups.helloNow(node);
         case Effect.Tell(Note note) -> conflicts += note instanceof Note.ConflictHeard ? 1 : 0;
         case Effect.Leave _ -> groups.leave(node);
@@ -271,6 +290,9 @@ final class Cluster {
     SimNode target = node(to);
     if (target == null || target == from) {
       return;
+    }
+    if (target.legacy && !from.legacy && message instanceof PeerMessage.Extended) {
+      throw new AssertionError(from.name + " sends " + target.name + " what it cannot read");
     }
     PeerMessage copy = PeerMessage.parse(PeerMessage.encode(asSentBy(from, message)));
     wires.reliably(from, target, () -> arrive(from, target, copy, LOOKS_MAX));
@@ -284,6 +306,7 @@ final class Cluster {
         yield new PeerMessage.Described(
             said.sequence(), said.view(), said.description(), said.established(), macs);
       }
+      case PeerMessage.Extended extended when node.legacy -> asSentBy(node, extended.described());
       case PeerMessage.Relayed relayed when relayed.origin().equals(node.id) ->
           new PeerMessage.Relayed(
               node.id, relayed.destination(), asSentBy(node, relayed.message()));
@@ -302,7 +325,7 @@ final class Cluster {
   }
 
   private void askWitness(SimNode node) {
-    boolean answers = faults.hearsClient(node.index) || sabotage == Sabotage.NO_WITNESS;
+    boolean answers = network.reachesRouter(node.index) || sabotage == Sabotage.NO_WITNESS;
     if (answers && random.nextDouble() >= loss) {
       timeline.in(
           MS + random.nextLong(delayMaxNanos + 1),

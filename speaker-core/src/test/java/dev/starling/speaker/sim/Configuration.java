@@ -6,7 +6,10 @@ import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** What is wanted of the speakers; each hears of a change when the cluster tells it. */
 final class Configuration {
   private final Cluster cluster;
+  private final Map<Integer, Set<ServiceIp>> omitted = new HashMap<>();
   private @Nullable SortedSet<String> allowed;
 
   Configuration(Cluster cluster) {
@@ -34,8 +38,27 @@ final class Configuration {
     return new Event.PlanChanged(plan, policy, false);
   }
 
+  /** The file of a node lacks these IPs from its next change on. */
+  void omit(int index, Set<ServiceIp> ips) {
+    omitted.put(index, ips);
+  }
+
+  boolean knows(int index, ServiceIp ip) {
+    return !omitted.getOrDefault(index, Set.of()).contains(ip);
+  }
+
   Event change(SimNode node, boolean drain) {
-    return change(node, plan(node, drain));
+    Set<InetAddress> speakers = new HashSet<>();
+    cluster.nodes.forEach(each -> speakers.add(cluster.network.bindOf(each.index)));
+    var policy =
+        new LinkPolicy(
+            node.name,
+            cluster.network.bindOf(node.index),
+            new LinkPolicy.BindLink(),
+            List.of(),
+            speakers,
+            true);
+    return new Event.PlanChanged(plan(node, drain), policy, false, cluster.fromFiles);
   }
 
   private Plan plan(SimNode node, boolean drain) {
@@ -48,6 +71,8 @@ final class Configuration {
     var links = new TreeSet<>(List.of(SimNode.LINK));
     var available = new TreeSet<ServiceIp>(cluster.ips.subList(0, cluster.ips.size() - 1));
     var unique = new TreeSet<>(List.of(cluster.uniqueIp));
+    available.removeIf(ip -> !knows(node.index, ip));
+    unique.removeIf(ip -> !knows(node.index, ip));
     boolean majority = cluster.sabotage != Sabotage.IGNORE_MAJORITY;
     return new Plan(
         expected,

@@ -33,7 +33,8 @@ final class Segment {
             asker,
             other,
             () -> {
-              if (other.answers(ip, cluster.nowNanos())) {
+              if (other.answers(ip, cluster.nowNanos())
+                  && !cluster.network.defers(other, asker, ip)) {
                 frame(other, asker, () -> radar(asker, ip, other));
               }
             });
@@ -57,6 +58,7 @@ final class Segment {
     if (from != to
         && from.linkUp
         && cluster.faults.reaches(from.index, to.index)
+        && cluster.network.passes(from.index, to.index)
         && random.nextDouble() >= cluster.loss) {
       cluster.timeline.in(
           cluster.wires.delayNanos(),

@@ -44,6 +44,9 @@ final class SimNode {
   /** Whether it sends its descriptions without capabilities, as the first release does. */
   boolean legacy;
 
+  /** The IPs for which it leaves the probes of peers unanswered. */
+  SortedSet<ServiceIp> deferred = new TreeSet<>();
+
   final SortedSet<MemberId> suspected = new TreeSet<>();
   SortedMap<String, SortedSet<ServiceIp>> answers = new TreeMap<>();
   @Nullable View view;

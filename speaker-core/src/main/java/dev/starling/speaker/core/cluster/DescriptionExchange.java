@@ -6,7 +6,9 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.StepEffects;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,8 @@ public final class DescriptionExchange {
   private final MemberTable memberTable;
   private final LocalMemberState own;
   private int turn;
+  private SortedMap<Integer, List<Byte>> sentFields = Collections.emptySortedMap();
+  private long sentSequence = -1;
 
   public DescriptionExchange(MemberId self, MemberTable memberTable, LocalMemberState own) {
     this.self = self;
@@ -30,8 +34,35 @@ public final class DescriptionExchange {
     handle(from, from, message, out);
   }
 
+  /**
+   * Returns the message for a description: with the fields if every member can use them. A
+   * repetition has the fields of the original, because a receiver takes each sequence number once.
+   */
+  public PeerMessage withFields(PeerMessage.Described said, SortedMap<Integer, List<Byte>> fields) {
+    boolean usable = !memberTable.others().isEmpty() && memberTable.allUseFields();
+    if (!usable || said.sequence() != sentSequence) {
+      sentFields = usable ? fields : Collections.emptySortedMap();
+    }
+    sentSequence = said.sequence();
+    return sentFields.isEmpty() ? said : new PeerMessage.Extended(said, sentFields);
+  }
+
+  /** Whether the members can use these fields, and have not been sent them. */
+  public boolean isNews(SortedMap<Integer, List<Byte>> fields) {
+    return !fields.equals(sentFields)
+        && !memberTable.others().isEmpty()
+        && memberTable.allUseFields();
+  }
+
+  /** Whether every member that can use this value of a field has acknowledged it. */
+  public boolean isAcknowledged(int type, List<Byte> value) {
+    return memberTable.others().isEmpty()
+        || memberTable.hasOlderMember()
+        || (value.equals(sentFields.get(type)) && own.unconfirmed() == 0);
+  }
+
   /** Sends {@code said} to whoever has not confirmed it, by those who have: each time another. */
-  public void relayToUnconfirmed(PeerMessage.Described said, StepEffects out) {
+  public void relayToUnconfirmed(PeerMessage said, StepEffects out) {
     List<MemberId> relays = new ArrayList<>(memberTable.others());
     relays.removeIf(own::isUnconfirmedBy);
     if (relays.isEmpty()) {
@@ -50,15 +81,22 @@ public final class DescriptionExchange {
     switch (message) {
       case PeerMessage.Described said -> {
         memberTable.describe(origin, said);
-        if (memberTable.hasApplied(origin, said.sequence())) {
-          send(origin, hop, new PeerMessage.Applied(said.sequence()), out);
-        }
+        acknowledge(origin, hop, said, out);
       }
-      // This build defines no field, so it skips all of them.
-      case PeerMessage.Extended extended -> handle(origin, hop, extended.described(), out);
+      case PeerMessage.Extended extended -> {
+        memberTable.describe(origin, extended);
+        acknowledge(origin, hop, extended.described(), out);
+      }
       case PeerMessage.Applied(long sequence) -> own.confirmed(origin, sequence);
       case PeerMessage.Relayed relayed -> relayed(hop, relayed, out);
       case null -> out.note(new Note.BadMessage(memberTable.nameOf(origin), "unreadable"));
+    }
+  }
+
+  private void acknowledge(
+      MemberId origin, MemberId hop, PeerMessage.Described said, StepEffects out) {
+    if (memberTable.hasApplied(origin, said.sequence())) {
+      send(origin, hop, new PeerMessage.Applied(said.sequence()), out);
     }
   }
 

@@ -8,6 +8,11 @@ import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Decides whether a speaker that is alone has lost its peers or is itself cut off. It uses the
@@ -30,6 +35,11 @@ public final class IsolationDetector {
   private boolean called;
   private boolean farewell;
   private boolean doubts;
+  private final SortedSet<String> doubted = new TreeSet<>();
+  private boolean leaveHeard;
+
+  /** The links as they were when the last peer left in order, until a witness answers. */
+  private final SortedMap<String, LinkState> provenByLeave = new TreeMap<>();
 
   /** What the group looks like to one who may be alone. */
   public record GroupState(boolean alone, boolean pair, boolean someoneDraining) {}
@@ -49,8 +59,20 @@ public final class IsolationDetector {
   /** A new view: {@code allSaidFarewell} is whether whoever is missing had drained before. */
   public void viewInstalled(boolean allSaidFarewell) {
     farewell = allSaidFarewell;
+    leaveHeard = false;
+    provenByLeave.clear();
     lastCallNanos = NEVER;
     called = false;
+  }
+
+  /**
+   * Peers have left the new view after a drain. Unless they were suspected, their last message has
+   * just proven the links, and they claim nothing that this speaker would have to yield.
+   */
+  public void peersDrained(long nowNanos) {
+    leaveHeard =
+        permitHeld
+            && (suspicionUntilNanos == NEVER || Instants.hasCome(suspicionUntilNanos, nowNanos));
   }
 
   public void witnessHeard(long nowNanos) {
@@ -59,6 +81,11 @@ public final class IsolationDetector {
 
   public boolean witnessAnswers() {
     return witness.answers();
+  }
+
+  /** Returns the links on which this speaker must be silent, while it may claim on others. */
+  public SortedSet<String> doubtedLinks() {
+    return doubted;
   }
 
   /** Whether it is alone, and may claim on links without a witness only. */
@@ -76,8 +103,13 @@ public final class IsolationDetector {
     return lastCallNanos != NEVER && !called;
   }
 
-  /** Looks anew; the effects are questions to the witness and a call to the missing. */
-  public List<Effect> update(GroupState group, Collection<LinkState> links, long nowNanos) {
+  /**
+   * Judges the links, and returns the probes of the witnesses and the hello to missing members.
+   *
+   * @param reachesPeer tests whether a peer's host answers on a link, which counts as a witness
+   */
+  public List<Effect> update(
+      GroupState group, Collection<LinkState> links, Predicate<String> reachesPeer, long nowNanos) {
     if (Instants.hasCome(suspicionUntilNanos, nowNanos)) {
       suspicionUntilNanos = NEVER;
     }
@@ -85,10 +117,24 @@ public final class IsolationDetector {
     boolean foresight = group.pair() && (suspicionUntilNanos != NEVER || group.someoneDraining());
     boolean needed = group.alone() || foresight || !permitHeld;
     List<Effect> effects = new ArrayList<>();
-    for (String link : witness.update(needed, links, nowNanos)) {
+    if (leaveHeard && group.alone()) {
+      links.forEach(link -> provenByLeave.put(link.name(), link));
+    }
+    leaveHeard = false;
+    if (witness.isFresh(nowNanos)) {
+      provenByLeave.clear();
+    }
+    Predicate<LinkState> proven = link -> reachesPeer.test(link.name()) || isProvenByLeave(link);
+    for (String link : witness.update(needed, links, proven, nowNanos)) {
       effects.add(new Effect.AskWitness(link));
     }
     doubts = group.alone() && witness.verdict() == WitnessMonitor.Verdict.UNWITNESSED;
+    doubted.clear();
+    if (doubts) {
+      links.stream()
+          .filter(link -> link.witness() && !proven.test(link))
+          .forEach(link -> doubted.add(link.name()));
+    }
     if (!group.alone() || !witness.answers()) {
       lastCallNanos = NEVER;
     } else if (lastCallNanos == NEVER) {
@@ -97,6 +143,11 @@ public final class IsolationDetector {
     }
     called = Instants.hasCome(lastCallNanos, nowNanos);
     return effects;
+  }
+
+  private boolean isProvenByLeave(LinkState link) {
+    LinkState then = provenByLeave.get(link.name());
+    return then != null && then.usable() && !link.isOtherWireThan(then);
   }
 
   public long deadlineNanos() {

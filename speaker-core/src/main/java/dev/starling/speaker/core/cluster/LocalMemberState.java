@@ -169,10 +169,15 @@ public final class LocalMemberState {
     if ((!established || saidEstablished) && macs.equals(saidMacs)) {
       return false;
     }
+    resend(others, nowNanos);
+    return true;
+  }
+
+  /** Asks for new acknowledgements, without prolonging a wait that has begun. */
+  public void resend(Collection<MemberId> others, long nowNanos) {
     long endsNanos = barrierNanos;
     restartConfirmation(others, nowNanos);
     barrierNanos = Instants.earlier(barrierNanos, isInEffect() ? NEVER : endsNanos);
-    return true;
   }
 
   /** {@code member} acts by the description {@code number}. */

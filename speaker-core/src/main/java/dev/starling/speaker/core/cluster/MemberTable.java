@@ -32,12 +32,16 @@ public final class MemberTable {
   /** Views remembered after they were left, at most. */
   private static final int PAST_MAX = 16;
 
+  private static final SortedMap<Integer, List<Byte>> NO_FIELDS = Collections.emptySortedMap();
+
   private final MemberId self;
   private final String selfNode;
   private final SortedMap<Long, String> nodes = new TreeMap<>();
   private final SortedMap<MemberId, PeerMessage.Described> told = new TreeMap<>();
   private final SortedMap<MemberId, Long> rejoined = new TreeMap<>();
   private final Deque<ViewId> past = new ArrayDeque<>();
+  private final SortedMap<MemberId, SortedMap<Integer, List<Byte>>> fields = new TreeMap<>();
+  private long revision;
   private @Nullable View view;
 
   public MemberTable(MemberId self, String selfNode) {
@@ -46,7 +50,13 @@ public final class MemberTable {
     nodes.put(self.node(), selfNode);
   }
 
+  /** Returns a counter that grows when the view, the nodes or a description changes. */
+  public long revision() {
+    return revision;
+  }
+
   public void expect(SortedSet<String> expected) {
+    revision++;
     nodes.clear();
     nodes.put(self.node(), selfNode);
     expected.forEach(node -> nodes.put(MemberId.hash(node), node));
@@ -126,6 +136,8 @@ public final class MemberTable {
     }
     told.keySet().retainAll(next.members());
     rejoined.keySet().retainAll(next.members());
+    fields.keySet().retainAll(next.members());
+    revision++;
     // A merge under loss may reach some members of a group only. The others were not given up: they
     // go on in the old view, with permits, until the next merge.
     if (view != null && !torn) {
@@ -158,16 +170,74 @@ public final class MemberTable {
   /**
    * Takes a description over if it is newer than the last. One of a member whose view this speaker
    * has not installed yet is kept until then.
+   *
+   * @return whether it was taken
    */
-  void describe(MemberId member, PeerMessage.Described said) {
+  boolean describe(MemberId member, PeerMessage.Described said) {
     PeerMessage.Described last = told.get(member);
     boolean stranger = !members().contains(member);
     if (isOutdated(member, said.view())
         || (last != null && last.sequence() >= said.sequence())
         || (stranger && told.size() >= members().size() + STRANGERS_MAX)) {
-      return;
+      return false;
     }
     told.put(member, said);
+    revision++;
+    return true;
+  }
+
+  /**
+   * Takes a description over with its fields. They outlast a later description without fields,
+   * which a member sends whenever it does not yet know the capabilities of a new one.
+   */
+  void describe(MemberId member, PeerMessage.Extended said) {
+    if (describe(member, said.described()) && !said.fields().equals(fields.get(member))) {
+      fields.put(member, said.fields());
+    }
+  }
+
+  /** Returns one field of each other node; none while a member is known to lack a capability. */
+  public SortedMap<String, List<Byte>> field(int type) {
+    SortedMap<String, List<Byte>> byNode = new TreeMap<>();
+    for (MemberId member : hasOlderMember() ? List.<MemberId>of() : others()) {
+      String node = nodeOf(member);
+      if (node != null && !node.equals(selfNode)) {
+        // As in facts(), the younger of two members on one node counts.
+        byNode.compute(node, (_, _) -> fields.getOrDefault(member, NO_FIELDS).get(type));
+      }
+    }
+    return byNode;
+  }
+
+  /** Whether a member runs a build that does not send and use all fields of this one. */
+  public boolean hasOlderMember() {
+    return others().stream().anyMatch(member -> knows(member) && !usesFields(member));
+  }
+
+  /** Whether every other member is known to send and use all fields of this build. */
+  public boolean allUseFields() {
+    return others().stream().allMatch(this::usesFields);
+  }
+
+  /** Whether no member's fields are still to come. */
+  public boolean hasAllFields() {
+    return fields.keySet().containsAll(others()) || hasOlderMember();
+  }
+
+  private boolean usesFields(MemberId member) {
+    return supports(member, Capability.LINK_CHECKS) && supports(member, Capability.SERVICE_LISTS);
+  }
+
+  /** Returns the MAC addresses of the other members' links. */
+  public SortedMap<String, SortedSet<MacAddress>> macsByNode() {
+    SortedMap<String, SortedSet<MacAddress>> macs = new TreeMap<>();
+    for (MemberId member : others()) {
+      PeerMessage.Described last = told.get(member);
+      if (last != null) {
+        macs.put(nameOf(member), last.macs());
+      }
+    }
+    return macs;
   }
 
   /** The other member whose frames come from {@code mac}; null if it is nobody's. */

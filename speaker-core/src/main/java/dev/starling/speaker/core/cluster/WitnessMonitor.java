@@ -4,6 +4,7 @@ import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Probes the witnesses, hosts outside the group, while this speaker is alone or about to be. A link
@@ -19,7 +20,10 @@ final class WitnessMonitor {
   /** Which links are known to work. */
   enum Verdict {
     NONE,
-    /** Those without a witness; there are others, whose witness does not answer. */
+    /**
+     * Those without a witness or with other evidence; there are others, whose witness does not
+     * answer.
+     */
     UNWITNESSED,
     ALL
   }
@@ -38,6 +42,11 @@ final class WitnessMonitor {
     return verdict;
   }
 
+  /** Whether a witness has answered lately. */
+  boolean isFresh(long nowNanos) {
+    return heard && nowNanos - heardNanos <= FRESH_NANOS;
+  }
+
   void heard(long nowNanos) {
     heard = true;
     heardNanos = nowNanos;
@@ -47,9 +56,11 @@ final class WitnessMonitor {
    * Looks anew, and says whom to ask.
    *
    * @param needed whether anybody wants to know
+   * @param proven tests for the links that are known to work without their witness
    * @return the links on which to ask now
    */
-  List<String> update(boolean needed, Collection<LinkState> links, long nowNanos) {
+  List<String> update(
+      boolean needed, Collection<LinkState> links, Predicate<LinkState> proven, long nowNanos) {
     if (!needed) {
       verdict = Verdict.NONE;
       asking = false;
@@ -60,7 +71,7 @@ final class WitnessMonitor {
       asking = true;
       nextAskNanos = nowNanos;
     }
-    verdict = judge(links, nowNanos);
+    verdict = judge(links, proven, nowNanos);
     if (!Instants.hasCome(nextAskNanos, nowNanos)) {
       return List.of();
     }
@@ -73,11 +84,11 @@ final class WitnessMonitor {
   }
 
   /* One answer counts for all links: witnesses that the settings name are asked on each. */
-  private Verdict judge(Collection<LinkState> links, long nowNanos) {
-    boolean unwitnessed = links.stream().anyMatch(l -> l.usable() && !l.witness());
-    boolean witnessed = links.stream().anyMatch(l -> l.usable() && l.witness());
-    boolean fresh = heard && nowNanos - heardNanos <= FRESH_NANOS;
-    if (witnessed ? fresh : unwitnessed) {
+  private Verdict judge(Collection<LinkState> links, Predicate<LinkState> proven, long nowNanos) {
+    boolean unwitnessed =
+        links.stream().anyMatch(l -> l.usable() && (!l.witness() || proven.test(l)));
+    boolean witnessed = links.stream().anyMatch(l -> l.usable() && l.witness() && !proven.test(l));
+    if (witnessed ? isFresh(nowNanos) : unwitnessed) {
       return Verdict.ALL;
     }
     return unwitnessed ? Verdict.UNWITNESSED : Verdict.NONE;

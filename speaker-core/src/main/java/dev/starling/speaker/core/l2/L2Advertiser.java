@@ -49,6 +49,8 @@ public final class L2Advertiser implements Advertiser {
   private final DuplicateAddressProbe probe;
   private final Announcer announcer;
   private final PlannedMoves moves = new PlannedMoves();
+  private final Deference deference;
+  private SortedSet<String> deadLinks = Collections.emptySortedSet();
 
   private @Nullable Plan plan;
   private Input input = new Input(Collections.emptySortedMap(), false, false, 0);
@@ -77,6 +79,7 @@ public final class L2Advertiser implements Advertiser {
     this.listening = listening;
     configuration = new LinkConfiguration(node);
     announcer = new Announcer(seed);
+    deference = new Deference(members);
     probe = new DuplicateAddressProbe(seed, listening);
   }
 
@@ -89,8 +92,9 @@ public final class L2Advertiser implements Advertiser {
   public void handle(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.Configured(Plan next, _) -> replacePlan(next);
-      case Event.PlanChanged(Plan next, LinkPolicy policy, _) -> {
+      case Event.PlanChanged(Plan next, LinkPolicy policy, _, _) -> {
         replacePlan(next);
+        deference.policy(policy);
         configuration.request(next, policy, out);
       }
       case Event.LinksConfigured _ -> linksConfigured(out);
@@ -158,7 +162,15 @@ public final class L2Advertiser implements Advertiser {
     if (link.usable() && before != null && before.usable() && link.isOtherWireThan(before)) {
       announcer.announceAgain(link.name(), nowNanos);
     }
+    if (!link.usable() && before != null && before.usable()) {
+      announceOnSiblings(before, nowNanos);
+    }
     out.note(new Note.LinkChanged(link.name(), link.changeFrom(before), link.usable()));
+  }
+
+  /* The node keeps its IPs if a second card is on the segment, but clients know the first. */
+  private void announceOnSiblings(LinkState failed, long nowNanos) {
+    links.siblingsOf(failed).forEach(sibling -> announcer.announceAgain(sibling, nowNanos));
   }
 
   private void foreignClaim(Event.ForeignClaim claim, long nowNanos, StepEffects out) {
@@ -186,7 +198,7 @@ public final class L2Advertiser implements Advertiser {
   private boolean survivesClaim(Event.ForeignClaim claim, LinkState link, long nowNanos) {
     boolean lower = link.mac() != null && claim.mac().compareTo(link.mac()) < 0;
     lastClaim = claim;
-    return probe.heard(claim.ip(), lower, listening.at(nowNanos));
+    return probe.heard(claim.ip(), lower || deference.defers(claim.ip()), listening.at(nowNanos));
   }
 
   private void defend(Event.ForeignClaim claim, long nowNanos, StepEffects out) {
@@ -207,6 +219,13 @@ public final class L2Advertiser implements Advertiser {
     for (String link : links.pollRestored(now.usableLinks())) {
       probe.probeAgain(ipsOn(link));
     }
+    for (String name : links.demotion().deadLinks()) {
+      LinkState dead = links.get(name);
+      if (dead != null && !deadLinks.contains(name)) {
+        announceOnSiblings(dead, nowNanos);
+      }
+    }
+    deadLinks = links.demotion().deadLinks();
     QuorumStatus quorum = now.quorum();
     if (!quorum.mustAsk()) {
       probe.forget();
@@ -264,6 +283,8 @@ public final class L2Advertiser implements Advertiser {
 
   @Override
   public void reconcile(Assignment next, long nowNanos, StepEffects out) {
+    deference.update(
+        input.mustProbe() ? links.demotion().unanswerable() : Collections.emptySortedSet(), out);
     if (next.election() != assignment.election()) {
       assignment = next;
       probe.end();

@@ -3,6 +3,7 @@ package dev.starling.speaker.core.l2;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Terms;
+import dev.starling.speaker.core.LinkAddress;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
@@ -184,6 +185,27 @@ public final class LinkPlan {
     }
     // A speaker that is the IPv4 gateway is the IPv6 gateway too, by an unknown link-local address.
     return outsiders.stream().filter(gateway -> !gateway.isLinkLocalAddress()).toList();
+  }
+
+  /**
+   * Returns the witnesses for the check of one link: the configured ones in its subnets, or else
+   * its gateways. A link with neither, and without an address, tries all configured ones.
+   */
+  public List<ServiceIp> checkedWitnesses(
+      List<InetAddress> gateways, SortedSet<ServiceIp> ips, List<LinkAddress> own) {
+    List<ServiceIp> configured =
+        outsiders(policy.witnesses(), ips).stream().map(ServiceIp::new).toList();
+    List<LinkAddress> routable =
+        own.stream().filter(each -> !each.ip().address().isLinkLocalAddress()).toList();
+    List<ServiceIp> found =
+        configured.stream()
+            .filter(ip -> routable.stream().anyMatch(each -> each.subnet().contains(ip)))
+            .toList();
+    if (found.isEmpty()) {
+      found = outsiders(gateways, ips).stream().map(ServiceIp::new).toList();
+    }
+    return (found.isEmpty() && routable.isEmpty() ? configured : found)
+        .stream().filter(ip -> own.stream().noneMatch(each -> each.ip().equals(ip))).toList();
   }
 
   private List<InetAddress> outsiders(List<InetAddress> hosts, SortedSet<ServiceIp> ips) {

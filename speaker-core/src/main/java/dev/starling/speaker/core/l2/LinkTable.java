@@ -6,6 +6,7 @@ import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.linkcheck.Demotion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,7 +24,8 @@ public final class LinkTable {
   private List<ServicePlan> services = List.of();
   private SortedSet<String> named = new TreeSet<>();
   private final SortedSet<String> back = new TreeSet<>();
-  private boolean doubtsWitnessed;
+  private SortedSet<String> doubted = Collections.emptySortedSet();
+  private Demotion demotion = Demotion.NONE;
 
   /** The services are those of {@code plan}. */
   public void plan(Plan plan) {
@@ -54,22 +56,52 @@ public final class LinkTable {
     return before;
   }
 
-  /** The subnets with service IPs that this node is cut off from. */
+  /** The subnets with service IPs that this node is cut off from, or is demoted for. */
   public SortedSet<Subnet> lostSubnets() {
-    return lost.current();
+    if (demotion.subnets().isEmpty()) {
+      return lost.current();
+    }
+    SortedSet<Subnet> all = new TreeSet<>(lost.current());
+    demotion.subnets().stream().limit(PeerMessage.SUBNETS_MAX - all.size()).forEach(all::add);
+    return all;
   }
 
-  /** Whether those with a witness are not to be answered on, though they are usable. */
-  public void doubtWitnessed(boolean doubts) {
+  /** Takes over the result of the link checks. */
+  public void demote(Demotion next) {
+    demotion = next;
+  }
+
+  Demotion demotion() {
+    return demotion;
+  }
+
+  /** Returns the other usable links that share a subnet with {@code link}. */
+  List<String> siblingsOf(LinkState link) {
+    List<Subnet> subnets =
+        link.subnets().stream()
+            .filter(each -> !each.first().address().isLinkLocalAddress())
+            .toList();
+    return states.values().stream()
+        .filter(
+            other ->
+                other.usable()
+                    && !isIt(other, link.name())
+                    && !Collections.disjoint(other.subnets(), subnets))
+        .map(LinkState::name)
+        .toList();
+  }
+
+  /** Sets the links that are not to be answered on, though they are usable. */
+  public void doubt(SortedSet<String> next) {
     for (LinkState link : states.values()) {
-      if (!doubts && link.usable() && !serves(link)) {
+      if (!next.contains(link.name()) && link.usable() && !serves(link)) {
         back.add(link.name());
         if (link.general()) {
           back.add(ServicePlan.ANY_LINK);
         }
       }
     }
-    doubtsWitnessed = doubts;
+    doubted = next.equals(doubted) ? doubted : new TreeSet<>(next);
   }
 
   /** Those of the names {@code inEffect} that stand for a link no longer doubted; each once. */
@@ -157,7 +189,7 @@ public final class LinkTable {
   }
 
   private boolean serves(LinkState link) {
-    return link.usable() && !(doubtsWitnessed && link.witness());
+    return link.usable() && !doubted.contains(link.name());
   }
 
   private static boolean isIt(LinkState link, String name) {

@@ -135,8 +135,9 @@ public final class PlannedMoves {
           (ip, links) -> {
             String successor = assignment.owners().get(ip);
             if (!next.containsKey(ip)
-                && successor != null
-                && !isClaimedBy(successor, ip, nowNanos)) {
+                && (successor == null
+                    ? assignment.refused().test(ip)
+                    : !isClaimedBy(successor, ip, nowNanos))) {
               left.put(ip, new Left(links, nowNanos + APART_NANOS));
               leftHasChanged = true;
             }
@@ -151,7 +152,9 @@ public final class PlannedMoves {
 
   private static boolean isAnothers(ServiceIp ip, Assignment assignment) {
     ServicePlan service = assignment.services().apply(ip);
-    return service != null && !service.unique() && assignment.owners().containsKey(ip);
+    return service != null
+        && !service.unique()
+        && (assignment.owners().containsKey(ip) || assignment.refused().test(ip));
   }
 
   /* It heard of the change before us, or long ago. */
@@ -178,6 +181,10 @@ public final class PlannedMoves {
     leftHasChanged |= left.values().removeIf(each -> each.untilNanos() - nowNanos <= 0);
     leftHasChanged |= takenNanos != Instants.NEVER && nowNanos - takenNanos >= TOGETHER_NANOS;
     boolean first = published == null && answers.isEmpty();
+    if (first) {
+      // Nothing is published, so nothing is to be withdrawn, and the deadline would never end.
+      takenNanos = Instants.NEVER;
+    }
     if (first || (answers == published && !leftHasChanged)) {
       return null;
     }

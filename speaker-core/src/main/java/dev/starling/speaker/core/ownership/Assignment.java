@@ -5,6 +5,7 @@ import dev.starling.speaker.core.ServicePlan;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param owned the IPs that this node owns, with their services
  * @param owners the owner of each IP that has one
  * @param services finds the service of an IP, or null
+ * @param refused tests whether the file of a node keeps it from owning an IP, maybe not for long
  * @param planChanged whether a new plan caused the election
  */
 public record Assignment(
@@ -21,10 +23,16 @@ public record Assignment(
     SortedMap<ServiceIp, ServicePlan> owned,
     SortedMap<ServiceIp, String> owners,
     Function<ServiceIp, @Nullable ServicePlan> services,
+    Predicate<ServiceIp> refused,
     boolean planChanged) {
 
   /** The state before the first election. */
   public static final Assignment NONE =
       new Assignment(
-          0, Collections.emptySortedMap(), Collections.emptySortedMap(), _ -> null, false);
+          0,
+          Collections.emptySortedMap(),
+          Collections.emptySortedMap(),
+          _ -> null,
+          _ -> false,
+          false);
 }

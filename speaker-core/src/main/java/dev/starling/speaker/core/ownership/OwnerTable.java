@@ -2,17 +2,21 @@ package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.Demand;
 import dev.starling.election.Election;
+import dev.starling.election.Eligibility;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Ranking;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Terms;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -74,6 +78,7 @@ public final class OwnerTable {
 
   private SortedMap<ServiceIp, Wanted> wanted = new TreeMap<>();
   private List<String> nodes = List.of();
+  private SortedMap<ServiceIp, SortedSet<String>> refusals = new TreeMap<>();
   private SortedMap<ServiceIp, Long> sinceNanos = new TreeMap<>();
   private boolean sinceIsShared;
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
@@ -101,8 +106,60 @@ public final class OwnerTable {
       }
     }
     wanted = next;
+    refusals = new TreeMap<>();
     unshare();
     sinceNanos.keySet().retainAll(wanted.keySet());
+  }
+
+  /**
+   * Takes the nodes that refuse an IP out of its election, until the next call or plan.
+   *
+   * @return whether that is a change
+   */
+  boolean refuse(SortedMap<ServiceIp, SortedSet<String>> next) {
+    if (next.equals(refusals)) {
+      return false;
+    }
+    SortedSet<ServiceIp> affected = new TreeSet<>(refusals.keySet());
+    affected.addAll(next.keySet());
+    refusals = next;
+    // Snapshots on other threads hold the old map.
+    wanted = new TreeMap<>(wanted);
+    Map<List<Object>, Eligibility> shared = new HashMap<>();
+    for (ServiceIp ip : affected) {
+      Wanted old = wanted.get(ip);
+      if (old != null) {
+        Eligibility planned = old.service().eligibility();
+        SortedSet<String> out = next.get(ip);
+        Eligibility left =
+            out == null
+                ? planned
+                : shared.computeIfAbsent(List.of(planned, out), _ -> without(planned, out));
+        Demand demand = new Demand(ip, left, old.demand().companions());
+        wanted.put(ip, new Wanted(old.service(), demand, old.hashed(), old.order()));
+      }
+    }
+    return true;
+  }
+
+  private Eligibility without(Eligibility planned, SortedSet<String> out) {
+    SortedMap<String, Terms> left = new TreeMap<>();
+    for (String node : nodes) {
+      Terms terms = planned.of(node);
+      if (terms != null && !out.contains(node)) {
+        left.put(node, terms);
+      }
+    }
+    return new Eligibility.Listed(left);
+  }
+
+  /** Whether a node that the plan lists for {@code ip} refuses it. */
+  boolean isRefused(ServiceIp ip) {
+    SortedSet<String> out = refusals.get(ip);
+    ServicePlan service = serviceOf(ip);
+    return out != null
+        && service != null
+        && out.stream().anyMatch(node -> service.eligibility().of(node) != null);
   }
 
   public SortedMap<ServiceIp, Wanted> wanted() {

@@ -116,6 +116,19 @@ public final class OwnershipReconciler {
   }
 
   /**
+   * Sets the nodes whose own files do not let them own an IP.
+   *
+   * @param edited whether a file is the cause of the change, and not a new view
+   */
+  public void refuse(SortedMap<ServiceIp, SortedSet<String>> refusals, boolean edited) {
+    if (table.refuse(refusals)) {
+      successors.invalidate();
+      trigger = edited ? Claims.Trigger.CONFIGURATION : trigger;
+      lastInput = null;
+    }
+  }
+
+  /**
    * Handles a new view.
    *
    * @param leavers the last description of each node that has left
@@ -213,6 +226,7 @@ public final class OwnershipReconciler {
             outcome.owned(),
             table.owners(),
             table::serviceOf,
+            table::isRefused,
             trigger == Claims.Trigger.CONFIGURATION);
     failovers.claimed(outcome.claims(), node, epoch, viewNanos, nowNanos);
     outcome.notes().forEach(out::note);

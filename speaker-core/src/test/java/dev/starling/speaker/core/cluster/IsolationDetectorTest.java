@@ -40,7 +40,7 @@ class IsolationDetectorTest {
     }
     isolation.permitChanged(held);
     var group = new IsolationDetector.GroupState(alone, pair, drains);
-    List<Effect> effects = isolation.update(group, WITNESSED, 0);
+    List<Effect> effects = isolation.update(group, WITNESSED, _ -> false, 0);
     assertThat(effects).isEqualTo(asks ? List.of(ASK) : List.of());
   }
 
@@ -48,8 +48,9 @@ class IsolationDetectorTest {
   void foresightEndsASecondAfterTheSuspicion() {
     var pair = new IsolationDetector.GroupState(false, true, false);
     isolation.suspected(0);
-    assertThat(isolation.update(pair, WITNESSED, 999 * MILLI_NANOS)).containsExactly(ASK);
-    assertThat(isolation.update(pair, WITNESSED, 1100 * MILLI_NANOS)).isEmpty();
+    assertThat(isolation.update(pair, WITNESSED, _ -> false, 999 * MILLI_NANOS))
+        .containsExactly(ASK);
+    assertThat(isolation.update(pair, WITNESSED, _ -> false, 1100 * MILLI_NANOS)).isEmpty();
     assertThat(isolation.deadlineNanos()).isEqualTo(Instants.NEVER);
   }
 
@@ -57,13 +58,15 @@ class IsolationDetectorTest {
   @ValueSource(longs = {0, -10_000_000, Long.MAX_VALUE - 20_000_000})
   void oneWhoIsAloneHailsAndWaitsALastCall(long start) {
     isolation.viewInstalled(false);
-    assertThat(isolation.update(alone(), WITNESSED, start)).containsExactly(ASK);
+    assertThat(isolation.update(alone(), WITNESSED, _ -> false, start)).containsExactly(ASK);
     isolation.witnessHeard(start + MILLI_NANOS);
-    assertThat(isolation.update(alone(), WITNESSED, start + MILLI_NANOS)).containsExactly(HAIL);
+    assertThat(isolation.update(alone(), WITNESSED, _ -> false, start + MILLI_NANOS))
+        .containsExactly(HAIL);
     assertThat(isolation.witnessAnswers()).isTrue();
     assertThat(isolation.mayClaimAlone()).isFalse();
     assertThat(isolation.deadlineNanos()).isEqualTo(start + 31 * MILLI_NANOS);
-    assertThat(isolation.update(alone(), WITNESSED, start + 31 * MILLI_NANOS)).isEmpty();
+    assertThat(isolation.update(alone(), WITNESSED, _ -> false, start + 31 * MILLI_NANOS))
+        .isEmpty();
     assertThat(isolation.mayClaimAlone()).isTrue();
     assertThat(isolation.deadlineNanos()).isEqualTo(start + 100 * MILLI_NANOS);
   }
@@ -71,31 +74,31 @@ class IsolationDetectorTest {
   @Test
   void afterAFarewellThereIsNobodyToCall() {
     isolation.viewInstalled(true);
-    assertThat(isolation.update(alone(), BARE, 0)).containsExactly(HAIL);
+    assertThat(isolation.update(alone(), BARE, _ -> false, 0)).containsExactly(HAIL);
     assertThat(isolation.mayClaimAlone()).isTrue();
   }
 
   @Test
   void newViewNeedsACallOfItsOwn() {
     isolation.viewInstalled(true);
-    isolation.update(alone(), BARE, 0);
+    isolation.update(alone(), BARE, _ -> false, 0);
     isolation.viewInstalled(false);
     assertThat(isolation.mayClaimAlone()).isFalse();
-    assertThat(isolation.update(alone(), BARE, MILLI_NANOS)).containsExactly(HAIL);
+    assertThat(isolation.update(alone(), BARE, _ -> false, MILLI_NANOS)).containsExactly(HAIL);
     assertThat(isolation.mayClaimAlone()).isFalse();
   }
 
   @Test
   void silentWitnessTakesTheAssuranceAway() {
     isolation.viewInstalled(true);
-    isolation.update(alone(), WITNESSED, 0);
+    isolation.update(alone(), WITNESSED, _ -> false, 0);
     isolation.witnessHeard(MILLI_NANOS);
-    isolation.update(alone(), WITNESSED, MILLI_NANOS);
+    isolation.update(alone(), WITNESSED, _ -> false, MILLI_NANOS);
     assertThat(isolation.mayClaimAlone()).isTrue();
-    isolation.update(alone(), WITNESSED, 400 * MILLI_NANOS);
+    isolation.update(alone(), WITNESSED, _ -> false, 400 * MILLI_NANOS);
     assertThat(isolation.mayClaimAlone()).isFalse();
     isolation.witnessHeard(500 * MILLI_NANOS);
-    assertThat(isolation.update(alone(), WITNESSED, 500 * MILLI_NANOS)).contains(HAIL);
+    assertThat(isolation.update(alone(), WITNESSED, _ -> false, 500 * MILLI_NANOS)).contains(HAIL);
   }
 
   private static IsolationDetector.GroupState alone() {

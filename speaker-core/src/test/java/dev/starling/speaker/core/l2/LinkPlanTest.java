@@ -7,6 +7,8 @@ import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Terms;
 import dev.starling.speaker.core.Cast;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.ServicePlan;
 import java.net.InetAddress;
 import java.util.List;
@@ -21,6 +23,31 @@ import org.junit.jupiter.api.Test;
 
 /** The node is n1; the other speaker has the address 192.0.2.2. */
 class LinkPlanTest {
+  @Test
+  void aLinkIsCheckedAgainstTheConfiguredWitnessesInItsSubnetOrElseItsGateway() {
+    InetAddress witness = InetAddress.ofLiteral("192.0.2.9");
+    var policy =
+        new LinkPolicy(
+            "a",
+            InetAddress.ofLiteral("192.0.2.1"),
+            new LinkPolicy.BindLink(),
+            List.of(witness),
+            Set.of(),
+            false);
+    var plan = new LinkPlan(Cast.plan(Cast.setOf("a")), policy);
+    List<InetAddress> gateway = List.of(InetAddress.ofLiteral("198.51.100.1"));
+    List<LinkAddress> near = List.of(new LinkAddress(ServiceIp.of("192.0.2.1"), 24));
+    List<LinkAddress> far = List.of(new LinkAddress(ServiceIp.of("198.51.100.7"), 24));
+    SortedSet<ServiceIp> none = new TreeSet<>();
+
+    assertThat(plan.checkedWitnesses(gateway, none, near)).containsExactly(new ServiceIp(witness));
+    assertThat(plan.checkedWitnesses(gateway, none, far))
+        .containsExactly(ServiceIp.of("198.51.100.1"));
+    assertThat(plan.checkedWitnesses(List.of(), none, far)).isEmpty();
+    assertThat(plan.checkedWitnesses(List.of(), none, List.of()))
+        .containsExactly(new ServiceIp(witness));
+  }
+
   private static final SortedSet<ServiceIp> WEB = new TreeSet<>(Set.of(ServiceIp.of("192.0.2.80")));
   private static final SortedSet<ServiceIp> MAIL =
       new TreeSet<>(Set.of(ServiceIp.of("192.0.2.25")));

@@ -1,0 +1,32 @@
+package dev.starling.speaker.core;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * An immutable snapshot of what the core has found wrong, for use outside the loop.
+ *
+ * @param links the result for each checked link
+ * @param linkProblems the problems of this node's links
+ * @param differences how the peers' files differ; one thread at a time may put them into words
+ */
+@Internal
+public record Diagnosis(
+    SortedMap<String, LinkEvidence> links,
+    List<Problem> linkProblems,
+    List<Supplier<Problem>> differences) {
+  /** The state before the first step. */
+  public static final Diagnosis NONE =
+      new Diagnosis(Collections.emptySortedMap(), List.of(), List.of());
+
+  /** Returns all problems. The first call may take long. */
+  public List<Problem> problems() {
+    return Stream.concat(linkProblems.stream(), differences.stream().map(Supplier::get)).toList();
+  }
+}

@@ -1,0 +1,68 @@
+package dev.starling.speaker.core;
+
+import dev.starling.election.ServiceIp;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes what the fields of a {@link PeerMessage.Extended} have in common. */
+@Internal
+public final class FieldCodec {
+  /** The field with a member's link reports. A type is released, and never gets another meaning. */
+  public static final int LINK_REPORTS = 1;
+
+  /** The field with the service list of a member's settings file. */
+  public static final int SERVICE_LIST = 2;
+
+  private FieldCodec() {}
+
+  /** Returns the bytes that were written to the buffer. */
+  public static List<Byte> written(ByteBuffer out) {
+    out.flip();
+    return Stream.generate(out::get).limit(out.remaining()).toList();
+  }
+
+  /**
+   * Reads a field, or returns null if it is malformed. The reader signals that by {@link
+   * BufferUnderflowException} or {@link IllegalArgumentException}. Later builds may append bytes.
+   */
+  public static <T> @Nullable T read(List<Byte> field, Function<ByteBuffer, T> reader) {
+    ByteBuffer in = ByteBuffer.allocate(field.size());
+    field.forEach(in::put);
+    try {
+      return reader.apply(in.flip());
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  /** Writes up to 255 bytes behind their count. */
+  public static void putBytes(ByteBuffer out, byte[] bytes) {
+    out.put((byte) bytes.length).put(bytes);
+  }
+
+  /** Reads what {@link #putBytes} wrote. */
+  public static byte[] getBytes(ByteBuffer in) {
+    byte[] bytes = new byte[Byte.toUnsignedInt(in.get())];
+    in.get(bytes);
+    return bytes;
+  }
+
+  public static void putIp(ByteBuffer out, ServiceIp ip) {
+    putBytes(out, ip.address().getAddress());
+  }
+
+  public static ServiceIp getIp(ByteBuffer in) {
+    try {
+      return new ServiceIp(InetAddress.getByAddress(getBytes(in)));
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException("an address has 4 or 16 bytes", e);
+    }
+  }
+}

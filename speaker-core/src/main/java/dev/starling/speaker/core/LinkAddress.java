@@ -1,0 +1,23 @@
+package dev.starling.speaker.core;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/** An address of a link, with the prefix length of its subnet. */
+@Internal
+public record LinkAddress(ServiceIp ip, Subnet subnet) {
+  /**
+   * Creates an address.
+   *
+   * @throws IllegalArgumentException if the family has no prefix of that length
+   */
+  public LinkAddress(ServiceIp ip, int prefixLength) {
+    this(ip, new Subnet(ip, prefixLength));
+  }
+
+  /** Whether the subnet has no room for a neighbour. */
+  public boolean isHostRoute() {
+    return subnet.length() == (ip.isIpv6() ? 128 : 32);
+  }
+}

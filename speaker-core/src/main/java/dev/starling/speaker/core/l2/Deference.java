@@ -1,0 +1,65 @@
+package dev.starling.speaker.core.l2;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.cluster.MemberTable;
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Lets a peer outside the view take the IPs for which this host has no address to reply from. The
+ * two cannot exchange descriptions, so this speaker leaves the peer's probes unanswered. It goes on
+ * answering clients until the peer claims the IP, and so keeps it if no peer can do better.
+ */
+final class Deference {
+  private final MemberTable members;
+  private final SortedMap<String, SortedSet<MacAddress>> macsByNode = new TreeMap<>();
+  private long membersRevision = -1;
+  private Set<InetAddress> speakers = Set.of();
+  private Effect.Defer current = Effect.Defer.NONE;
+  private boolean stale;
+
+  Deference(MemberTable members) {
+    this.members = members;
+  }
+
+  void policy(LinkPolicy policy) {
+    speakers = policy.speakers();
+    stale = true;
+  }
+
+  boolean defers(ServiceIp ip) {
+    return current.ips().contains(ip);
+  }
+
+  /**
+   * Emits a change.
+   *
+   * @param ips the IPs to defer; the same object while they do not change
+   */
+  @SuppressWarnings("ReferenceEquality") // asked in each step, and there may be thousands of IPs
+  void update(SortedSet<ServiceIp> ips, StepEffects out) {
+    if (membersRevision != members.revision()) {
+      membersRevision = members.revision();
+      macsByNode.putAll(members.macsByNode());
+      macsByNode.keySet().retainAll(new HashSet<>(members.knownNodes()));
+      stale = true;
+    }
+    if (ips.isEmpty() ? current.ips().isEmpty() : ips == current.ips() && !stale) {
+      return;
+    }
+    stale = false;
+    Set<MacAddress> macs =
+        macsByNode.values().stream().flatMap(Set::stream).collect(Collectors.toUnmodifiableSet());
+    current = ips.isEmpty() ? Effect.Defer.NONE : new Effect.Defer(ips, macs, speakers);
+    out.frame(current);
+  }
+}

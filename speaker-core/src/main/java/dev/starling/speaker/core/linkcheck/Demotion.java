@@ -1,0 +1,92 @@
+package dev.starling.speaker.core.linkcheck;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.core.PeerMessage;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The service IPs that this node should own only if no other node can.
+ *
+ * @param subnets prefixes that cover those IPs and no other IP that this node may own. They travel
+ *     as lost subnets, which every release elects by
+ * @param unanswerable those of the IPs for which the host has no address to reply from
+ * @param addressless the links that lack an address for one of these, with the subnets
+ * @param deadLinks the links that have a carrier and do not reach their segment
+ */
+public record Demotion(
+    SortedSet<Subnet> subnets,
+    SortedSet<ServiceIp> unanswerable,
+    SortedMap<String, SortedSet<Subnet>> addressless,
+    SortedSet<String> deadLinks) {
+  /** Demotes for no IP. */
+  public static final Demotion NONE =
+      new Demotion(
+          Collections.emptySortedSet(),
+          Collections.emptySortedSet(),
+          Collections.emptySortedMap(),
+          Collections.emptySortedSet());
+
+  /**
+   * Finds the IPs all of whose links fail. If some of a service's links are in the subnet of an IP,
+   * only those count, because the clients are there.
+   *
+   * @param silent the links that are dead or not yet proven
+   */
+  static Demotion of(
+      String node,
+      SortedMap<ServiceIp, OwnerTable.Wanted> wanted,
+      Collection<ServiceLink> links,
+      Set<String> silent,
+      SortedSet<String> deadLinks) {
+    PrefixCover cover = new PrefixCover(PeerMessage.SUBNETS_MAX);
+    SortedSet<ServiceIp> unanswerable = new TreeSet<>();
+    SortedMap<String, SortedSet<Subnet>> addressless = new TreeMap<>();
+    Map<SortedSet<String>, List<ServiceLink>> byNames = new IdentityHashMap<>();
+    for (OwnerTable.Wanted want : wanted.values()) {
+      ServiceIp ip = want.ip();
+      List<ServiceLink> serving =
+          byNames.computeIfAbsent(
+              want.service().linksOf(node),
+              names -> links.stream().filter(link -> link.serves(names)).toList());
+      if (serving.isEmpty()) {
+        continue;
+      }
+      List<ServiceLink> used = usedFor(ip, serving);
+      boolean mute = used.stream().allMatch(link -> lacksAddress(link, ip, links));
+      if (mute) {
+        unanswerable.add(ip);
+        used.forEach(link -> addressless.put(link.name, link.addressing.missing()));
+      }
+      cover.add(
+          ip,
+          used.stream()
+              .allMatch(link -> silent.contains(link.name) || lacksAddress(link, ip, links)));
+    }
+    return new Demotion(cover.prefixes(), unanswerable, addressless, deadLinks);
+  }
+
+  private static List<ServiceLink> usedFor(ServiceIp ip, List<ServiceLink> serving) {
+    List<ServiceLink> home = serving.stream().filter(link -> link.addressing.isHomeOf(ip)).toList();
+    return home.isEmpty() ? serving : home;
+  }
+
+  /* The kernel also replies through another link in the same subnet. */
+  private static boolean lacksAddress(ServiceLink link, ServiceIp ip, Collection<ServiceLink> all) {
+    return link.addressing.fails(ip)
+        && all.stream()
+            .noneMatch(
+                other ->
+                    other.isChecked() && AddressCheck.contains(other.addressing.present(), ip));
+  }
+}

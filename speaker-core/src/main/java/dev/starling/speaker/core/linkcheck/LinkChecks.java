@@ -1,0 +1,227 @@
+package dev.starling.speaker.core.linkcheck;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the checks of all service links, and sums them up for the election and for the peers. */
+public final class LinkChecks {
+  /**
+   * The state of the group that the checks depend on.
+   *
+   * @param reported whether every member's reports have arrived, or the wait for them is over
+   * @param settled whether this speaker has told its peers that it is a candidate
+   */
+  public record Group(int members, boolean alone, boolean reported, boolean settled) {}
+
+  private final String node;
+  private final MemberTable members;
+  private final OwnerTable owners;
+  private final PeerLinks peers;
+  private final SortedMap<String, ServiceLink> links = new TreeMap<>();
+  private final SortedMap<String, LinkState> states = new TreeMap<>();
+  private List<ServiceLink> checked = List.of();
+  private @Nullable LinkPolicy policy;
+  private Set<String> named = Set.of();
+  private Set<String> expected = Set.of();
+  private List<ServicePlan> fileServices = List.of();
+  private List<Problem> absent = List.of();
+  private boolean stale = true;
+  private long membersRevision = -1;
+  private boolean alone;
+
+  private Set<String> silent = Set.of();
+  private Demotion demotion = Demotion.NONE;
+  private List<LinkReport> reports = List.of();
+  private List<Byte> field = LinkReport.encode(List.of());
+  private SortedMap<String, LinkEvidence> evidence = Collections.emptySortedMap();
+  private List<Problem> problems = List.of();
+
+  public LinkChecks(String node, MemberTable members, OwnerTable owners) {
+    this.node = node;
+    this.members = members;
+    this.owners = owners;
+    peers = new PeerLinks(node);
+  }
+
+  /** Handles an event, and returns whether it is the reply of a witness. */
+  public boolean handle(Event event) {
+    switch (event) {
+      case Event.PlanChanged changed -> {
+        policy = changed.linkPolicy();
+        named = changed.plan().links();
+        expected = changed.plan().expected();
+        fileServices = changed.fromFile() ? changed.plan().services() : List.of();
+        stale = true;
+      }
+      case Event.LinkAddressed addressed -> {
+        links
+            .computeIfAbsent(addressed.link(), _ -> new ServiceLink(addressed))
+            .configure(addressed);
+        stale = true;
+      }
+      case Event.LinkSeen(LinkState state) -> seen(state);
+      case Event.ProbeAnswered(String name, ServiceIp target, MacAddress mac) -> {
+        ServiceLink link = links.get(name);
+        return link != null && link.path.answered(target, mac);
+      }
+      default -> {}
+    }
+    return false;
+  }
+
+  private void seen(LinkState state) {
+    states.put(state.name(), state);
+    if (!state.present() && !named.contains(state.name())) {
+      states.remove(state.name());
+      links.remove(state.name());
+    }
+    stale = true;
+  }
+
+  /** Sends the probes that are due, and judges the links. */
+  public void update(Group group, long nowNanos, StepEffects out) {
+    boolean changed = refresh();
+    if (group.alone() && !alone) {
+      checked.forEach(link -> link.path.verifyPeers());
+    }
+    alone = group.alone();
+    Set<String> nowSilent = new HashSet<>();
+    SortedMap<String, LinkEvidence> nowEvidence = new TreeMap<>();
+    List<LinkReport> nowReports = new ArrayList<>();
+    for (ServiceLink link : checked) {
+      link.update(group, nowNanos, out);
+      PathCheck path = link.path;
+      // A speaker that still settles waits for the verdict, so that no IP takes a detour.
+      if (path.isDead() || (path.isUnproven() && group.settled())) {
+        nowSilent.add(link.name);
+      }
+      // A peer that is switched off is no fault of a link that has no other neighbour.
+      boolean isSilent =
+          path.hasFallenSilent() && (!path.witnesses().isEmpty() || link.hasPeerReports());
+      nowEvidence.put(
+          link.name, new LinkEvidence(path.reach(), path.isDead(), isSilent, path.witnesses()));
+      nowReports.add(link.report());
+    }
+    if (!nowReports.equals(reports)) {
+      reports = nowReports;
+      field = LinkReport.encode(reports);
+    }
+    if (changed || !nowSilent.equals(silent) || !nowEvidence.equals(evidence)) {
+      silent = nowSilent;
+      evidence = Collections.unmodifiableSortedMap(nowEvidence);
+      demotion = demote();
+      problems =
+          Stream.concat(absent.stream(), LinkProblems.of(evidence, demotion).stream()).toList();
+    }
+  }
+
+  /** Derives the inputs of each link's checks, and returns whether the demotion may differ. */
+  private boolean refresh() {
+    if (policy == null || (!stale && membersRevision == members.revision())) {
+      return false;
+    }
+    boolean changed = stale;
+    if (stale) {
+      stale = false;
+      refreshLinks(policy);
+    }
+    membersRevision = members.revision();
+    if (peers.update(members.field(FieldCodec.LINK_REPORTS), expected) || changed) {
+      for (ServiceLink link : checked) {
+        SortedSet<Subnet> missing = link.addressing.missing();
+        link.refreshPeers(peers);
+        changed |= !missing.equals(link.addressing.missing());
+      }
+    }
+    return changed;
+  }
+
+  private void refreshLinks(LinkPolicy current) {
+    for (ServiceLink link : links.values()) {
+      LinkState state = states.get(link.name);
+      if (state != null) {
+        link.refresh(state, named.contains(link.name), current, owners.wanted());
+      }
+    }
+    List<ServiceLink> before = checked;
+    checked =
+        links.values().stream()
+            .filter(ServiceLink::isChecked)
+            .sorted(Comparator.comparing(link -> !named.contains(link.name)))
+            .limit(LinkReport.LINKS_MAX)
+            .toList();
+    before.stream().filter(link -> !checked.contains(link)).forEach(link -> link.path.down());
+    absent = LinkProblems.absent(node, fileServices, states);
+  }
+
+  /* The search goes through every IP, so it runs only while a link fails. */
+  private Demotion demote() {
+    if (silent.isEmpty()
+        && links.values().stream().allMatch(link -> link.addressing.missing().isEmpty())) {
+      return Demotion.NONE;
+    }
+    SortedSet<String> dead = new TreeSet<>();
+    checked.stream().filter(link -> link.path.isDead()).forEach(link -> dead.add(link.name));
+    return Demotion.of(node, owners.wanted(), links.values(), silent, dead);
+  }
+
+  public Demotion demotion() {
+    return demotion;
+  }
+
+  /** Whether a link that is up still waits for its first verdict. That takes less than a second. */
+  public boolean isPending() {
+    return checked.stream().anyMatch(link -> link.path.isUnproven());
+  }
+
+  /** Whether this speaker is alone, and a peer's host has answered on the link since. */
+  public boolean reachesPeer(String name) {
+    ServiceLink link = links.get(name);
+    return alone && link != null && link.path.peerAnswers();
+  }
+
+  /** Returns this node's reports, as a field of its description. */
+  public List<Byte> field() {
+    return field;
+  }
+
+  /** Returns the result for each checked link. The map does not change. */
+  public SortedMap<String, LinkEvidence> evidence() {
+    return evidence;
+  }
+
+  public List<Problem> problems() {
+    return problems;
+  }
+
+  public long deadlineNanos() {
+    long next = Instants.NEVER;
+    for (ServiceLink link : checked) {
+      next = Instants.earlier(next, link.path.deadlineNanos());
+    }
+    return next;
+  }
+}

@@ -1,0 +1,14 @@
+package dev.starling.speaker.core.linkcheck;
+
+import dev.starling.election.ServiceIp;
+import java.util.List;
+
+/**
+ * The result of the checks of one link, for the status.
+ *
+ * @param reach what answers on the link
+ * @param dead whether this node is demoted because the link does not reach its segment
+ * @param silent whether its neighbours have stopped answering, and no peer has better evidence
+ * @param witnesses the addresses of its witnesses
+ */
+public record LinkEvidence(Reach reach, boolean dead, boolean silent, List<ServiceIp> witnesses) {}

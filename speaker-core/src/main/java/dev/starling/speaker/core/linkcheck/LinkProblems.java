@@ -1,0 +1,102 @@
+package dev.starling.speaker.core.linkcheck;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.ServicePlan;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+
+/** Puts the failed link checks into words. */
+final class LinkProblems {
+  private static final String DEMOTED = " This node owns the IPs there only if no other node can.";
+
+  private LinkProblems() {}
+
+  /**
+   * Reports a service none of whose interfaces exists on this node. A file may name the interfaces
+   * of other hosts too, so one that is absent is no fault.
+   */
+  static List<Problem> absent(
+      String node, List<ServicePlan> services, SortedMap<String, LinkState> links) {
+    for (ServicePlan service : services) {
+      SortedSet<String> names = service.linksOf(node);
+      if (!names.isEmpty()
+          && names.stream().map(links::get).allMatch(link -> link != null && !link.present())) {
+        return List.of(
+            new Problem(
+                "interface_missing",
+                "",
+                "This host has no interface %s, which the service %s names, so it cannot own that service's IPs."
+                    .formatted(join(names, " or "), service.name()),
+                "Correct `interfaces` in the settings file (`ip link` lists the names), or leave this host out with `nodes`."));
+      }
+    }
+    return List.of();
+  }
+
+  static List<Problem> of(SortedMap<String, LinkEvidence> evidence, Demotion demotion) {
+    List<String> lost = new ArrayList<>();
+    demotion
+        .addressless()
+        .forEach(
+            (link, subnets) ->
+                lost.add("%s has no address in %s".formatted(link, join(subnets, " or "))));
+    List<String> dead = new ArrayList<>();
+    List<String> silent = new ArrayList<>();
+    evidence.forEach(
+        (link, of) -> {
+          if (of.dead() || of.silent()) {
+            (of.dead() ? dead : silent).add(describe(link, of));
+          }
+        });
+    List<Problem> problems = new ArrayList<>();
+    if (!lost.isEmpty()) {
+      problems.add(
+          new Problem(
+              "address_lost",
+              "",
+              "The interface "
+                  + join(lost, "; ")
+                  + ", so the host cannot reply to clients there."
+                  + DEMOTED,
+              "Restore the address (check the DHCP client and the network configuration), or restart the speaker if you removed it on purpose."));
+    }
+    if (!dead.isEmpty()) {
+      problems.add(
+          new Problem(
+              "link_dead",
+              "",
+              "The interface " + join(dead, "; ") + "." + DEMOTED,
+              "Check the switch port: its VLAN, its uplink, and whether spanning tree still blocks it. The IPs return when the link answers."));
+    }
+    if (!silent.isEmpty()) {
+      problems.add(
+          new Problem(
+              "link_silent",
+              "",
+              "The interface "
+                  + join(silent, "; ")
+                  + ". No other node reaches more there, so no IP has moved.",
+              "Check the switch and the router of that network. If it has no gateway, name a neighbour as `witness`, so that the nodes can tell whose link is dead."));
+    }
+    return problems;
+  }
+
+  private static String describe(String link, LinkEvidence of) {
+    String witnesses = join(of.witnesses(), " or ");
+    if (of.reach() != Reach.NONE) {
+      return "%s reaches peers but not its witness %s, while another node reaches its own"
+          .formatted(link, witnesses);
+    }
+    return "%s has a carrier, but gets no reply from %sany peer"
+        .formatted(link, witnesses.isEmpty() ? "" : witnesses + " or from ");
+  }
+
+  private static String join(Collection<?> items, String separator) {
+    return items.stream().map(Object::toString).collect(Collectors.joining(separator));
+  }
+}

@@ -1,0 +1,106 @@
+package dev.starling.speaker.core.linkcheck;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.core.LinkAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The link reports of the peers. The addresses of a node that has left the view are kept while the
+ * node is expected, because its kernel answers probes without a speaker.
+ */
+final class PeerLinks {
+  private record Entry(List<Byte> field, List<LinkReport> reports) {}
+
+  private final String self;
+  private final SortedMap<String, Entry> byNode = new TreeMap<>();
+  private SortedMap<String, List<Byte>> current = Collections.emptySortedMap();
+
+  PeerLinks(String self) {
+    this.self = self;
+  }
+
+  /** Takes over the fields of the current members, by node, and returns whether they are new. */
+  boolean update(SortedMap<String, List<Byte>> fields, Set<String> expected) {
+    boolean changed = !fields.equals(current);
+    current = fields;
+    fields.forEach(
+        (node, field) -> {
+          Entry known = byNode.get(node);
+          if (known == null || !known.field.equals(field)) {
+            List<LinkReport> reports = LinkReport.parse(field);
+            byNode.put(node, new Entry(field, reports == null ? List.of() : reports));
+          }
+        });
+    return byNode.keySet().retainAll(expected) || changed;
+  }
+
+  /** Returns the members' reports of the segment that a local link is on. */
+  List<LinkReport> reportsOf(String link, List<LinkAddress> own) {
+    return ofMembers().filter(report -> isSameSegment(report, link, own)).toList();
+  }
+
+  /** Returns the subnets that the members have on their links of this name. */
+  List<Subnet> subnetsOf(String link) {
+    return ofMembers()
+        .filter(report -> report.name().equals(link))
+        .flatMap(report -> report.addresses().stream())
+        .map(LinkAddress::subnet)
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Returns one address of each peer on the segment of a local link. The list starts with the next
+   * node in the order of names, so that each node is probed by one other.
+   */
+  List<ServiceIp> targetsOf(String link, List<LinkAddress> own) {
+    List<ServiceIp> targets = new ArrayList<>();
+    for (var part : List.of(byNode.tailMap(self), byNode.headMap(self))) {
+      for (Entry entry : part.values()) {
+        entry.reports.stream()
+            .filter(report -> isSameSegment(report, link, own))
+            .flatMap(report -> report.addresses().stream())
+            .map(LinkAddress::ip)
+            .filter(ip -> canProbe(ip, own))
+            .findFirst()
+            .ifPresent(targets::add);
+      }
+    }
+    return targets;
+  }
+
+  private Stream<LinkReport> ofMembers() {
+    return byNode.entrySet().stream()
+        .filter(each -> current.containsKey(each.getKey()))
+        .flatMap(each -> each.getValue().reports.stream());
+  }
+
+  /* An ARP probe needs no source address; a neighbour solicitation does. */
+  private static boolean canProbe(ServiceIp ip, List<LinkAddress> own) {
+    return own.isEmpty() ? !ip.isIpv6() : own.stream().anyMatch(each -> each.subnet().contains(ip));
+  }
+
+  /* The same address on two nodes marks a network inside each host, such as a container bridge. */
+  private static boolean isSameSegment(LinkReport report, String link, List<LinkAddress> own) {
+    if (own.isEmpty() || report.addresses().isEmpty()) {
+      return report.name().equals(link);
+    }
+    boolean shared = false;
+    for (LinkAddress theirs : report.addresses()) {
+      for (LinkAddress ours : own) {
+        if (ours.ip().equals(theirs.ip())) {
+          return false;
+        }
+        shared |= ours.subnet().contains(theirs.ip());
+      }
+    }
+    return shared;
+  }
+}

@@ -1,0 +1,131 @@
+package dev.starling.speaker.core.linkcheck;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.PeerMessage;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.StepEffects;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/** One link of this node with its checks, and the inputs that change seldom. */
+final class ServiceLink {
+  final String name;
+  final PathCheck path;
+  final AddressCheck addressing = new AddressCheck();
+
+  private Event.LinkAddressed configured;
+  private List<LinkAddress> addresses = List.of();
+  private List<LinkAddress> reported = List.of();
+  private List<ServiceIp> peerTargets = List.of();
+  private List<LinkReport> peerReports = List.of();
+
+  /** The peers whose heartbeats arrive by this link. */
+  private List<ServiceIp> speakers = List.of();
+
+  private boolean named;
+  private boolean checked;
+  private boolean usable;
+  private boolean general;
+
+  ServiceLink(Event.LinkAddressed configured) {
+    this.configured = configured;
+    name = configured.link();
+    path = new PathCheck(name);
+  }
+
+  void configure(Event.LinkAddressed next) {
+    configured = next;
+  }
+
+  /** Whether the link is up and its path is checked. */
+  boolean isChecked() {
+    return checked && usable;
+  }
+
+  /** Whether the link is up and is one of {@code names}. */
+  boolean serves(SortedSet<String> names) {
+    return usable && (names.contains(name) || (general && names.contains(ServicePlan.ANY_LINK)));
+  }
+
+  boolean hasPeerReports() {
+    return !peerReports.isEmpty();
+  }
+
+  /**
+   * Derives the inputs of the checks, after a change of the link or the plan.
+   *
+   * @param named whether a service names the link
+   */
+  void refresh(
+      LinkState state, boolean named, LinkPolicy policy, SortedMap<ServiceIp, ?> serviceIps) {
+    this.named = named;
+    usable = state.usable();
+    general = state.general();
+    addresses =
+        configured.addresses().stream()
+            .filter(each -> !each.ip().address().isLinkLocalAddress())
+            .filter(each -> !(each.isHostRoute() && serviceIps.containsKey(each.ip())))
+            .toList();
+    addressing.update(addresses, List.of());
+    Set<Subnet> seen = new HashSet<>();
+    reported =
+        addresses.stream()
+            .filter(each -> !each.isHostRoute() && !serviceIps.containsKey(each.ip()))
+            .sorted(Comparator.comparing(LinkAddress::ip))
+            .filter(each -> seen.add(each.subnet()))
+            .limit(LinkReport.ADDRESSES_MAX)
+            .toList();
+    ServiceIp bind = new ServiceIp(policy.bind());
+    boolean bound = addresses.stream().anyMatch(each -> each.ip().equals(bind));
+    speakers =
+        !bound
+            ? List.of()
+            : policy.speakers().stream()
+                .map(ServiceIp::new)
+                .filter(ip -> !ip.equals(bind) && AddressCheck.contains(addressing.present(), ip))
+                .sorted()
+                .toList();
+    // On Kubernetes a service is on every interface, and most of them lead to Pods only.
+    boolean routed = !addresses.isEmpty() && !configured.witnesses().isEmpty();
+    checked =
+        PeerMessage.isLinkName(name) && (named || bound || routed || hasServiceIp(serviceIps));
+  }
+
+  /** Takes over what the peers report of this link's segment. */
+  void refreshPeers(PeerLinks peers) {
+    addressing.update(addresses, named ? peers.subnetsOf(name) : List.of());
+    peerReports = peers.reportsOf(name, reported);
+    peerTargets = speakers.isEmpty() ? peers.targetsOf(name, reported) : speakers;
+  }
+
+  private boolean hasServiceIp(SortedMap<ServiceIp, ?> serviceIps) {
+    for (LinkAddress address : reported) {
+      SortedMap<ServiceIp, ?> from = serviceIps.tailMap(address.subnet().first());
+      if (!from.isEmpty() && address.subnet().contains(from.firstKey())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void update(LinkChecks.Group group, long nowNanos, StepEffects out) {
+    boolean carriesHeartbeats = !speakers.isEmpty();
+    // Heartbeats make probes of the peers needless, until no heartbeat arrives.
+    List<ServiceIp> targets = carriesHeartbeats && !group.alone() ? List.of() : peerTargets;
+    var segment = new Segment(targets, peerReports, group.reported(), group.members());
+    path.update(configured.witnesses(), segment, carriesHeartbeats, nowNanos, out);
+  }
+
+  LinkReport report() {
+    return path.report(name, reported);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.starling.speaker.sim;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** The hosts' addresses on the service link, its router, and the faults that keep the carrier. */
+final class ServiceNetwork {
+  static final ServiceIp ROUTER = ServiceIp.of("192.0.2.254");
+
+  /** What a switch port does with a node's frames. */
+  enum Path {
+    WHOLE,
+    DEAD,
+    DEAF,
+    MUTE,
+    /** The port is on a switch that has lost its uplink to the router and the clients. */
+    ISLAND
+  }
+
+  /** Whether the speakers talk on another network. */
+  boolean separate;
+
+  boolean hasRouter = true;
+  boolean routerIsOn = true;
+
+  /** The probes sent so far, and those of them that were broadcasts. */
+  int probes;
+
+  int broadcasts;
+
+  private final Cluster cluster;
+  private final SplittableRandom random;
+  private final Path[] paths;
+  private final boolean[] addressless;
+
+  ServiceNetwork(Cluster cluster, int size, long seed) {
+    this.cluster = cluster;
+    random = new SplittableRandom(~seed);
+    paths = new Path[size];
+    addressless = new boolean[size];
+    Arrays.fill(paths, Path.WHOLE);
+  }
+
+  void path(int index, Path path) {
+    cluster.say("path of " + SimNode.nameOf(index) + " " + path);
+    paths[index] = path;
+  }
+
+  /** Removes or restores the addresses of a node. On a shared network that cuts its datagrams. */
+  void address(int index, boolean present) {
+    cluster.say("address of " + SimNode.nameOf(index) + (present ? " back" : " lost"));
+    addressless[index] = !present;
+    if (!separate) {
+      cluster.faults.part(index, present ? 0 : index + 1);
+    }
+    SimNode node = cluster.nodes.get(index);
+    cluster.timeline.in(
+        random.nextLong(100_000_000L),
+        () -> cluster.whenAwake(node, () -> cluster.step(node, addressed(index))));
+  }
+
+  /** Whether a client is served if this node answers it. */
+  boolean serves(int index) {
+    return paths[index] == Path.WHOLE && !addressless[index] && cluster.nodes.get(index).linkUp;
+  }
+
+  boolean passes(int from, int to) {
+    boolean sends = paths[from] != Path.DEAD && paths[from] != Path.MUTE;
+    boolean hears = paths[to] != Path.DEAD && paths[to] != Path.DEAF;
+    return sends && hears && (paths[from] == Path.ISLAND) == (paths[to] == Path.ISLAND);
+  }
+
+  boolean reachesRouter(int index) {
+    return hasRouter
+        && routerIsOn
+        && paths[index] == Path.WHOLE
+        && cluster.faults.hearsClient(index);
+  }
+
+  /** Whether the responder of {@code owner} leaves a probe of {@code asker} unanswered. */
+  boolean defers(SimNode owner, SimNode asker, ServiceIp ip) {
+    return owner.deferred.contains(ip) && !asker.deferred.contains(ip);
+  }
+
+  InetAddress bindOf(int index) {
+    return separate
+        ? InetAddress.ofLiteral("198.51.100." + (index + 1))
+        : addressOf(index).address();
+  }
+
+  private static ServiceIp addressOf(int index) {
+    return ServiceIp.of("192.0.2." + (211 + index));
+  }
+
+  Event addressed(int index) {
+    var ipv6 = new LinkAddress(ServiceIp.of("2001:db8::f0" + index), 64);
+    List<LinkAddress> own =
+        addressless[index] ? List.of() : List.of(new LinkAddress(addressOf(index), 24), ipv6);
+    return new Event.LinkAddressed(SimNode.LINK, own, hasRouter ? List.of(ROUTER) : List.of());
+  }
+
+  /** The router, or the kernel of a peer, replies whether or not a speaker runs there. */
+  void probe(SimNode from, Effect.ProbeLink probe) {
+    probes++;
+    broadcasts += probe.mac() == null ? 1 : 0;
+    boolean answered = probe.target().equals(ROUTER) && reachesRouter(from.index);
+    for (SimNode peer : cluster.nodes) {
+      answered |= probe.target().equals(addressOf(peer.index)) && answers(peer.index, from.index);
+    }
+    boolean lost = random.nextDouble() < cluster.loss || random.nextDouble() < cluster.loss;
+    if (answered && from.linkUp && !lost) {
+      var reply =
+          new Event.ProbeAnswered(probe.link(), probe.target(), new MacAddress(0x020000000100L));
+      cluster.timeline.in(
+          1 + random.nextLong(2 * cluster.delayMaxNanos),
+          () -> cluster.whenAwake(from, () -> cluster.step(from, reply)));
+    }
+  }
+
+  private boolean answers(int peer, int asker) {
+    return cluster.nodes.get(peer).linkUp
+        && !addressless[peer]
+        && passes(asker, peer)
+        && passes(peer, asker)
+        && cluster.faults.shareSegment(asker, peer);
+  }
+}
