@@ -9,6 +9,7 @@ import dev.starling.chaos.ChaosCase;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.measure.Millis;

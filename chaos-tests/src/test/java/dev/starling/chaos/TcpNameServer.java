@@ -1,4 +1,4 @@
-package dev.starling.chaos.upgrade;
+package dev.starling.chaos;
 
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.observe.EchoServer;
@@ -9,11 +9,11 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
 /** The TCP workload of one node: answers each connection with the node's name. */
-final class TcpNameServer implements AutoCloseable {
+public final class TcpNameServer implements AutoCloseable {
   private final ServerSocketChannel server;
   private final String node;
 
-  TcpNameServer(Namespace namespace, String node) {
+  public TcpNameServer(Namespace namespace, String node) {
     this.node = node;
     server =
         namespace.call(
