@@ -20,4 +20,9 @@ public record LinkAddress(ServiceIp ip, Subnet subnet) {
   public boolean isHostRoute() {
     return subnet.length() == (ip.isIpv6() ? 128 : 32);
   }
+
+  /** Whether the address is valid on its link only, and so tells nothing of the network. */
+  public boolean isLinkLocal() {
+    return ip.address().isLinkLocalAddress();
+  }
 }

@@ -430,7 +430,8 @@ public final class Speaker {
             own.effective().usableLinks(),
             quorum,
             own.wanted().draining(),
-            isolation.isHailing());
+            isolation.isHailing(),
+            isolation.reliesOnPeer());
     for (Advertiser advertiser : advertisers) {
       advertiser.prepare(conditions, nowNanos);
     }

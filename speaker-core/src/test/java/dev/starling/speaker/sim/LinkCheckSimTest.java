@@ -59,6 +59,23 @@ class LinkCheckSimTest {
   }
 
   @Test
+  void ofSpeakersThatAreAllAloneOneThatReachesTheRouterServes() {
+    histories(
+        false,
+        world -> {
+          world.start(false);
+          world.each(index -> world.cluster.faults.part(index, index));
+          world.run(2_000);
+          world.network.path(world.anyOwner(), Path.UNROUTED);
+          world.run(2_500);
+          world.expectServedFor(2_000);
+          world.network.routerIsOn = false;
+          world.run(2_500);
+          new Invariants(world.cluster).checkOneOwner();
+        });
+  }
+
+  @Test
   void noIpReturnsToAPortBeforeItForwards() {
     histories(
         true,

@@ -20,6 +20,8 @@ final class ServiceNetwork {
     DEAD,
     DEAF,
     MUTE,
+    /** The port reaches the peers, but neither the router nor the clients behind it. */
+    UNROUTED,
     /** The port is on a switch that has lost its uplink to the router and the clients. */
     ISLAND
   }

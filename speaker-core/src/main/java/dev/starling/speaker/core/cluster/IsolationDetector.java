@@ -37,6 +37,7 @@ public final class IsolationDetector {
   private boolean doubts;
   private final SortedSet<String> doubted = new TreeSet<>();
   private boolean leaveHeard;
+  private boolean reliesOnPeer;
 
   /** The links as they were when the last peer left in order, until a witness answers. */
   private final SortedMap<String, LinkState> provenByLeave = new TreeMap<>();
@@ -81,6 +82,11 @@ public final class IsolationDetector {
 
   public boolean witnessAnswers() {
     return witness.answers();
+  }
+
+  /** Whether only a peer's host speaks for a link, so a peer with a witness is the better owner. */
+  public boolean reliesOnPeer() {
+    return reliesOnPeer;
   }
 
   /** Returns the links on which this speaker must be silent, while it may claim on others. */
@@ -129,6 +135,13 @@ public final class IsolationDetector {
       effects.add(new Effect.AskWitness(link));
     }
     doubts = group.alone() && witness.verdict() == WitnessMonitor.Verdict.UNWITNESSED;
+    reliesOnPeer =
+        group.alone()
+            && witness.isSilent(nowNanos)
+            && links.stream()
+                .anyMatch(
+                    link ->
+                        link.witness() && reachesPeer.test(link.name()) && !isProvenByLeave(link));
     doubted.clear();
     if (doubts) {
       links.stream()

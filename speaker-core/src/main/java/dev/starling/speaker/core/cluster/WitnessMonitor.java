@@ -30,6 +30,7 @@ final class WitnessMonitor {
 
   private Verdict verdict = Verdict.NONE;
   private boolean asking;
+  private long askingSinceNanos;
   private long nextAskNanos;
   private long heardNanos;
   private boolean heard;
@@ -45,6 +46,11 @@ final class WitnessMonitor {
   /** Whether a witness has answered lately. */
   boolean isFresh(long nowNanos) {
     return heard && nowNanos - heardNanos <= FRESH_NANOS;
+  }
+
+  /** Whether the witnesses have had the time to answer, and none does. */
+  boolean isSilent(long nowNanos) {
+    return asking && nowNanos - askingSinceNanos > FRESH_NANOS && !isFresh(nowNanos);
   }
 
   void heard(long nowNanos) {
@@ -69,6 +75,7 @@ final class WitnessMonitor {
     }
     if (!asking) {
       asking = true;
+      askingSinceNanos = nowNanos;
       nextAskNanos = nowNanos;
     }
     verdict = judge(links, proven, nowNanos);

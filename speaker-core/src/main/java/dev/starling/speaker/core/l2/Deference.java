@@ -4,20 +4,25 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.StepEffects;
 import dev.starling.speaker.core.cluster.MemberTable;
 import java.net.InetAddress;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a peer outside the view take the IPs for which this host has no address to reply from. The
- * two cannot exchange descriptions, so this speaker leaves the peer's probes unanswered. It goes on
- * answering clients until the peer claims the IP, and so keeps it if no peer can do better.
+ * Lets a peer outside the view take IPs if this host has no address to reply from, or no witness.
+ * The two cannot exchange descriptions, so this speaker leaves the peer's probes unanswered. It
+ * goes on answering clients until the peer claims the IP, and so keeps it if no peer can do better.
  */
 final class Deference {
   private final MemberTable members;
@@ -25,15 +30,29 @@ final class Deference {
   private long membersRevision = -1;
   private Set<InetAddress> speakers = Set.of();
   private Effect.Defer current = Effect.Defer.NONE;
+  private List<ServicePlan> services = List.of();
+  private @Nullable SortedSet<ServiceIp> allIps;
   private boolean stale;
 
   Deference(MemberTable members) {
     this.members = members;
   }
 
-  void policy(LinkPolicy policy) {
+  void plan(Plan plan, LinkPolicy policy) {
+    services = plan.services();
+    allIps = null;
     speakers = policy.speakers();
     stale = true;
+  }
+
+  SortedSet<ServiceIp> allIps() {
+    if (allIps == null) {
+      allIps =
+          services.stream()
+              .flatMap(service -> service.ips().stream())
+              .collect(Collectors.toCollection(TreeSet::new));
+    }
+    return allIps;
   }
 
   boolean defers(ServiceIp ip) {

@@ -59,6 +59,7 @@ public final class L2Advertiser implements Advertiser {
   private long revision;
   private boolean permitHeld = true;
   private boolean draining;
+  private boolean lacksWitness;
   private boolean mayKeepAnswering;
   private boolean probeAwaitsLinks;
   private boolean answersAreStale;
@@ -94,7 +95,7 @@ public final class L2Advertiser implements Advertiser {
       case Event.Configured(Plan next, _) -> replacePlan(next);
       case Event.PlanChanged(Plan next, LinkPolicy policy, _, _) -> {
         replacePlan(next);
-        deference.policy(policy);
+        deference.plan(next, policy);
         configuration.request(next, policy, out);
       }
       case Event.LinksConfigured _ -> linksConfigured(out);
@@ -232,6 +233,7 @@ public final class L2Advertiser implements Advertiser {
     }
     probe.evaluate(quorum.isAlone(), listening.at(nowNanos));
     draining = now.draining();
+    lacksWitness = now.lacksWitness();
     // Without a quorum the next owner probes first, and would hear this speaker's answers.
     mayKeepAnswering = !quorum.mustAsk() && canServe(now.self());
     // Without a lease no claim stands: peers may have probed and heard nothing.
@@ -283,8 +285,9 @@ public final class L2Advertiser implements Advertiser {
 
   @Override
   public void reconcile(Assignment next, long nowNanos, StepEffects out) {
-    deference.update(
-        input.mustProbe() ? links.demotion().unanswerable() : Collections.emptySortedSet(), out);
+    SortedSet<ServiceIp> deferred =
+        lacksWitness ? deference.allIps() : links.demotion().unanswerable();
+    deference.update(input.mustProbe() ? deferred : Collections.emptySortedSet(), out);
     if (next.election() != assignment.election()) {
       assignment = next;
       probe.end();

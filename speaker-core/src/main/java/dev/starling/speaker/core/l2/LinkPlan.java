@@ -195,8 +195,7 @@ public final class LinkPlan {
       List<InetAddress> gateways, SortedSet<ServiceIp> ips, List<LinkAddress> own) {
     List<ServiceIp> configured =
         outsiders(policy.witnesses(), ips).stream().map(ServiceIp::new).toList();
-    List<LinkAddress> routable =
-        own.stream().filter(each -> !each.ip().address().isLinkLocalAddress()).toList();
+    List<LinkAddress> routable = own.stream().filter(each -> !each.isLinkLocal()).toList();
     List<ServiceIp> found =
         configured.stream()
             .filter(ip -> routable.stream().anyMatch(each -> each.subnet().contains(ip)))

@@ -51,6 +51,7 @@ final class PeerLinks {
     return ofMembers()
         .filter(report -> report.name().equals(link))
         .flatMap(report -> report.addresses().stream())
+        .filter(address -> !address.isLinkLocal())
         .map(LinkAddress::subnet)
         .distinct()
         .toList();
@@ -82,14 +83,19 @@ final class PeerLinks {
         .flatMap(each -> each.getValue().reports.stream());
   }
 
-  /* An ARP probe needs no source address; a neighbour solicitation does. */
+  /* An ARP probe needs no source address, and a link-local one can be made from the MAC. */
   private static boolean canProbe(ServiceIp ip, List<LinkAddress> own) {
-    return own.isEmpty() ? !ip.isIpv6() : own.stream().anyMatch(each -> each.subnet().contains(ip));
+    return ip.address().isLinkLocalAddress()
+        || (isBare(own) ? !ip.isIpv6() : own.stream().anyMatch(each -> each.subnet().contains(ip)));
+  }
+
+  private static boolean isBare(List<LinkAddress> addresses) {
+    return addresses.stream().allMatch(LinkAddress::isLinkLocal);
   }
 
   /* The same address on two nodes marks a network inside each host, such as a container bridge. */
   private static boolean isSameSegment(LinkReport report, String link, List<LinkAddress> own) {
-    if (own.isEmpty() || report.addresses().isEmpty()) {
+    if (isBare(own) || isBare(report.addresses())) {
       return report.name().equals(link);
     }
     boolean shared = false;

@@ -72,7 +72,7 @@ final class ServiceLink {
     general = state.general();
     addresses =
         configured.addresses().stream()
-            .filter(each -> !each.ip().address().isLinkLocalAddress())
+            .filter(each -> !each.isLinkLocal())
             .filter(each -> !(each.isHostRoute() && serviceIps.containsKey(each.ip())))
             .toList();
     addressing.update(addresses, List.of());
@@ -84,6 +84,14 @@ final class ServiceLink {
             .filter(each -> seen.add(each.subnet()))
             .limit(LinkReport.ADDRESSES_MAX)
             .toList();
+    if (reported.isEmpty()) {
+      // Peers can still probe a link that has no address but the one that IPv6 gives it.
+      reported =
+          configured.addresses().stream()
+              .filter(each -> each.ip().isIpv6() && each.isLinkLocal())
+              .limit(1)
+              .toList();
+    }
     ServiceIp bind = new ServiceIp(policy.bind());
     boolean bound = addresses.stream().anyMatch(each -> each.ip().equals(bind));
     speakers =

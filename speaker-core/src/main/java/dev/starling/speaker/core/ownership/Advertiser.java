@@ -24,13 +24,15 @@ public interface Advertiser {
    * @param usableLinks the link names that are in effect in this speaker's description
    * @param draining whether this speaker is handing its IPs over
    * @param hailing whether this speaker is alone and waits for replies to its last hello
+   * @param lacksWitness whether this speaker is alone and may claim although its witness is silent
    */
   record Conditions(
       @Nullable NodeFacts self,
       SortedSet<String> usableLinks,
       QuorumStatus quorum,
       boolean draining,
-      boolean hailing) {}
+      boolean hailing,
+      boolean lacksWitness) {}
 
   /**
    * An immutable snapshot for the status, which any thread may read.

@@ -39,6 +39,16 @@ class PeerLinksTest {
   }
 
   @Test
+  void linksWithoutARoutableAddressAreMatchedByName() {
+    peers.update(
+        new TreeMap<>(Map.of("a", field("eth1", "fe80::1"), "c", field("eth2", "fe80::3"))), NODES);
+
+    assertThat(peers.targetsOf("eth1", List.of(new LinkAddress(ServiceIp.of("fe80::2"), 64))))
+        .containsExactly(ServiceIp.of("fe80::1"));
+    assertThat(peers.subnetsOf("eth1")).isEmpty();
+  }
+
+  @Test
   void aBridgeWithTheSameAddressOnEachHostIsNoSharedSegment() {
     peers.update(new TreeMap<>(Map.of("a", field("docker0", "192.0.2.2"))), NODES);
 
