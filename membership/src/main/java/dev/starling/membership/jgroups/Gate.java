@@ -178,6 +178,10 @@ final class Gate {
     if (listed == null || member == null || member.node() == listed.node()) {
       return false;
     }
+    // A dead node may still be listed at the address that this one has taken over.
+    if (hosts.of(member.node()).filter(own -> own.address().equals(source)).isPresent()) {
+      return false;
+    }
     if (hosts.isKnown(member.node()) && view != null && view.containsMember(sender)) {
       return false;
     }

@@ -31,6 +31,7 @@ final class DiagnosisIT {
             "another node name", DiagnosisIT::anotherName,
             "a name used twice", DiagnosisIT::nameUsedTwice,
             "a missing entry", DiagnosisIT::missingEntry,
+            "a dead node's address in use again", DiagnosisIT::addressReused,
             "a taken port", DiagnosisIT::takenPort,
             "a start, a rotation and a stop", DiagnosisIT::noMistake);
     return Concurrently.run(
@@ -132,6 +133,16 @@ final class DiagnosisIT {
       throw new UncheckedIOException(e);
     }
     awaitNone(cluster);
+  }
+
+  private static void addressReused(Cluster cluster) {
+    Speaker first = cluster.prepare(1, Cluster.KEYS, Config.Policy.standard());
+    Peer heir = cluster.peers.getLast();
+    first.membership.expect(List.of(heir, new Peer("dead", heir.address())));
+    first.start();
+    Speaker second = cluster.start(2, Cluster.KEYS);
+    cluster.awaitViewOf(cluster.speakers);
+    assertNoneFor(Duration.ofSeconds(4), first, second);
   }
 
   private static void noMistake(Cluster cluster) {
