@@ -163,6 +163,10 @@ final class DiagnosisIT {
   }
 
   private static void awaitProblem(Speaker speaker, String causeAndPeer, String words) {
+    // Loading JGroups on a busy machine is no part of the bound.
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> speaker.viewSize() > 0 || !speaker.membership.status().problem().isEmpty());
     await()
         .atMost(WITHIN)
         .untilAsserted(
