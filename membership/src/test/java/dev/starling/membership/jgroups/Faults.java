@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jgroups.Address;
 import org.jgroups.Message;
@@ -20,6 +21,7 @@ final class Faults {
 
   private volatile Set<Address> lostTo = Set.of();
   private volatile Set<Address> lostFrom = Set.of();
+  private volatile Predicate<Message> lostMessages = message -> false;
   private volatile boolean dead;
   private volatile Consumer<byte[]> recorder = frame -> {};
   private volatile Consumer<byte[]> sentRecorder = frame -> {};
@@ -42,8 +44,14 @@ final class Faults {
     lostFrom = addresses(others);
   }
 
+  /** Loses those messages of this speaker that match. */
+  void lose(Predicate<Message> messages) {
+    lostMessages = messages;
+  }
+
   /** Nothing is lost any more. */
   void heal() {
+    lostMessages = message -> false;
     lostTo = Set.of();
     lostFrom = Set.of();
   }
@@ -86,16 +94,24 @@ final class Faults {
 
     @Override
     public void sendUnicast(PhysicalAddress destination, byte[] data, int offset, int length) {
-      super.sendUnicast(destination, data, offset, length);
       if (Inquiry.isMarked(data)) {
+        super.sendUnicast(destination, data, offset, length);
         return;
       }
+      Message message = parse(data, offset, length);
+      if (!lostMessages.test(message)) {
+        super.sendUnicast(destination, data, offset, length);
+      }
+      afterSending.accept(message);
+    }
+
+    private static Message parse(byte[] data, int offset, int length) {
       var in = new ByteArrayDataInputStream(data, offset, length);
       try {
         in.skipBytes(VERSION_AND_FLAGS_BYTES);
         Message message = MessageFactory.create(in.readShort());
         message.readFrom(in);
-        afterSending.accept(message);
+        return message;
       } catch (IOException | ClassNotFoundException e) {
         throw new IllegalStateException(e);
       }

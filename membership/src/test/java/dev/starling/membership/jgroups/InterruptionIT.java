@@ -10,8 +10,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.pbcast.GMS;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -45,6 +48,21 @@ final class InterruptionIT {
   @TestFactory
   Stream<DynamicTest> aCoordinatorsLeaveEndsInAViewThoughItsSuccessorIsCutOff() {
     return sweep(LEAVE_DATAGRAMS, count -> leave(1, 2, count));
+  }
+
+  /** The coordinator has admitted the joiner and exchanges heartbeats with it. */
+  @Test
+  void aJoinerWhoseAnswerComesAfterItsDeadlineStillGetsIn() {
+    try (Cluster cluster = Cluster.expecting("late-answer", 2)) {
+      Speaker coordinator = cluster.start(1, Cluster.KEYS);
+      cluster.awaitViewOf(cluster.speakers);
+      short gms = ClassConfigurator.getProtocolId(GMS.class);
+      coordinator.faults.lose(message -> message.getHeader(gms) != null);
+      Speaker joiner = cluster.start(2, Cluster.KEYS);
+      await().atMost(BOUND).until(() -> joiner.viewSize() == 1);
+      coordinator.faults.heal();
+      cluster.awaitViewOf(cluster.speakers);
+    }
   }
 
   @Tag("long")
