@@ -8,13 +8,11 @@ import dev.starling.membership.diagnose.PeerFacts;
 import dev.starling.membership.diagnose.Seen;
 import dev.starling.membership.jgroups.peers.Addresses;
 import dev.starling.membership.jgroups.peers.Hosts;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
 
@@ -65,14 +63,15 @@ final class PeerDiagnostics implements AutoCloseable {
         members.add(facts.peer());
       }
     }
-    // A dead node may still be listed at the address that a member has taken over.
-    Set<InetSocketAddress> taken = members.stream().map(Peer::address).collect(Collectors.toSet());
+    // A dead node may still be listed at the address that another has taken over.
+    Map<PhysicalAddress, Integer> listings = new HashMap<>();
+    hosts.list().forEach(host -> listings.merge(host.address(), 1, Integer::sum));
     List<PeerFacts> peers = new ArrayList<>();
     for (Hosts.Host host : hosts.expected()) {
       PeerFacts member = present.get(host.node());
       if (member != null) {
         peers.add(member);
-      } else if (!taken.contains(Addresses.socket(host.address()))) {
+      } else if (listings.getOrDefault(host.address(), 1) == 1) {
         peers.add(facts(host.name(), host.address(), PeerFacts.Role.ABSENT));
       }
     }

@@ -65,8 +65,7 @@ final class DiagnosisIT {
 
   private static void oneWay(Cluster cluster) {
     Speaker first = cluster.start(1, Cluster.KEYS);
-    Speaker second = cluster.start(2, Cluster.KEYS);
-    cluster.awaitViewOf(cluster.speakers);
+    Speaker second = joinSecond(cluster);
     second.faults.loseFrom(List.of(first));
     awaitProblem(first, "udp_blocked_outbound n2", "from this host to n2");
     awaitProblem(second, "udp_blocked_inbound n1", "from n1 (127.0.44.1) to this host");
@@ -140,19 +139,24 @@ final class DiagnosisIT {
     Peer heir = cluster.peers.getLast();
     first.membership.expect(List.of(heir, new Peer("dead", heir.address())));
     first.start();
-    Speaker second = cluster.start(2, Cluster.KEYS);
-    cluster.awaitViewOf(cluster.speakers);
+    Speaker second = joinSecond(cluster);
     assertNoneFor(Duration.ofSeconds(4), first, second);
   }
 
   private static void noMistake(Cluster cluster) {
     Speaker first = cluster.start(1, Cluster.KEYS);
-    Speaker second = cluster.start(2, Cluster.KEYS);
-    cluster.awaitViewOf(cluster.speakers);
+    Speaker second = joinSecond(cluster);
     second.membership.install(Cluster.ring(2, 1));
     assertNoneFor(Duration.ofSeconds(2), first, second);
     second.close();
     assertNoneFor(Duration.ofSeconds(4), first);
+  }
+
+  private static Speaker joinSecond(Cluster cluster) {
+    cluster.awaitViewOf(cluster.speakers);
+    Speaker second = cluster.start(2, Cluster.KEYS);
+    cluster.awaitViewOf(cluster.speakers);
+    return second;
   }
 
   private static void assertNoneFor(Duration time, Speaker... speakers) {
