@@ -135,21 +135,19 @@ final class Messages {
   }
 
   Problem peerNameDiffers(Peer peer, String given) {
-    return new Problem(
-        "node_name_mismatch",
-        peer.node(),
-        "The speaker at %s calls itself \"%s\", but this host lists it as \"%s\" and refuses it."
-            .formatted(ip(peer), given, peer.node()),
-        "Set `node: %s` there and restart it, or change its entry in `peers` here."
-            .formatted(peer.node()));
+    return peerName(peer, "calls itself \"" + given + "\"");
   }
 
   Problem peerNameUnknown(Peer peer) {
+    return peerName(peer, "uses another name");
+  }
+
+  private static Problem peerName(Peer peer, String claim) {
     return new Problem(
         "node_name_mismatch",
         peer.node(),
-        "The speaker at %s does not call itself \"%s\" as this host lists it, and is refused."
-            .formatted(ip(peer), peer.node()),
+        "The speaker at %s %s, but this host lists it as \"%s\" and refuses it."
+            .formatted(ip(peer), claim, peer.node()),
         "Set `node: %s` there and restart it, or change its entry in `peers` here."
             .formatted(peer.node()));
   }
