@@ -12,8 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +56,8 @@ class KubeconfigTest {
   }
 
   @Test
-  void anHttpProxyCarriesTheConnectionToAnHttpsServer() throws Exception {
+  void anHttpProxyCarriesTheConnectionToAnHttpsServer()
+      throws ExecutionException, IOException, InterruptedException, TimeoutException {
     try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         ApiConnection api =
             open(SERVER + ", proxy-url: 'http://127.0.0.1:" + proxy.getLocalPort() + "'", "")) {

@@ -281,7 +281,7 @@ class RealApiIT {
       throws IOException {
     return KubeconfigTest.write(
         folder,
-        "server: 'https://%s:%d', certificate-authority: '%s', tls-server-name: '%s'"
+        "server: 'https://%s:%s', certificate-authority: '%s', tls-server-name: '%s'"
             .formatted(host, relay.port(), server.certificate(), name),
         "tokenFile: admin");
   }
