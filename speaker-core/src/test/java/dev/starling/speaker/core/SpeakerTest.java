@@ -198,6 +198,7 @@ class SpeakerTest {
     Hand hand = Hand.settled(PLAN, "a", "b", "c");
     hand.step(new Event.PermitChanged(false));
     assertThat(hand.status().state()).isEqualTo(SpeakerState.LOCAL_STALL);
+    assertThat(hand.speaker.transientState()).isEqualTo(SpeakerState.LOCAL_STALL);
     assertThat(hand.notes(Note.PermitChanged.class)).hasSize(1);
     hand.step(new Event.ForeignClaim(OURS, ETH0, MAC, true));
     assertThat(hand.effects(Effect.Tell.class)).isEmpty();
@@ -287,6 +288,7 @@ class SpeakerTest {
     SpeakerStatus status = hand.speaker.status(Long.MAX_VALUE, hand.nowNanos).get();
     assertThat(status.state()).isEqualTo(SpeakerState.SETTLING);
     assertThat(status.why()).startsWith("replaced");
+    assertThat(hand.speaker.transientState()).as("a restart would not help").isNull();
     assertThat(hand.speaker.isSettled()).isFalse();
   }
 

@@ -57,6 +57,7 @@ class SpeakerTimeTest {
     assertThat(hand.runMillis(60_000)).isBetween(590, 620);
     assertThat(hand.answered()).isEmpty();
     assertThat(hand.status().state()).isEqualTo(SpeakerState.ISOLATED);
+    assertThat(hand.speaker.transientState()).as("a restart would not help").isNull();
   }
 
   @ParameterizedTest
