@@ -51,6 +51,10 @@ public final class Logging {
     context.getLogger("dev.starling").setLevel(from);
     // JGroups warns of each late or foreign message; what matters of it comes as a note.
     context.getLogger("org.jgroups").setLevel(atLeast(Level.ERROR, from));
+    // JGroups' transport logs under the name of our subclass.
+    context
+        .getLogger("dev.starling.membership.jgroups.SealedTransport")
+        .setLevel(atLeast(Level.ERROR, from));
     appender = queue;
   }
 
