@@ -12,6 +12,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.cluster.KeyConvergence;
 import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.WarmUps;
@@ -194,7 +195,10 @@ final class RunningSpeaker {
     reporter.count(metrics);
     refusals.count(metrics);
     http =
-        HttpEndpoint.start(first.config().http(), statusProvider.http(metrics), problems::current);
+        HttpEndpoint.start(
+            first.config().http(),
+            statusProvider.http(metrics),
+            () -> new Findings(problems.current(), loop.diagnosis().links()));
   }
 
   private void warmUp() {

@@ -185,14 +185,19 @@ final class StatusTable {
   }
 
   private void links(JsonTree status) {
-    Table table = new Table("LINK", "STATE", "MAC");
-    for (JsonTree link : status.objects("links")) {
-      table.row(link.text("name"), link(link), link.text("mac"));
+    List<JsonTree> links = status.objects("links");
+    boolean checked = links.stream().anyMatch(link -> !link.text("reaches").isEmpty());
+    Table table = new Table("LINK", "STATE", "MAC", checked ? "REACHES" : "");
+    for (JsonTree link : links) {
+      table.row(link.text("name"), link(link), link.text("mac"), link.text("reaches"));
     }
     section(table);
   }
 
   private String link(JsonTree link) {
+    if (link.flag("dead")) {
+      return explained("dead", "the link has a carrier, but fails its check");
+    }
     if (link.flag("usable")) {
       return "usable";
     }

@@ -2,12 +2,10 @@ package dev.starling.speaker.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.starling.membership.Problem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -46,14 +44,13 @@ public final class HttpEndpoint implements AutoCloseable {
 
   private final InetSocketAddress wanted;
   private final HttpSources sources;
-  private final Supplier<List<Problem>> problems;
+  private final Supplier<Findings> findings;
   private final ThreadPoolExecutor threads = threads();
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable HttpServer server;
 
-  private HttpEndpoint(
-      InetSocketAddress wanted, HttpSources sources, Supplier<List<Problem>> problems) {
-    this.problems = problems;
+  private HttpEndpoint(InetSocketAddress wanted, HttpSources sources, Supplier<Findings> findings) {
+    this.findings = findings;
     this.wanted = wanted;
     this.sources = sources;
   }
@@ -65,15 +62,15 @@ public final class HttpEndpoint implements AutoCloseable {
    * @param address port 0 takes any free one
    */
   public static HttpEndpoint start(InetSocketAddress address, HttpSources sources) {
-    return start(address, sources, List::of);
+    return start(address, sources, () -> Findings.NONE);
   }
 
-  /** Like {@link #start(InetSocketAddress, HttpSources)}, with the problems for the status. */
+  /** Like {@link #start(InetSocketAddress, HttpSources)}, with the findings for the status. */
   @Internal
   public static HttpEndpoint start(
-      InetSocketAddress address, HttpSources sources, Supplier<List<Problem>> problems) {
+      InetSocketAddress address, HttpSources sources, Supplier<Findings> findings) {
     limit();
-    HttpEndpoint endpoint = new HttpEndpoint(address, sources, problems);
+    HttpEndpoint endpoint = new HttpEndpoint(address, sources, findings);
     try {
       endpoint.bind();
     } catch (IOException e) {
@@ -194,7 +191,7 @@ public final class HttpEndpoint implements AutoCloseable {
         // Sent as it is made: a few readers of 20,000 IPs would fill the heap otherwise.
         StatusReport report = sources.status().get();
         yield new Answer(
-            200, "application/json", CHUNKED, out -> StatusJson.write(report, problems.get(), out));
+            200, "application/json", CHUNKED, out -> StatusJson.write(report, findings.get(), out));
       }
       default -> Answer.text(404, "no such page; / lists them\n");
     };

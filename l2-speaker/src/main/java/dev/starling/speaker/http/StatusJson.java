@@ -5,11 +5,13 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.log.FlightStory;
 import dev.starling.speaker.log.JsonValues;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +25,12 @@ public final class StatusJson {
 
   /** Writes {@code report} and leaves {@code out} open. */
   public static void write(StatusReport report, OutputStream out) throws IOException {
-    write(report, List.of(), out);
+    write(report, Findings.NONE, out);
   }
 
-  /** Writes {@code report} with the current {@code problems}, and leaves {@code out} open. */
+  /** Writes {@code report} with the current {@code findings}, and leaves {@code out} open. */
   @Internal
-  public static void write(StatusReport report, List<Problem> problems, OutputStream out)
+  public static void write(StatusReport report, Findings findings, OutputStream out)
       throws IOException {
     try (JsonGenerator json = JSON.createGenerator(out)) {
       json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
@@ -48,10 +50,10 @@ public final class StatusJson {
       json.writeBooleanField("majority", speaker.majority());
       json.writeNumberField("expected", speaker.expected());
       json.writeBooleanField("witnessed", speaker.witnessed());
-      problems(json, problems);
+      problems(json, findings.problems());
       permit(json, speaker.permit());
       view(json, speaker.view());
-      links(json, speaker);
+      links(json, speaker, findings.links());
       ips(json, speaker);
       failovers(json, speaker);
       json.writeFieldName("membership");
@@ -114,7 +116,9 @@ public final class StatusJson {
     json.writeEndObject();
   }
 
-  private static void links(JsonGenerator json, SpeakerStatus speaker) throws IOException {
+  private static void links(
+      JsonGenerator json, SpeakerStatus speaker, Map<String, LinkEvidence> checks)
+      throws IOException {
     json.writeArrayFieldStart("links");
     for (SpeakerStatus.LinkStatus link : speaker.links()) {
       json.writeStartObject();
@@ -127,6 +131,9 @@ public final class StatusJson {
       json.writeNumberField("index", link.index());
       json.writeBooleanField("witness", link.witness());
       json.writeStringField("obstacle", link.obstacle());
+      LinkEvidence check = checks.get(link.name());
+      value(json, "reaches", check == null ? null : check.reach().word());
+      json.writeBooleanField("dead", check != null && check.dead());
       json.writeEndObject();
     }
     json.writeEndArray();

@@ -16,7 +16,8 @@
  * view         null or {epoch, ageMillis, members [{node, member, self, known, settled, draining,
  *              usableLinks []}]}
  * links        [{name, present, up, carrier, usable, mac (or null), index, witness (whether there
- *              is one to ask), obstacle (why it is not captured though it is up, or empty)}]
+ *              is one to ask), obstacle (why it is not captured though it is up, or empty),
+ *              reaches (witness, peer or none; null if not checked), dead}]
  * ips          [{ip, service, policy, owner (or null), owned, answering, silence (or null),
  *              candidates [], excluded {node: reason}, links [], sinceMillis}]
  * failovers    [{cause, from, to, epoch, ips [], ipCount, agoMillis (or null), totalMillis (or

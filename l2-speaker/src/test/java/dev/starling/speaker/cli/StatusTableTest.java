@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.Samples;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.linkcheck.Reach;
 import dev.starling.speaker.http.ConfigStatus;
+import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.StatusJson;
 import dev.starling.speaker.http.StatusReport;
 import java.io.ByteArrayOutputStream;
@@ -71,6 +74,21 @@ class StatusTableTest {
     assertThat(table(json.toByteArray())).isEqualTo(TABLE);
   }
 
+  @Test
+  void aCheckedLinkShowsWhatItReaches() throws IOException {
+    ByteArrayOutputStream json = new ByteArrayOutputStream();
+    var dead = new LinkEvidence(Reach.NONE, true, false, List.of());
+    StatusJson.write(report(), new Findings(List.of(), Map.of("eth0", dead)), json);
+
+    assertThat(table(json.toByteArray()))
+        .contains(
+            """
+        LINK  STATE  MAC                REACHES
+        eth0  dead   02:00:00:00:00:01  none
+        eth1  gone
+        """);
+  }
+
   private static StatusReport report() {
     return new StatusReport(
         "0.1.0",
@@ -110,7 +128,7 @@ class StatusTableTest {
   void problemsFollowTheStateEachWithItsRemedy() throws IOException {
     ByteArrayOutputStream json = new ByteArrayOutputStream();
     var problem = new Problem("peer_silent", "n2", "n2 is silent.", "Start it.");
-    StatusJson.write(report(), List.of(problem), json);
+    StatusJson.write(report(), new Findings(List.of(problem), Map.of()), json);
     assertThat(json.toString(UTF_8))
         .contains("\"problems\":[{\"cause\":\"peer_silent\",\"peer\":\"n2\",");
     assertThat(table(json.toByteArray()).lines().skip(2).limit(2))

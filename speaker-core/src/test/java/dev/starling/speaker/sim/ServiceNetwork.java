@@ -116,7 +116,7 @@ final class ServiceNetwork {
     for (SimNode peer : cluster.nodes) {
       answered |= probe.target().equals(addressOf(peer.index)) && answers(peer.index, from.index);
     }
-    boolean lost = random.nextDouble() < cluster.loss || random.nextDouble() < cluster.loss;
+    boolean lost = random.nextDouble() >= Math.pow(1 - cluster.loss, 2);
     if (answered && from.linkUp && !lost) {
       var reply =
           new Event.ProbeAnswered(probe.link(), probe.target(), new MacAddress(0x020000000100L));

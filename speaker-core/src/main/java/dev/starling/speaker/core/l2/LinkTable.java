@@ -62,7 +62,7 @@ public final class LinkTable {
       return lost.current();
     }
     SortedSet<Subnet> all = new TreeSet<>(lost.current());
-    demotion.subnets().stream().limit(PeerMessage.SUBNETS_MAX - all.size()).forEach(all::add);
+    all.addAll(demotion.subnets().stream().limit(PeerMessage.SUBNETS_MAX - all.size()).toList());
     return all;
   }
 

@@ -1,0 +1,17 @@
+package dev.starling.speaker.http;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import java.util.List;
+import java.util.Map;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * What the speaker's checks have found, for the status.
+ *
+ * @param links the result for each link that is checked
+ */
+@Internal
+public record Findings(List<Problem> problems, Map<String, LinkEvidence> links) {
+  static final Findings NONE = new Findings(List.of(), Map.of());
+}
