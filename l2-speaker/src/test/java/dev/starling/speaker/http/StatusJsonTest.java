@@ -29,10 +29,10 @@ class StatusJsonTest {
       "usableLinks":[]}]},
       "links":[
       {"name":"eth0","present":true,"up":true,"carrier":true,"usable":true,
-      "mac":"02:00:00:00:00:01","index":2,"witness":true,"obstacle":"",\
+      "mac":"02:00:00:00:00:01","index":2,"witness":true,"obstacle":"",
       "reaches":null,"dead":false},
       {"name":"eth1","present":false,"up":false,"carrier":false,"usable":false,"mac":null,
-      "index":0,"witness":false,"obstacle":"",\
+      "index":0,"witness":false,"obstacle":"",
       "reaches":null,"dead":false}],
       "ips":[
       {"ip":"10.0.0.80","service":"web","policy":"AVAILABLE","owner":"n1","owned":true,

@@ -41,7 +41,7 @@ final class AddressCheck {
     present = next;
     missing = new TreeSet<>(lost);
     // This covers an address that was lost before the speaker started.
-    ofPeers.stream().filter(subnet -> !hasFamily(present, subnet.first())).forEach(missing::add);
+    missing.addAll(ofPeers.stream().filter(subnet -> !hasFamily(present, subnet.first())).toList());
   }
 
   /** Returns the subnets in which the link has an address. */

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -52,7 +51,7 @@ public record Demotion(
     PrefixCover cover = new PrefixCover(PeerMessage.SUBNETS_MAX);
     SortedSet<ServiceIp> unanswerable = new TreeSet<>();
     SortedMap<String, SortedSet<Subnet>> addressless = new TreeMap<>();
-    Map<SortedSet<String>, List<ServiceLink>> byNames = new IdentityHashMap<>();
+    IdentityHashMap<SortedSet<String>, List<ServiceLink>> byNames = new IdentityHashMap<>();
     for (OwnerTable.Wanted want : wanted.values()) {
       ServiceIp ip = want.ip();
       List<ServiceLink> serving =

@@ -6,6 +6,7 @@ import dev.starling.speaker.core.ServicePlan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
@@ -21,7 +22,7 @@ final class LinkProblems {
    * of other hosts too, so one that is absent is no fault.
    */
   static List<Problem> absent(
-      String node, List<ServicePlan> services, SortedMap<String, LinkState> links) {
+      String node, List<ServicePlan> services, Map<String, LinkState> links) {
     for (ServicePlan service : services) {
       SortedSet<String> names = service.linksOf(node);
       if (!names.isEmpty()

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -59,7 +58,7 @@ final class Difference implements Supplier<Problem> {
   private List<String> differences() {
     List<String> lacking = new ArrayList<>();
     SortedMap<String, Set<String>> servicesBySetting = new TreeMap<>();
-    Map<Eligibility, LocalServices.Digests> known = new IdentityHashMap<>();
+    IdentityHashMap<Eligibility, LocalServices.Digests> known = new IdentityHashMap<>();
     for (OwnerTable.Wanted want : wanted.values()) {
       ServicePlan service = want.service();
       ServiceList.Range range = theirs.find(want.ip());
@@ -88,7 +87,7 @@ final class Difference implements Supplier<Problem> {
     }
     if (theirs.expectedDigest() != ours.expectedDigest()) {
       found.add(
-          "`peers` names other nodes (%d there and %d here, the host itself included)"
+          "`peers` names other nodes (%s there and %s here, the host itself included)"
               .formatted(theirs.expected(), ours.expected()));
     }
     return found;

@@ -13,7 +13,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -47,7 +46,7 @@ final class LocalServices {
   LocalServices(
       String node, SortedSet<String> expected, SortedMap<ServiceIp, OwnerTable.Wanted> wanted) {
     this.expected = expected;
-    Map<Eligibility, Digests> known = new IdentityHashMap<>();
+    IdentityHashMap<Eligibility, Digests> known = new IdentityHashMap<>();
     for (OwnerTable.Wanted want : wanted.values()) {
       ServicePlan service = want.service();
       Digests digests = known.computeIfAbsent(service.eligibility(), Digests::of);
