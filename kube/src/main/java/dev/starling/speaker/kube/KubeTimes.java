@@ -8,7 +8,7 @@ package dev.starling.speaker.kube;
  *     for 15 s
  * @param list for all of one page of a list. The server's own limit is 60 s by default
  * @param silence for anything on a watch. A server sends a bookmark each minute unless nothing at
- *     all changes in the cluster, so that after a longer silence the watch is begun anew. A dead
+ *     all changes in the cluster, so that after a longer silence the watch is restarted. A dead
  *     connection is found sooner, by pings
  * @param watchLength how long a watch is asked to last at least, and at most twice of it
  * @param retryFirst before the first retry; doubles with each

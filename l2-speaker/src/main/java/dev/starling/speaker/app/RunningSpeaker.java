@@ -128,7 +128,7 @@ final class RunningSpeaker {
   }
 
   private List<Supplier<List<Problem>>> problemSources() {
-    return List.of(deadline, membership::problems, () -> loop.diagnosis().problems());
+    return List.of(deadline, () -> loop.diagnosis().problems(), membership::problems);
   }
 
   /**

@@ -1,18 +1,24 @@
 package dev.starling.speaker.cli;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.config.SpeakerConfig;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -22,8 +28,10 @@ import java.util.stream.Stream;
  *
  * @param interfaces the names of this host's interfaces
  * @param addresses the addresses on them
+ * @param subnets the subnets of each interface
  */
-record HostWarnings(List<String> interfaces, List<InetAddress> addresses) {
+record HostWarnings(
+    List<String> interfaces, List<InetAddress> addresses, SortedMap<String, List<Subnet>> subnets) {
   private static final int MAX_LISTED = 8;
 
   /** Reads this host's network. */
@@ -32,8 +40,26 @@ record HostWarnings(List<String> interfaces, List<InetAddress> addresses) {
     try (Stream<Path> links = Files.list(Path.of("/sys/class/net"))) {
       return new HostWarnings(
           links.filter(Files::isDirectory).map(link -> "" + link.getFileName()).sorted().toList(),
-          NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).toList());
+          NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).toList(),
+          readSubnets());
     }
+  }
+
+  private static SortedMap<String, List<Subnet>> readSubnets() throws IOException {
+    SortedMap<String, List<Subnet>> subnets = new TreeMap<>();
+    for (NetworkInterface link : NetworkInterface.networkInterfaces().toList()) {
+      for (InterfaceAddress own : link.getInterfaceAddresses()) {
+        ServiceIp ip = new ServiceIp(own.getAddress());
+        int length = own.getNetworkPrefixLength();
+        // The service IPs themselves are on lo, or are host routes.
+        if (!link.isLoopback() && length >= 0 && length < (ip.isIpv6() ? 128 : 32)) {
+          subnets
+              .computeIfAbsent(link.getName(), _ -> new ArrayList<>())
+              .add(new Subnet(ip, length));
+        }
+      }
+    }
+    return subnets;
   }
 
   /** One line for each address or interface that the file names and this host lacks. */
@@ -54,9 +80,51 @@ record HostWarnings(List<String> interfaces, List<InetAddress> addresses) {
     for (String name : named(config)) {
       if (!interfaces.contains(name)) {
         warnings.add("interfaces: this host has no interface " + name + hint(name, interfaces));
+      } else if (name.equals("lo")) {
+        warnings.add("interfaces: lo cannot answer ARP; name the interface that faces the clients");
       }
     }
+    if (addresses.contains(bind)) {
+      config.services().forEach(service -> misplaced(service, config).ifPresent(warnings::add));
+      config.witness().stream()
+          .map(ServiceIp::new)
+          .filter(ip -> homesOf(ip).isEmpty())
+          .forEach(
+              ip ->
+                  warnings.add(
+                      "witness: " + ip + " is in no subnet of this host, so it may never answer"));
+    }
     return warnings;
+  }
+
+  /**
+   * An IP in no subnet may be routed here; one in the subnet of an unused interface is a mistake.
+   */
+  private Optional<String> misplaced(SpeakerConfig.Service service, SpeakerConfig config) {
+    Collection<String> used =
+        service.interfaces().isEmpty()
+            ? homesOf(new ServiceIp(config.bind()))
+            : service.interfaces();
+    if (service.nodes() == null || service.nodes().contains(config.node())) {
+      for (ServiceIp ip : service.ips()) {
+        List<String> homes = homesOf(ip);
+        if (!homes.isEmpty() && Collections.disjoint(homes, used)) {
+          return Optional.of(
+              "services: %s (%s) is in a subnet of %s, which the service does not use; add 'interfaces: [%s]'"
+                  .formatted(ip, service.name(), homes.getFirst(), homes.getFirst()));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private List<String> homesOf(ServiceIp ip) {
+    return subnets.keySet().stream()
+        .filter(
+            name ->
+                subnets.getOrDefault(name, List.of()).stream()
+                    .anyMatch(subnet -> subnet.contains(ip)))
+        .toList();
   }
 
   private static SortedSet<String> named(SpeakerConfig config) {

@@ -104,7 +104,18 @@ final class StatusTable {
             .collect(Collectors.joining(" "));
     return !unasked.isEmpty()
         ? "none on " + unasked + ": its carrier counts"
-        : status.flag("witnessed") ? "answers" : "does not answer";
+        : status.flag("witnessed") ? witnessed(status) : "does not answer";
+  }
+
+  private static String witnessed(JsonTree status) {
+    List<String> reached =
+        status.objects("links").stream()
+            .map(link -> link.text("reaches"))
+            .filter(word -> !word.isEmpty())
+            .toList();
+    return reached.isEmpty() || reached.contains("witness")
+        ? "answers"
+        : "does not answer, but a peer's host does, or the last peer has left in order";
   }
 
   /** An older key has no deadline to count down to: its end depends on the file and the peers. */

@@ -2,24 +2,53 @@ package dev.starling.speaker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class HostWarningsTest {
   private static final HostWarnings HOST =
       new HostWarnings(
           List.of("enp3s0", "lo"),
-          List.of(InetAddress.ofLiteral("10.0.0.11"), InetAddress.ofLiteral("127.0.0.1")));
+          List.of(InetAddress.ofLiteral("10.0.0.11"), InetAddress.ofLiteral("127.0.0.1")),
+          new TreeMap<>(Map.of("enp3s0", List.of(new Subnet(ServiceIp.of("10.0.0.0"), 28)))));
+
+  @Test
+  void anIpOrWitnessOnTheWrongNetworkIsNamed() {
+    var host =
+        new HostWarnings(
+            List.of("eth0", "eth1"),
+            HOST.addresses(),
+            new TreeMap<>(
+                Map.of(
+                    "eth0",
+                    List.of(new Subnet(ServiceIp.of("10.0.0.0"), 28)),
+                    "eth1",
+                    List.of(new Subnet(ServiceIp.of("10.0.0.64"), 26)))));
+
+    assertThat(host.about(config("10.0.0.11", "interfaces: eth1", "witness: 10.0.0.1"))).isEmpty();
+    assertThat(host.about(config("10.0.0.11", "policy: available", "witness: 10.0.3.1")))
+        .containsExactly(
+            "services: 10.0.0.80 (web) is in a subnet of eth1, which the service does not use; add 'interfaces: [eth1]'",
+            "witness: 10.0.3.1 is in no subnet of this host, so it may never answer");
+    assertThat(warnings("10.0.0.11", "interfaces: lo"))
+        .containsExactly(
+            "interfaces: lo cannot answer ARP; name the interface that faces the clients");
+  }
 
   @Test
   void aFileThatFitsHasNone() {
     assertThat(warnings("10.0.0.11", "interfaces: enp3s0")).isEmpty();
-    assertThat(warnings("127.0.0.5", "interfaces: lo")).isEmpty();
+    assertThat(warnings("127.0.0.5", "interfaces: enp3s0")).isEmpty();
   }
 
   @Test
@@ -51,6 +80,10 @@ class HostWarningsTest {
   }
 
   private static List<String> warnings(String bind, String service) {
+    return HOST.about(config(bind, service, ""));
+  }
+
+  private static SpeakerConfig config(String bind, String service, String more) {
     String yaml =
         """
         bind: %s
@@ -59,7 +92,7 @@ class HostWarningsTest {
         services: [{name: web, ips: [10.0.0.80], %s}]
         """
             .formatted(bind, service);
-    ConfigResult result = ConfigFile.parse(yaml, Surroundings.named("n1"));
-    return HOST.about(((ConfigResult.Good) result).config());
+    ConfigResult result = ConfigFile.parse(yaml + more, Surroundings.named("n1"));
+    return ((ConfigResult.Good) result).config();
   }
 }

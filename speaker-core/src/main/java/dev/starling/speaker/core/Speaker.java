@@ -374,7 +374,7 @@ public final class Speaker {
             memberTable.expectedMembers() == 2,
             memberTable.isAnyPeerDraining());
     isolation
-        .update(group, links.all(), linkChecks::reachesPeer, listening.at(nowNanos))
+        .update(group, links.all(), linkChecks::isProven, listening.at(nowNanos))
         .forEach(out::send);
     links.doubt(isolation.doubtedLinks());
   }
@@ -431,7 +431,7 @@ public final class Speaker {
             quorum,
             own.wanted().draining(),
             isolation.isHailing(),
-            isolation.reliesOnPeer());
+            isolation.lacksWitness() && !linkChecks.reachesWitness());
     for (Advertiser advertiser : advertisers) {
       advertiser.prepare(conditions, nowNanos);
     }

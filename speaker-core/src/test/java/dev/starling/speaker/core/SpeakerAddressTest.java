@@ -71,6 +71,26 @@ class SpeakerAddressTest {
   }
 
   @Test
+  void aPeersHostOnTheHeartbeatLinkSpeaksForEveryLinkOfASpeakerThatStartsAlone() {
+    ServiceIp peer = ServiceIp.of("192.0.2.2");
+    var alone = new Hand(0);
+    alone.step(new Event.PlanChanged(PLAN, Cast.linkPolicy("a"), true, true));
+    alone.step(
+        new Event.LinkAddressed(
+            "eth2", List.of(new LinkAddress(ServiceIp.of("192.0.2.1"), 24)), List.of()));
+    alone.step(new Event.LinkSeen(Cast.link("eth1", true, true)));
+    alone.step(new Event.LinkSeen(Cast.link("eth2", true, true)));
+    alone.step(new Event.LinksConfigured());
+    alone.step(new Event.ViewInstalled(Cast.view(1, "a")));
+    alone.runMillis(2_000);
+    assertThat(alone.status().state()).isEqualTo(SpeakerState.ISOLATED);
+
+    alone.step(new Event.ProbeAnswered("eth2", peer, Cast.MACS.first()));
+    alone.runMillis(100);
+    assertThat(alone.answers.get("eth1")).contains(FRONT);
+  }
+
+  @Test
   void aServiceWithoutAnyOfItsInterfacesIsReported() {
     step(
         new Event.LinkSeen(

@@ -325,7 +325,9 @@ final class Cluster {
   }
 
   private void askWitness(SimNode node) {
-    boolean answers = network.reachesRouter(node.index) || sabotage == Sabotage.NO_WITNESS;
+    boolean answers =
+        (network.reachesRouter(node.index) && !network.witnessIsMistyped)
+            || sabotage == Sabotage.NO_WITNESS;
     if (answers && random.nextDouble() >= loss) {
       timeline.in(
           MS + random.nextLong(delayMaxNanos + 1),

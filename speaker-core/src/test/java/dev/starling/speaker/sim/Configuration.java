@@ -55,7 +55,9 @@ final class Configuration {
             node.name,
             cluster.network.bindOf(node.index),
             new LinkPolicy.BindLink(),
-            List.of(),
+            cluster.network.witnessIsMistyped
+                ? List.of(InetAddress.ofLiteral("203.0.113.9"))
+                : List.of(),
             speakers,
             true);
     return new Event.PlanChanged(plan(node, drain), policy, false, cluster.fromFiles);

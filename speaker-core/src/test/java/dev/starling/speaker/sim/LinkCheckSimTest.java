@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links that keep their carrier and fail, judged by whether a client is served. */
 class LinkCheckSimTest {
-  private static final int COUNT = Histories.COUNT / 40;
+  private static final int COUNT = Math.max(20, Histories.COUNT / 100);
   private static final long MOVE_MILLIS = 1_000;
   private static final long ISLAND_MILLIS = 4_000;
   private static final long RETURN_MILLIS = 3_000;
@@ -76,6 +76,54 @@ class LinkCheckSimTest {
   }
 
   @Test
+  void theGatewayKeepsASurvivorServingWhoseWitnessIsMistyped() {
+    histories(
+        false,
+        world -> {
+          world.network.witnessIsMistyped = true;
+          world.start(false);
+          world.cluster.nodes.stream()
+              .skip(1)
+              .forEach(node -> world.cluster.faults.cut(node.index));
+          world.cluster.nodes.stream().skip(1).forEach(node -> world.cluster.kill(node.index));
+          world.run(2_500);
+          world.expectServedFor(4_000);
+        });
+  }
+
+  @Test
+  void aNodeThatStartsInAnotherSubnetGetsNoIp() {
+    histories(
+        true,
+        world -> {
+          world.start(world.random.nextBoolean());
+          int victim = world.anyOwner();
+          world.cluster.kill(victim);
+          world.run(1_500);
+          world.network.misnumber(victim);
+          world.cluster.start(victim);
+          world.expectServedFor(4_000);
+          assertThat(world.causes(victim)).containsExactly("address_lost");
+        });
+  }
+
+  @Test
+  void aSilentWitnessIsReportedAfterAWhile() {
+    histories(
+        false,
+        world -> {
+          world.start(false);
+          world.network.routerIsOn = false;
+          world.run(5_000);
+          assertThat(world.causes(0)).isEmpty();
+          world.run(2_500);
+          assertThat(world.causes(0)).containsExactly("witness_silent");
+          world.network.routerIsOn = true;
+          world.expectPeace();
+        });
+  }
+
+  @Test
   void noIpReturnsToAPortBeforeItForwards() {
     histories(
         true,
@@ -129,7 +177,9 @@ class LinkCheckSimTest {
               index ->
                   world.network.path(
                       index, !pairWithoutRouter || index == victim ? Path.DEAD : Path.WHOLE));
-          world.run(3_000);
+          world.run(1_500);
+          world.each(index -> assertThat(world.causes(index)).isEmpty());
+          world.run(2_000);
           world.each(index -> assertThat(world.causes(index)).containsExactly("link_silent"));
           world.each(index -> world.network.path(index, Path.WHOLE));
           world.expectPeace();

@@ -32,6 +32,9 @@ final class ServiceNetwork {
   boolean hasRouter = true;
   boolean routerIsOn = true;
 
+  /** Whether the settings name a witness that does not exist, in place of the router. */
+  boolean witnessIsMistyped;
+
   /** The probes sent so far, and those of them that were broadcasts. */
   int probes;
 
@@ -41,12 +44,14 @@ final class ServiceNetwork {
   private final SplittableRandom random;
   private final Path[] paths;
   private final boolean[] addressless;
+  private final boolean[] misnumbered;
 
   ServiceNetwork(Cluster cluster, int size, long seed) {
     this.cluster = cluster;
     random = new SplittableRandom(~seed);
     paths = new Path[size];
     addressless = new boolean[size];
+    misnumbered = new boolean[size];
     Arrays.fill(paths, Path.WHOLE);
   }
 
@@ -66,6 +71,12 @@ final class ServiceNetwork {
     cluster.timeline.in(
         random.nextLong(100_000_000L),
         () -> cluster.whenAwake(node, () -> cluster.step(node, addressed(index))));
+  }
+
+  /** A node starts with an address of another VLAN. */
+  void misnumber(int index) {
+    misnumbered[index] = true;
+    addressless[index] = true;
   }
 
   /** Whether a client is served if this node answers it. */
@@ -102,6 +113,10 @@ final class ServiceNetwork {
   }
 
   Event addressed(int index) {
+    if (misnumbered[index]) {
+      return new Event.LinkAddressed(
+          SimNode.LINK, List.of(new LinkAddress(ServiceIp.of("10.9.9.9"), 24)), List.of());
+    }
     var ipv6 = new LinkAddress(ServiceIp.of("2001:db8::f0" + index), 64);
     List<LinkAddress> own =
         addressless[index] ? List.of() : List.of(new LinkAddress(addressOf(index), 24), ipv6);

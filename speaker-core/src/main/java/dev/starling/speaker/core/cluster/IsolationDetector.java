@@ -37,7 +37,7 @@ public final class IsolationDetector {
   private boolean doubts;
   private final SortedSet<String> doubted = new TreeSet<>();
   private boolean leaveHeard;
-  private boolean reliesOnPeer;
+  private boolean lacksWitness;
 
   /** The links as they were when the last peer left in order, until a witness answers. */
   private final SortedMap<String, LinkState> provenByLeave = new TreeMap<>();
@@ -84,9 +84,9 @@ public final class IsolationDetector {
     return witness.answers();
   }
 
-  /** Whether only a peer's host speaks for a link, so a peer with a witness is the better owner. */
-  public boolean reliesOnPeer() {
-    return reliesOnPeer;
+  /** Whether the witness is silent and only another neighbour's reply lets this speaker claim. */
+  public boolean lacksWitness() {
+    return lacksWitness;
   }
 
   /** Returns the links on which this speaker must be silent, while it may claim on others. */
@@ -112,10 +112,10 @@ public final class IsolationDetector {
   /**
    * Judges the links, and returns the probes of the witnesses and the hello to missing members.
    *
-   * @param reachesPeer tests whether a peer's host answers on a link, which counts as a witness
+   * @param answered tests whether another neighbour's reply proves a link, such as a peer's host
    */
   public List<Effect> update(
-      GroupState group, Collection<LinkState> links, Predicate<String> reachesPeer, long nowNanos) {
+      GroupState group, Collection<LinkState> links, Predicate<String> answered, long nowNanos) {
     if (Instants.hasCome(suspicionUntilNanos, nowNanos)) {
       suspicionUntilNanos = NEVER;
     }
@@ -130,18 +130,17 @@ public final class IsolationDetector {
     if (witness.isFresh(nowNanos)) {
       provenByLeave.clear();
     }
-    Predicate<LinkState> proven = link -> reachesPeer.test(link.name()) || isProvenByLeave(link);
+    Predicate<LinkState> proven = link -> answered.test(link.name()) || isProvenByLeave(link);
     for (String link : witness.update(needed, links, proven, nowNanos)) {
       effects.add(new Effect.AskWitness(link));
     }
     doubts = group.alone() && witness.verdict() == WitnessMonitor.Verdict.UNWITNESSED;
-    reliesOnPeer =
+    lacksWitness =
         group.alone()
             && witness.isSilent(nowNanos)
             && links.stream()
                 .anyMatch(
-                    link ->
-                        link.witness() && reachesPeer.test(link.name()) && !isProvenByLeave(link));
+                    link -> link.witness() && answered.test(link.name()) && !isProvenByLeave(link));
     doubted.clear();
     if (doubts) {
       links.stream()

@@ -40,8 +40,9 @@ final class AddressCheck {
     }
     present = next;
     missing = new TreeSet<>(lost);
-    // This covers an address that was lost before the speaker started.
-    missing.addAll(ofPeers.stream().filter(subnet -> !hasFamily(present, subnet.first())).toList());
+    // This covers an address that was lost before the speaker started, or is from another VLAN.
+    missing.addAll(ofPeers);
+    missing.removeAll(present);
   }
 
   /** Returns the subnets in which the link has an address. */
@@ -52,6 +53,13 @@ final class AddressCheck {
   /** Returns the subnets in which the link should have an address and has none. */
   SortedSet<Subnet> missing() {
     return missing;
+  }
+
+  /** Returns the missing subnets that contain {@code ip}, or else the lost ones. */
+  Collection<Subnet> missingFor(ServiceIp ip) {
+    return contains(missing, ip)
+        ? missing.stream().filter(subnet -> subnet.contains(ip)).toList()
+        : lost;
   }
 
   /** Whether the link has or should have an address in a subnet of {@code ip}. */

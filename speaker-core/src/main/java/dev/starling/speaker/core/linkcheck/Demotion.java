@@ -65,7 +65,11 @@ public record Demotion(
       boolean mute = used.stream().allMatch(link -> lacksAddress(link, ip, links));
       if (mute) {
         unanswerable.add(ip);
-        used.forEach(link -> addressless.put(link.name, link.addressing.missing()));
+        used.forEach(
+            link ->
+                addressless
+                    .computeIfAbsent(link.name, _ -> new TreeSet<>())
+                    .addAll(link.addressing.missingFor(ip)));
       }
       cover.add(
           ip,

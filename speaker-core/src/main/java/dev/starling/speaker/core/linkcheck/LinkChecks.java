@@ -85,7 +85,7 @@ public final class LinkChecks {
       case Event.LinkSeen(LinkState state) -> seen(state);
       case Event.ProbeAnswered(String name, ServiceIp target, MacAddress mac) -> {
         ServiceLink link = links.get(name);
-        return link != null && link.path.answered(target, mac);
+        return link != null && link.path.answered(target, mac) && !link.witnessIsFallback();
       }
       default -> {}
     }
@@ -105,7 +105,7 @@ public final class LinkChecks {
   public void update(Group group, long nowNanos, StepEffects out) {
     boolean changed = refresh();
     if (group.alone() && !alone) {
-      checked.forEach(link -> link.path.verifyPeers());
+      checked.forEach(link -> link.path.verify());
     }
     alone = group.alone();
     Set<String> nowSilent = new HashSet<>();
@@ -120,7 +120,7 @@ public final class LinkChecks {
       }
       // A peer that is switched off is no fault of a link that has no other neighbour.
       boolean isSilent =
-          path.hasFallenSilent() && (!path.witnesses().isEmpty() || link.hasPeerReports());
+          path.isSilent(nowNanos) && (!path.witnesses().isEmpty() || link.hasPeerReports());
       nowEvidence.put(
           link.name, new LinkEvidence(path.reach(), path.isDead(), isSilent, path.witnesses()));
       nowReports.add(link.report());
@@ -197,10 +197,20 @@ public final class LinkChecks {
     return checked.stream().anyMatch(link -> link.path.isUnproven());
   }
 
-  /** Whether this speaker is alone, and a peer's host has answered on the link since. */
-  public boolean reachesPeer(String name) {
-    ServiceLink link = links.get(name);
-    return alone && link != null && link.path.peerAnswers();
+  /**
+   * Whether this speaker is alone, and a reply since then shows that the link is not the cause. A
+   * reply on the link of the heartbeats counts for every link, as that of a witness does.
+   */
+  public boolean isProven(String name) {
+    return alone
+        && checked.stream()
+            .anyMatch(
+                link -> (link.isBound() || link.name.equals(name)) && link.hasOtherEvidence());
+  }
+
+  /** Whether a witness or a gateway answers on any link. */
+  public boolean reachesWitness() {
+    return checked.stream().anyMatch(link -> link.path.reach() == Reach.WITNESS);
   }
 
   /** Returns this node's reports, as a field of its description. */

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param reach what answers on the link
  * @param dead whether this node is demoted because the link does not reach its segment
- * @param silent whether its neighbours have stopped answering, and no peer has better evidence
+ * @param silent whether its best neighbours are silent, and no peer has better evidence
  * @param witnesses the addresses of its witnesses
  */
 public record LinkEvidence(Reach reach, boolean dead, boolean silent, List<ServiceIp> witnesses) {}

@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Puts the failed link checks into words. */
 final class LinkProblems {
@@ -48,43 +50,45 @@ final class LinkProblems {
                 lost.add("%s has no address in %s".formatted(link, join(subnets, " or "))));
     List<String> dead = new ArrayList<>();
     List<String> silent = new ArrayList<>();
+    List<String> unwitnessed = new ArrayList<>();
     evidence.forEach(
         (link, of) -> {
-          if (of.dead() || of.silent()) {
+          if (of.silent() && of.reach() == Reach.PEER) {
+            unwitnessed.add(join(of.witnesses(), " and ") + " on " + link);
+          } else if (of.dead() || of.silent()) {
             (of.dead() ? dead : silent).add(describe(link, of));
           }
         });
-    List<Problem> problems = new ArrayList<>();
-    if (!lost.isEmpty()) {
-      problems.add(
-          new Problem(
-              "address_lost",
-              "",
-              "The interface "
-                  + join(lost, "; ")
-                  + ", so the host cannot reply to clients there."
-                  + DEMOTED,
-              "Restore the address (check the DHCP client and the network configuration), or restart the speaker if you removed it on purpose."));
-    }
-    if (!dead.isEmpty()) {
-      problems.add(
-          new Problem(
-              "link_dead",
-              "",
-              "The interface " + join(dead, "; ") + "." + DEMOTED,
-              "Check the switch port: its VLAN, its uplink, and whether spanning tree still blocks it. The IPs return when the link answers."));
-    }
-    if (!silent.isEmpty()) {
-      problems.add(
-          new Problem(
-              "link_silent",
-              "",
-              "The interface "
-                  + join(silent, "; ")
-                  + ". No other node reaches more there, so no IP has moved.",
-              "Check the switch and the router of that network. If it has no gateway, name a neighbour as `witness`, so that the nodes can tell whose link is dead."));
-    }
-    return problems;
+    return Stream.of(
+            problem(
+                "address_lost",
+                "The interface %s, so the host cannot reply to clients there." + DEMOTED,
+                lost,
+                "Give the interface an address in that subnet (check DHCP and the VLAN). If the address has moved to a bridge or macvlan, name that interface in `interfaces`."),
+            problem(
+                "link_dead",
+                "The interface %s." + DEMOTED,
+                dead,
+                "Check the switch port: its VLAN, its uplink, and whether spanning tree still blocks it. The IPs return when the link answers."),
+            problem(
+                "link_silent",
+                "The interface %s. No other node reaches more there, so no IP has moved.",
+                silent,
+                "Check the switch and the router of that network. If it has no gateway, name a neighbour as `witness`, so that the nodes can tell whose link is dead."),
+            problem(
+                "witness_silent",
+                "The witness %s does not answer. If this node also loses its peers, it may stop serving.",
+                unwitnessed,
+                "Check that host, or name a neighbour that is always on as `witness`."))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<Problem> problem(
+      String cause, String message, List<String> subjects, String remedy) {
+    return subjects.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Problem(cause, "", message.replace("%s", join(subjects, "; ")), remedy));
   }
 
   private static String describe(String link, LinkEvidence of) {

@@ -32,6 +32,12 @@ final class PathCheck {
   /** How long only the witness must be silent. A busy router drops ARP requests first. */
   static final long WITNESS_PATIENCE_NANOS = 2_000_000_000L;
 
+  /** How long a link must be silent before that is reported: its peers may yet prove it dead. */
+  static final long SILENT_REPORT_NANOS = 2_000_000_000L;
+
+  /** The same if only its witness is silent. */
+  static final long WITNESS_REPORT_NANOS = 5_000_000_000L;
+
   /** Each member adds this to the interval, so that a witness gets 40 probes a second at most. */
   private static final long PER_MEMBER_NANOS = 25_000_000L;
 
@@ -48,7 +54,9 @@ final class PathCheck {
   private boolean everAnswered;
   private boolean peersFaltered;
   private boolean peerAnsweredLately;
+  private boolean witnessAnsweredLately;
   private Reach challengedAt = Reach.NONE;
+  private long challengeNanos;
   private long challenge;
   private long counter;
   private final Proof peerProof = new Proof();
@@ -87,22 +95,33 @@ final class PathCheck {
     return state == State.DEAD;
   }
 
-  /** Whether the link stays in service although its neighbours, which used to answer, do not. */
-  boolean hasFallenSilent() {
-    return state == State.IN_SERVICE && everAnswered && challenge > 0 && reach() == Reach.NONE;
+  /** Whether the link has stayed in service for a while although its best neighbours are silent. */
+  boolean isSilent(long nowNanos) {
+    long patience = reach() == Reach.NONE ? SILENT_REPORT_NANOS : WITNESS_REPORT_NANOS;
+    return state == State.IN_SERVICE
+        && challenge > 0
+        && nowNanos - challengeNanos >= patience
+        && (everAnswered || witnesses.hasTargets());
   }
 
   List<ServiceIp> witnesses() {
     return witnesses.targets();
   }
 
-  /** Whether a peer's host answers, and has done so since {@link #verifyPeers}. */
+  /** Whether a peer's host answers, and has done so since {@link #verify}. */
   boolean peerAnswers() {
     return peerAnsweredLately && peers.answers();
   }
 
-  /** Discards the peers' earlier replies for {@link #peerAnswers}, and probes them at once. */
-  void verifyPeers() {
+  /** Whether a witness answers, and has done so since {@link #verify}. */
+  boolean witnessAnswers() {
+    return witnessAnsweredLately && witnesses.answers();
+  }
+
+  /** Probes at once. Earlier replies do not count for a speaker that has just lost its peers. */
+  void verify() {
+    witnessAnsweredLately = false;
+    witnesses.hurry();
     peerAnsweredLately = false;
     peers.hurry();
   }
@@ -123,6 +142,7 @@ final class PathCheck {
       return false;
     }
     everAnswered = true;
+    witnessAnsweredLately = true;
     witnessProof.given = witnessProof.asked;
     return true;
   }
@@ -167,7 +187,8 @@ final class PathCheck {
       witnesses.hurry();
     }
     peersFaltered = peers.isFaltering();
-    boolean detects = !(heartbeats || peers.answers()) || verdictNanos != NEVER;
+    boolean detects =
+        !(heartbeats || peers.answers()) || verdictNanos != NEVER || segment.members() == 1;
     long shared = PER_MEMBER_NANOS * segment.members();
     witnesses.update(
         detects ? Math.max(INTERVAL_NANOS, shared) : Math.max(SLOW_NANOS, 2 * shared),
@@ -207,6 +228,7 @@ final class PathCheck {
     if (challenge == 0 && fallsShort() && hasVerdicts()) {
       challenge = ++counter;
       challengedAt = reach;
+      challengeNanos = nowNanos;
     }
     if (challenge == 0 || !segment.refutes(reach, challenge)) {
       verdictNanos = NEVER;

@@ -32,6 +32,8 @@ final class ServiceLink {
   private List<ServiceIp> speakers = List.of();
 
   private boolean named;
+  private boolean bound;
+  private boolean witnessIsFallback;
   private boolean checked;
   private boolean usable;
   private boolean general;
@@ -54,6 +56,21 @@ final class ServiceLink {
   /** Whether the link is up and is one of {@code names}. */
   boolean serves(SortedSet<String> names) {
     return usable && (names.contains(name) || (general && names.contains(ServicePlan.ANY_LINK)));
+  }
+
+  /** Whether the link has the address that the speakers use among themselves. */
+  boolean isBound() {
+    return bound;
+  }
+
+  /** Whether the link is checked against its gateway, while the settings name other witnesses. */
+  boolean witnessIsFallback() {
+    return witnessIsFallback;
+  }
+
+  /** Whether a neighbour answers that is not among the witnesses of a speaker that is alone. */
+  boolean hasOtherEvidence() {
+    return path.peerAnswers() || (witnessIsFallback && path.witnessAnswers());
   }
 
   boolean hasPeerReports() {
@@ -93,7 +110,11 @@ final class ServiceLink {
               .toList();
     }
     ServiceIp bind = new ServiceIp(policy.bind());
-    boolean bound = addresses.stream().anyMatch(each -> each.ip().equals(bind));
+    witnessIsFallback =
+        !policy.witnesses().isEmpty()
+            && configured.witnesses().stream()
+                .noneMatch(ip -> policy.witnesses().contains(ip.address()));
+    bound = addresses.stream().anyMatch(each -> each.ip().equals(bind));
     speakers =
         !bound
             ? List.of()
