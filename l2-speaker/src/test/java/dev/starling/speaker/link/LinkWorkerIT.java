@@ -31,7 +31,7 @@ class LinkWorkerIT {
                 if (queue.poll(0) instanceof EventQueue.Happened(Event event, _)) {
                   events.add(event);
                 }
-                return events.size() == 2 && worker.lastTickNanos() != started;
+                return events.size() == 3 && worker.lastTickNanos() != started;
               });
 
       assertThat(events.getFirst()).isEqualTo(new Event.LinksConfigured());
