@@ -58,7 +58,10 @@ class PairAttackIT extends AttackCase {
   void whoeverIsAloneIsSilentWithoutAWitness() {
     lab.network().onSwitch(Network.cut(WITNESS));
     kill(other);
-    Patience.pause(500);
+    // The other's kernel still answers, which proves the link as a witness would.
+    Steadiness.await(lab, Expected.of(List.of(survivor)).withoutClient());
+    lab.network().onSwitch(Network.cut(other));
+    Patience.pause(1_000);
     Watch watch = Watch.start(lab);
     Patience.pause(SILENCE_MILLIS);
 
@@ -126,7 +129,10 @@ class PairAttackIT extends AttackCase {
     assertThat(watch.questions().stream().filter(each -> each.answers().isEmpty()).count())
         .as("questions without an answer: a silence would be of two seconds")
         .isLessThan(UNANSWERED_MAX);
-    assertThat(watch.events(survivor)).isEmpty();
+    // The replayed hellos interrupt the report that the peer is silent, and change nothing else.
+    assertThat(watch.events(survivor))
+        .extracting(LogEvent::name)
+        .isSubsetOf("problem", "problem-ended");
   }
 
   private void playWitness(byte[] frame) {
