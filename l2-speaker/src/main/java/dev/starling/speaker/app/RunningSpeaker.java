@@ -7,6 +7,7 @@ import dev.starling.membership.Problem;
 import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Speaker;
@@ -90,11 +91,12 @@ final class RunningSpeaker {
 
   /** Joins the group and opens the links, in the background. */
   private RunningSpeaker(
-      SpeakerConfig config,
+      ExtendedConfig extended,
       Keyring keys,
       Identity identity,
       FatalErrorHandler fatalErrors,
       Runnable restart) {
+    SpeakerConfig config = extended.base();
     this.fatalErrors = fatalErrors;
     queue = new EventQueue(System::nanoTime, fatalErrors);
     membership = membership(config, keys, new MembershipEvents(queue));
@@ -106,7 +108,7 @@ final class RunningSpeaker {
             membership::expect,
             queue::post,
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
-    plans = PlanSource.of(config, targets, restart, fatalErrors);
+    plans = PlanSource.of(extended, targets, restart, fatalErrors);
     plans.start();
     groups = new MulticastGroups(fatalErrors);
     var host =
@@ -149,7 +151,8 @@ final class RunningSpeaker {
     }
     KeyStretching stretching = new KeyStretching(config.cluster());
     RunningSpeaker speaker =
-        new RunningSpeaker(config, stretching.ring(first.keys()), identity, fatalErrors, restart);
+        new RunningSpeaker(
+            source.inForce(), stretching.ring(first.keys()), identity, fatalErrors, restart);
     if (config.realtime()) {
       speaker.realTime = RealTime.begin();
     }

@@ -15,9 +15,14 @@ public final class ConfigFile {
    *
    * @param keyFile as the file spells it; null if the file names none that is usable
    * @param kubernetes whether the file has that section, so that its key file is a Secret
+   * @param config all settings; null if the file has faults
    */
   @ApiStatus.Internal
-  public record Reading(ConfigResult result, @Nullable String keyFile, boolean kubernetes) {}
+  public record Reading(
+      ConfigResult result,
+      @Nullable String keyFile,
+      boolean kubernetes,
+      @Nullable ExtendedConfig config) {}
 
   /**
    * The settings of a file, or all of its faults.
@@ -72,6 +77,6 @@ public final class ConfigFile {
   }
 
   private static Reading bad(List<Fault> faults) {
-    return new Reading(new ConfigResult.Bad(faults), null, false);
+    return new Reading(new ConfigResult.Bad(faults), null, false, null);
   }
 }

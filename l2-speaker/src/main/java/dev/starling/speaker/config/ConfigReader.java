@@ -5,6 +5,7 @@ import dev.starling.speaker.config.SpeakerConfig.Detection;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.core.placement.Preference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the whole file: its single settings here, its lists through their own readers. */
@@ -35,15 +37,16 @@ final class ConfigReader {
   ConfigFile.Reading read(YamlNode root) {
     Section file = new Section(root, "", "", faults);
     if (!file.readable()) {
-      return new ConfigFile.Reading(bad(), null, false);
+      return new ConfigFile.Reading(bad(), null, false, null);
     }
     String keyFile = text(file, Settings.KEY_FILE);
     boolean byFile = file.section(Settings.KUBERNETES) == null;
-    ConfigResult result = settings(file, keyFile, byFile);
-    return new ConfigFile.Reading(result, keyFile.isEmpty() ? null : keyFile, !byFile);
+    ExtendedConfig config = settings(file, keyFile, byFile);
+    ConfigResult result = config == null ? bad() : new ConfigResult.Good(config.base());
+    return new ConfigFile.Reading(result, keyFile.isEmpty() ? null : keyFile, !byFile, config);
   }
 
-  private ConfigResult settings(Section file, String keyFile, boolean byFile) {
+  private @Nullable ExtendedConfig settings(Section file, String keyFile, boolean byFile) {
     String node = node(file);
     InetAddress bind = bind(file, node);
     int port = integer(file, Settings.PORT);
@@ -53,8 +56,10 @@ final class ConfigReader {
     PeersReader peersReader = new PeersReader(faults, new PeersReader.Self(node, bind, port));
     List<Peer> peers = byFile ? peersReader.read(file, oneNodeCluster) : List.of();
     Map<InetAddress, String> hosts = byFile ? hosts(bind, peers) : Map.of();
-    List<Service> services =
-        byFile ? new ServicesReader(faults, peersReader.knownNodes(), hosts).read(file) : List.of();
+    SortedSet<String> nodes = byFile ? peersReader.knownNodes() : null;
+    ServicesReader servicesReader = new ServicesReader(faults, nodes, hosts);
+    List<Service> services = byFile ? servicesReader.read(file) : List.of();
+    Preference defaults = new PreferenceReader(faults, nodes).defaults(file);
     List<InetAddress> witness = witness(file, hosts, services);
     boolean drain = flag(file, Settings.DRAIN);
     Section detecting = subsection(file, "detection");
@@ -66,9 +71,9 @@ final class ConfigReader {
     boolean realtime = flag(file, Settings.REALTIME);
     InetSocketAddress http = http(subsection(file, "http"));
     if (faults.count() > 0 || bind == null) {
-      return bad();
+      return null;
     }
-    return new ConfigResult.Good(
+    return new ExtendedConfig(
         new SpeakerConfig(
             node,
             bind,
@@ -84,7 +89,9 @@ final class ConfigReader {
             detection,
             settle,
             realtime,
-            http));
+            http),
+        defaults,
+        servicesReader.options());
   }
 
   private ConfigResult bad() {

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ final class ServicesReader {
   private final Map<String, Integer> lineByName = new HashMap<>();
   private final Map<ServiceIp, Integer> lineByIp = new HashMap<>();
   private final SortedSet<String> linkNames = new TreeSet<>();
+  private final SortedMap<String, ServiceOptions> options = new TreeMap<>();
   private int ipCount;
 
   /**
@@ -66,7 +69,21 @@ final class ServicesReader {
     List<ServiceIp> ips = ips(section);
     SortedSet<String> interfaces = interfaces(section);
     SortedSet<String> nodes = nodes(section);
+    options.put(name == null ? "" : name, options(section, nodes));
     return new Service(name == null ? "" : name, ips, interfaces, nodes, policy(section));
+  }
+
+  /** Returns the options of the services that were read, by name. */
+  SortedMap<String, ServiceOptions> options() {
+    return options;
+  }
+
+  private ServiceOptions options(Section section, @Nullable SortedSet<String> nodes) {
+    Setting setting = PlacementSettings.SERVICE_TOGETHER;
+    YamlNode together = section.value(setting);
+    return new ServiceOptions(
+        together != null && Boolean.TRUE.equals(values.flag(together, section.pathOf(setting))),
+        new PreferenceReader(faults, knownNodes).ofService(section, nodes));
   }
 
   private @Nullable String name(Section section) {

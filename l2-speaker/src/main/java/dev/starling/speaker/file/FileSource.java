@@ -6,6 +6,7 @@ import dev.starling.speaker.cli.ConfigText;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Encodings;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.SpeakerConfig;
@@ -14,7 +15,9 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +32,13 @@ public final class FileSource {
   private final InstantSource clock;
   private final WatchedFile configFile;
   private ConfigFile.Reading reading =
-      new ConfigFile.Reading(new ConfigResult.Bad(List.of()), null, false);
+      new ConfigFile.Reading(new ConfigResult.Bad(List.of()), null, false, null);
   private @Nullable String unreadable;
   private @Nullable WatchedFile keyFile;
   private KeyFile latestKeys = new KeyFile(List.of(), List.of());
   private @Nullable String keyUnreadable;
   private @Nullable SpeakerConfig config;
+  private @Nullable ExtendedConfig extended;
   private List<KeyText> keys = List.of();
   private List<String> faults = List.of();
 
@@ -89,6 +93,12 @@ public final class FileSource {
     this.host = host;
     this.clock = clock;
     configFile = new WatchedFile(file, Settings.MAX_FILE_BYTES, clock);
+  }
+
+  /** Returns all settings of the last {@link Outcome.Applied}. */
+  @Internal
+  public ExtendedConfig inForce() {
+    return Objects.requireNonNull(extended, "no settings are in force");
   }
 
   /** What the settings file is called. */
@@ -185,10 +195,11 @@ public final class FileSource {
     if (!(reading.result() instanceof ConfigResult.Good(SpeakerConfig latest))) {
       throw new IllegalStateException("a bad configuration has faults");
     }
-    if (latest.equals(config) && latestKeys.keys().equals(keys)) {
+    if (Objects.equals(reading.config(), extended) && latestKeys.keys().equals(keys)) {
       return told ? new Outcome.Unchanged() : new Outcome.Restored();
     }
     config = latest;
+    extended = reading.config();
     keys = latestKeys.keys();
     return new Outcome.Applied(latest, keys);
   }

@@ -121,6 +121,7 @@ public final class EventQueue {
     return switch (event) {
       case Event.Configured _ -> "Configured";
       case Event.PlanChanged _ -> "PlanChanged";
+      case Event.HealthChanged _ -> "HealthChanged";
       case Event.LinksConfigured _ -> "LinksConfigured";
       case Event.AddressesReserved _ -> "AddressesReserved";
       case Event.ViewInstalled _ -> "ViewInstalled";

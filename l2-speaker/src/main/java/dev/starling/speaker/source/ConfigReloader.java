@@ -5,7 +5,7 @@ import dev.starling.membership.KeyStretching;
 import dev.starling.membership.KeyText;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.kube.writes.KeyRotation;
@@ -34,7 +34,7 @@ public final class ConfigReloader implements AutoCloseable {
   private final Targets targets;
   private final InstantSource clock;
   private final GuardedExecutor thread;
-  private SpeakerConfig config;
+  private ExtendedConfig config;
   private List<KeyText> fileKeys;
   private List<KeyText> keys;
 
@@ -59,7 +59,7 @@ public final class ConfigReloader implements AutoCloseable {
    */
   public record Targets(
       Membership membership,
-      Consumer<SpeakerConfig> configure,
+      Consumer<ExtendedConfig> configure,
       Runnable refused,
       Runnable stretched,
       Consumer<Throwable> broken) {}
@@ -79,7 +79,7 @@ public final class ConfigReloader implements AutoCloseable {
     this.stretching = stretching;
     this.targets = targets;
     this.clock = clock;
-    config = first.config();
+    config = source.inForce();
     fileKeys = first.keys();
     keys = fileKeys;
     status = new ConfigStatus(source.name(), clock.instant(), List.of());
@@ -200,8 +200,8 @@ public final class ConfigReloader implements AutoCloseable {
 
   private void apply(FileSource.Outcome.Applied applied) {
     applyKeyFile(applied.keys());
-    if (!applied.config().equals(config)) {
-      config = applied.config();
+    if (!source.inForce().equals(config)) {
+      config = source.inForce();
       targets.configure.accept(config);
     }
     status = new ConfigStatus(source.name(), clock.instant(), List.of());

@@ -1,24 +1,32 @@
 package dev.starling.speaker.source;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.Peer;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.ServiceOptions;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.placement.ServiceRule;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Takes the peers and the services from the settings file. */
 public final class FilePlanSource implements PlanSource {
-  private final SpeakerConfig first;
+  private final ExtendedConfig first;
   private final Targets targets;
 
-  FilePlanSource(SpeakerConfig first, Targets targets) {
+  FilePlanSource(ExtendedConfig first, Targets targets) {
     this.first = first;
     this.targets = targets;
   }
@@ -31,8 +39,8 @@ public final class FilePlanSource implements PlanSource {
   }
 
   @Override
-  public void reconfigure(SpeakerConfig changed) {
-    targets.expect().accept(peers(changed));
+  public void reconfigure(ExtendedConfig changed) {
+    targets.expect().accept(peers(changed.base()));
     targets.plans().accept(plan(changed));
   }
 
@@ -45,7 +53,8 @@ public final class FilePlanSource implements PlanSource {
    * Returns the plan of a file. The plan is equal on all nodes with the same services, whatever
    * their interfaces with the bind address are called.
    */
-  public static Event.PlanChanged plan(SpeakerConfig config) {
+  public static Event.PlanChanged plan(ExtendedConfig extended) {
+    SpeakerConfig config = extended.base();
     SortedSet<String> expected = new TreeSet<>();
     expected.add(config.node());
     Set<InetAddress> speakers = new HashSet<>();
@@ -63,7 +72,22 @@ public final class FilePlanSource implements PlanSource {
             speakers,
             /* reservesHostAddresses= */ false);
     var plan = new Plan(expected, services, config.drain() ? "drain: true" : "");
-    return new Event.PlanChanged(plan, policy, /* asked= */ true, /* fromFile= */ true);
+    return new Event.PlanChanged(
+        plan, policy, /* asked= */ true, /* fromFile= */ true, placement(extended));
+  }
+
+  private static PlacementRules placement(ExtendedConfig config) {
+    SortedMap<String, ServiceRule> rules = new TreeMap<>();
+    for (SpeakerConfig.Service service : config.base().services()) {
+      ServiceOptions options = config.of(service);
+      // The first IP leads, so that an IP which is appended later moves nothing.
+      ServiceIp leader = options.together() ? service.ips().getFirst() : null;
+      var rule = new ServiceRule(options.preference(), leader, ServiceHealth.HEALTHY);
+      if (!rule.equals(ServiceRule.NONE)) {
+        rules.put(service.name(), rule);
+      }
+    }
+    return new PlacementRules(config.defaults(), rules);
   }
 
   private static ServicePlan service(SpeakerConfig.Service service) {

@@ -1,5 +1,6 @@
 package dev.starling.speaker.source;
 
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Note;
@@ -39,8 +40,8 @@ public final class KubernetesPlanSource implements PlanSource {
   private volatile @Nullable ClusterConnection connection;
 
   KubernetesPlanSource(
-      SpeakerConfig first, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
-    this.first = first;
+      ExtendedConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
+    first = config.base();
     this.fatalErrors = fatalErrors;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
     var host = new HostInterfaces();
@@ -92,8 +93,8 @@ public final class KubernetesPlanSource implements PlanSource {
   }
 
   @Override
-  public void reconfigure(SpeakerConfig changed) {
-    planner.configure(changed);
+  public void reconfigure(ExtendedConfig changed) {
+    planner.configure(changed.base());
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.starling.speaker.source;
 
 import dev.starling.membership.Peer;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
@@ -32,8 +32,8 @@ public interface PlanSource extends AutoCloseable {
    * @param restart ends the process, so that its supervisor starts a new one
    */
   static PlanSource of(
-      SpeakerConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
-    return config.kubernetes() == null
+      ExtendedConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
+    return config.base().kubernetes() == null
         ? new FilePlanSource(config, targets)
         : new KubernetesPlanSource(config, targets, restart, fatalErrors);
   }
@@ -50,7 +50,7 @@ public interface PlanSource extends AutoCloseable {
   default void watch(Consumer<String> key, BooleanSupplier keyConverged) {}
 
   /** Applies a changed settings file. */
-  void reconfigure(SpeakerConfig changed);
+  void reconfigure(ExtendedConfig changed);
 
   /** Receives the owners after each change, on the loop's thread. It must not block. */
   default void ownersChanged(Owners owners) {}

@@ -2,6 +2,7 @@ package dev.starling.speaker.loop;
 
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.Effect;
@@ -9,6 +10,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.source.FilePlanSource;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 
@@ -40,7 +42,7 @@ public final class Configs {
 
   /** Returns what the core asks of the links for a settings file. */
   public static Effect.ConfigureLinks links(String text) {
-    Event.PlanChanged change = FilePlanSource.plan(of(text));
+    Event.PlanChanged change = FilePlanSource.plan(extended(text));
     return new Effect.ConfigureLinks(change.plan(), change.linkPolicy());
   }
 
@@ -49,5 +51,11 @@ public final class Configs {
     var anyLink = new LinkPolicy.AllExcept(List.of(excluded));
     InetAddress bind = InetAddress.ofLiteral("192.0.2.1");
     return new LinkPolicy("n1", bind, anyLink, List.of(), Set.of(), true);
+  }
+
+  /** All settings of a good file. */
+  public static ExtendedConfig extended(String text) {
+    return ConfigFile.read(text.getBytes(StandardCharsets.UTF_8), Surroundings.named("host"))
+        .config();
   }
 }

@@ -248,7 +248,7 @@ class LoopTest {
   private InMemoryLink joinTwo() throws InterruptedException {
     membership.start(peer -> {});
     String two = Configs.THREE.replace("  - {name: n3, address: 192.0.2.3}\n", "");
-    Event.PlanChanged change = FilePlanSource.plan(Configs.of(two));
+    Event.PlanChanged change = FilePlanSource.plan(Configs.extended(two));
     queue.post(
         routes.isEmpty()
             ? change

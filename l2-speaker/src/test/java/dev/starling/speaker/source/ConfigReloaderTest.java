@@ -49,7 +49,7 @@ class ConfigReloaderTest {
     var first = (FileSource.Outcome.Applied) source.poll(true);
     var targets =
         new ConfigReloader.Targets(
-            membership, configured::add, () -> refused++, () -> {}, broken::add);
+            membership, all -> configured.add(all.base()), () -> refused++, () -> {}, broken::add);
     reloader = new ConfigReloader(source, first, new KeyStretching("c"), targets, clock);
   }
 

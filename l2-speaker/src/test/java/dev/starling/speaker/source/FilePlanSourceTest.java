@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.Eligibility;
 import dev.starling.membership.Peer;
-import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.loop.Configs;
@@ -19,7 +18,7 @@ class FilePlanSourceTest {
   private final List<Object> calls = new ArrayList<>();
   private final PlanSource source =
       PlanSource.of(
-          Configs.of(Configs.THREE),
+          Configs.extended(Configs.THREE),
           new PlanSource.Targets(calls::add, calls::add, () -> calls.add("join")),
           () -> calls.add("restart"),
           calls::add);
@@ -28,7 +27,7 @@ class FilePlanSourceTest {
   void theStartJoinsAndPostsThePlan() {
     source.start();
 
-    Event.PlanChanged change = FilePlanSource.plan(Configs.of(Configs.THREE));
+    Event.PlanChanged change = FilePlanSource.plan(Configs.extended(Configs.THREE));
     assertThat(calls).containsExactly("join", change);
     assertThat(change.plan().expected()).containsExactly("n1", "n2", "n3");
     assertThat(change.linkPolicy().reservesHostAddresses()).isFalse();
@@ -39,8 +38,7 @@ class FilePlanSourceTest {
 
   @Test
   void aChangedFileUpdatesThePeersAndThenThePlan() {
-    SpeakerConfig two =
-        Configs.of(Configs.THREE.replace("  - {name: n3, address: 192.0.2.3}\n", ""));
+    var two = Configs.extended(Configs.THREE.replace("  - {name: n3, address: 192.0.2.3}\n", ""));
 
     source.reconfigure(two);
 
@@ -65,6 +63,6 @@ class FilePlanSourceTest {
   }
 
   private static ServicePlan firstService(String text) {
-    return FilePlanSource.plan(Configs.of(text)).plan().services().getFirst();
+    return FilePlanSource.plan(Configs.extended(text)).plan().services().getFirst();
   }
 }

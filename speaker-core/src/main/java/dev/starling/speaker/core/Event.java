@@ -5,6 +5,8 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.ServiceHealth;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -35,13 +37,26 @@ public sealed interface Event {
    *     those of its peers
    */
   @Internal
-  record PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked, boolean fromFile)
+  record PlanChanged(
+      Plan plan, LinkPolicy linkPolicy, boolean asked, boolean fromFile, PlacementRules placement)
       implements Event {
+    /** A plan without placement settings. */
+    public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked, boolean fromFile) {
+      this(plan, linkPolicy, asked, fromFile, PlacementRules.NONE);
+    }
+
     /** A plan from a source that all nodes share. */
     public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) {
       this(plan, linkPolicy, asked, false);
     }
   }
+
+  /**
+   * The result of a service's health checks on this node; posted after the plan, for the first
+   * result and for each change. It holds across later plans while the service has checks.
+   */
+  @Internal
+  record HealthChanged(String service, ServiceHealth health) implements Event {}
 
   /** The links are configured for the last {@link Effect.ConfigureLinks}. */
   @Internal

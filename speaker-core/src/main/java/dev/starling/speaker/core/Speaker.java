@@ -225,6 +225,7 @@ public final class Speaker {
       case Event.DrainRequested _ -> drainState.leave();
       case Event.ForeignClaim _,
           Event.LinksConfigured _,
+          Event.HealthChanged _,
           Event.AddressesReserved _,
           Event.LinkAddressed _,
           Event.ProbeAnswered _,

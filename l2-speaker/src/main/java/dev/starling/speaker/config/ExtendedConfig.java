@@ -1,0 +1,29 @@
+package dev.starling.speaker.config;
+
+import dev.starling.speaker.core.placement.Preference;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * All settings of a file. {@link SpeakerConfig} is a released record and takes no new component, so
+ * later settings stand beside it.
+ *
+ * @param defaults the settings {@code prefer} and {@code failback} at the top of the file
+ * @param services the options of each service of {@code base}, by its name
+ */
+@Internal
+public record ExtendedConfig(
+    SpeakerConfig base, Preference defaults, SortedMap<String, ServiceOptions> services) {
+  /** Copies the map. */
+  public ExtendedConfig {
+    services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
+  }
+
+  /** Returns the options of a service of {@link #base}. */
+  public ServiceOptions of(SpeakerConfig.Service service) {
+    return Objects.requireNonNull(services.get(service.name()), service.name());
+  }
+}

@@ -1,0 +1,12 @@
+package dev.starling.speaker.config;
+
+import dev.starling.speaker.core.placement.Preference;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * The settings of a service beyond {@link SpeakerConfig.Service}.
+ *
+ * @param together whether all of its IPs have one owner
+ */
+@Internal
+public record ServiceOptions(boolean together, Preference preference) {}
