@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.placement.Preference;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
@@ -9,4 +10,4 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param together whether all of its IPs have one owner
  */
 @Internal
-public record ServiceOptions(boolean together, Preference preference) {}
+public record ServiceOptions(boolean together, Preference preference, AddressMode address) {}

@@ -3,6 +3,7 @@ package dev.starling.speaker.config;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.core.address.AddressMode;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,7 +84,28 @@ final class ServicesReader {
     YamlNode together = section.value(setting);
     return new ServiceOptions(
         together != null && Boolean.TRUE.equals(values.flag(together, section.pathOf(setting))),
-        new PreferenceReader(faults, knownNodes).ofService(section, nodes));
+        new PreferenceReader(faults, knownNodes).ofService(section, nodes),
+        address(section));
+  }
+
+  private AddressMode address(Section section) {
+    YamlNode node = section.value(Settings.SERVICE_ADDRESS);
+    String path = section.pathOf(Settings.SERVICE_ADDRESS);
+    String wanted = Settings.SERVICE_ADDRESS.kind().words();
+    String word = node == null ? null : values.word(node, path, wanted);
+    if (node == null || word == null) {
+      return AddressMode.NONE;
+    }
+    for (AddressMode mode : AddressMode.values()) {
+      if (mode.word().equalsIgnoreCase(word)) {
+        return mode;
+      }
+    }
+    // A peer's "address" is an IP, so users will write one here too.
+    boolean isIp = word.matches("[0-9a-fA-F]*[.:][0-9a-fA-F.:/]*");
+    String remedy = "give " + wanted + (isIp ? "; the service's IPs belong under ips" : "");
+    faults.add(node, path, node.what() + " is unknown", remedy);
+    return AddressMode.NONE;
   }
 
   private @Nullable String name(Section section) {

@@ -41,6 +41,8 @@ public record Setting(
     FLAG("true or false"),
     /** One of a few words. */
     CHOICE("available or unique"),
+    /** One of the words of the setting {@code address}. */
+    ADDRESS_MODE("none, owner or healthy"),
     /** A list of names. */
     NAMES("list of names"),
     /** A list of addresses. */
@@ -77,7 +79,7 @@ public record Setting(
       case DURATION -> Durations.text(min) + " to " + Durations.text(max);
       case NAME, TEXT -> "at most " + max + " bytes";
       case NAMES, ADDRESSES, SECTIONS -> min + " to " + max + " elements";
-      case ADDRESS, FLAG, CHOICE -> "";
+      case ADDRESS, FLAG, CHOICE, ADDRESS_MODE -> "";
     };
   }
 }

@@ -111,6 +111,11 @@ public final class Settings {
               "In a split, `available` lets each side serve its own clients; `unique` keeps every"
                   + " side without a majority of all speakers silent, and wants as many"
                   + " `detection.observers` as there are peers.");
+  static final Setting SERVICE_ADDRESS =
+      optional("services[].address", Kind.ADDRESS_MODE, "none", 0, 0, true)
+          .saying(
+              "Where the speaker keeps the IPs on `lo`: nowhere, on the `owner`, or also on every"
+                  + " node that is `healthy`. The last two need CAP_NET_ADMIN.");
   static final Setting WITNESS =
       new Setting(
           "witness",
@@ -181,6 +186,7 @@ public final class Settings {
                   SERVICE_INTERFACES,
                   SERVICE_NODES,
                   SERVICE_POLICY,
+                  SERVICE_ADDRESS,
                   PlacementSettings.SERVICE_TOGETHER,
                   PlacementSettings.SERVICE_PREFER,
                   PlacementSettings.SERVICE_FAILBACK,

@@ -1,0 +1,10 @@
+/**
+ * Decides which service IPs this node keeps on its loopback interface, and when (decision 41).
+ * Pure.
+ */
+@Internal
+@NullMarked
+package dev.starling.speaker.core.address;
+
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.NullMarked;
