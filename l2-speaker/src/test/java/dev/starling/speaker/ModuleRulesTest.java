@@ -154,6 +154,7 @@ final class ModuleRulesTest {
       pure(
           "dev.starling.speaker.kube.plan",
           "dev.starling.speaker.kube.plan",
+          "java.util.regex",
           "dev.starling.speaker.kube.model..",
           "dev.starling.speaker.kube.writes..",
           "dev.starling.speaker.core..",

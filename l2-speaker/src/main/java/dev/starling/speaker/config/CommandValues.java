@@ -2,11 +2,12 @@ package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.YamlNode.Scalar;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Reads values of the command line by the rules of the settings file. */
+/** Reads values of the command line, and of annotations, by the rules of the settings file. */
 @ApiStatus.Internal
 public final class CommandValues {
   private CommandValues() {}
@@ -25,6 +26,15 @@ public final class CommandValues {
     ServiceIp ip = new Addresses(faults).any(scalar(text), "");
     report(faults, refusal);
     return ip;
+  }
+
+  /** A value of {@code failback}; or null, after {@code refusal} has got the problem. */
+  public static @Nullable Duration failback(String text, Consumer<String> refusal) {
+    Faults faults = new Faults();
+    Duration failback =
+        new PreferenceReader(faults, null).failback(scalar(text), "", PlacementSettings.FAILBACK);
+    report(faults, refusal);
+    return failback;
   }
 
   private static Scalar scalar(String text) {

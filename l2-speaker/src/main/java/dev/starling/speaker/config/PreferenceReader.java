@@ -66,10 +66,10 @@ final class PreferenceReader {
 
   private @Nullable Duration failback(Section section, Setting setting) {
     YamlNode node = section.value(setting);
-    if (node == null) {
-      return null;
-    }
-    String path = section.pathOf(setting);
+    return node == null ? null : failback(node, section.pathOf(setting), setting);
+  }
+
+  @Nullable Duration failback(YamlNode node, String path, Setting setting) {
     String wanted = "a duration such as 30s, 0s for at once, or never";
     String word = values.word(node, path, wanted);
     if (word == null) {

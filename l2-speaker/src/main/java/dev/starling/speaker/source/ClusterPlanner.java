@@ -2,11 +2,15 @@ package dev.starling.speaker.source;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Peer;
+import dev.starling.speaker.config.CommandValues;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.kube.model.NodeRules;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.OwnPool;
@@ -17,6 +21,7 @@ import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.plan.Absence;
 import dev.starling.speaker.kube.plan.CheckedSnapshot;
 import dev.starling.speaker.kube.plan.OwnershipRecord;
+import dev.starling.speaker.kube.plan.PlacementPlanner;
 import dev.starling.speaker.kube.plan.Planned;
 import dev.starling.speaker.kube.plan.Planner;
 import dev.starling.speaker.kube.plan.Self;
@@ -36,6 +41,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +67,7 @@ final class ClusterPlanner {
   private final Executor thread;
   private final AtomicReference<@Nullable Snapshot> arrived = new AtomicReference<>();
   private SpeakerConfig config;
+  private Preference defaults;
   private @Nullable Snapshot snapshot;
   private @Nullable Planned last;
   private Event.@Nullable PlanChanged posted;
@@ -91,13 +98,14 @@ final class ClusterPlanner {
    * @param clock in nanoseconds
    */
   ClusterPlanner(
-      SpeakerConfig config,
+      ExtendedConfig config,
       PlanSource.Targets targets,
       Consumer<List<dev.starling.speaker.kube.model.Peer>> located,
       Records records,
       Executor thread,
       LongSupplier clock) {
-    this.config = config;
+    this.config = config.base();
+    defaults = config.defaults();
     this.targets = targets;
     this.located = located;
     this.records = records;
@@ -106,10 +114,11 @@ final class ClusterPlanner {
   }
 
   /** A changed file. */
-  void configure(SpeakerConfig next) {
+  void configure(ExtendedConfig next) {
     thread.execute(
         () -> {
-          config = next;
+          config = next.base();
+          defaults = next.defaults();
           plan();
         });
   }
@@ -211,11 +220,14 @@ final class ClusterPlanner {
                 config.detection().observers(),
                 new ServiceIp(config.bind()).isIpv6()));
     logPoolSource(known, kubernetes);
-    unplanned = next.unplanned();
+    PlacementPlanner.Result placement =
+        PlacementPlanner.plan(known, next, defaults, CommandValues::failback);
+    unplanned =
+        Stream.concat(next.unplanned().stream(), placement.faults().stream()).sorted().toList();
     log.update(unplanned);
     reportAbsence(next.absence(), resolved.peers().size());
     if (begun || next.absence() == null) {
-      apply(last == null ? next : next.after(last), kubernetes);
+      apply(last == null ? next : next.after(last), placement.rules(), kubernetes);
     }
   }
 
@@ -242,7 +254,7 @@ final class ClusterPlanner {
     }
   }
 
-  private void apply(Planned next, KubernetesConfig kubernetes) {
+  private void apply(Planned next, PlacementRules placement, KubernetesConfig kubernetes) {
     Planned before = last;
     last = next;
     boolean peersChanged = before == null || !before.peers().equals(next.peers());
@@ -257,7 +269,9 @@ final class ClusterPlanner {
             config.witness(),
             addresses(next),
             /* reservesHostAddresses= */ true);
-    var change = new Event.PlanChanged(next.plan(), policy, /* asked= */ false);
+    var change =
+        new Event.PlanChanged(
+            next.plan(), policy, /* asked= */ false, /* fromFile= */ false, placement);
     if (!change.equals(posted)) {
       posted = change;
       targets.plans().accept(change);

@@ -50,7 +50,7 @@ public final class KubernetesPlanSource implements PlanSource {
             first.node(), first.bind(), ip -> host.withAddress(ip) != null, restart);
     planner =
         new ClusterPlanner(
-            first, targets, addressWatch::check, new Recorder(), planning, System::nanoTime);
+            config, targets, addressWatch::check, new Recorder(), planning, System::nanoTime);
   }
 
   /** Whether the settings or the Pod's environment name an API server. */
@@ -94,7 +94,7 @@ public final class KubernetesPlanSource implements PlanSource {
 
   @Override
   public void reconfigure(ExtendedConfig changed) {
-    planner.configure(changed.base());
+    planner.configure(changed);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.starling.speaker.source;
 
+import dev.starling.speaker.kube.plan.PlacementPlanner;
 import dev.starling.speaker.kube.plan.Unplanned;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,8 @@ final class UnplannedLog {
   private void log(Level level, Unplanned each) {
     if (lines < LINES_MAX) {
       lines++;
-      voice.log(level, "not announced: " + each);
+      String topic = PlacementPlanner.isPlacementFault(each) ? "placement: " : "not announced: ";
+      voice.log(level, topic + each);
     } else if (untold++ == 0) {
       voice.log(Level.INFO, "not announced: more, see the status");
     }

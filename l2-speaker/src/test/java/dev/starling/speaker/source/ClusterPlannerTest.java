@@ -1,12 +1,13 @@
 package dev.starling.speaker.source;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Peer;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.Event;
@@ -14,6 +15,7 @@ import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeNode;
 import dev.starling.speaker.kube.model.KubeService;
@@ -27,9 +29,11 @@ import dev.starling.speaker.kube.writes.OwnedService;
 import dev.starling.speaker.kube.writes.Owner;
 import dev.starling.speaker.kube.writes.Ownership;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -37,6 +41,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterPlannerTest {
@@ -273,10 +278,47 @@ class ClusterPlannerTest {
   @ParameterizedTest
   @ValueSource(strings = {"ignoreExcludeLabel", "notReady", "outOfService", "cordoned"})
   void eachSettingOfNodesIsTheRuleOfItsName(String name) {
-    SpeakerConfig config = config(POOLS + "  loadBalancerClass: a.b/c\n  " + name + ": true\n");
+    SpeakerConfig config =
+        config(POOLS + "  loadBalancerClass: a.b/c\n  " + name + ": true\n").base();
     assertThat(ClusterPlanner.rules(Objects.requireNonNull(config.kubernetes())).toString())
         .contains(name + "=true", "loadBalancerClass=a.b/c")
         .containsOnlyOnce("=true");
+  }
+
+  @Test
+  void changedDefaultsReachTheCoreWithTheSamePlan() {
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.configure(config(POOLS + "prefer: [n2]\nfailback: 1m\n"));
+
+    assertThat(changes).hasSize(2);
+    assertThat(changes.getLast().plan()).isEqualTo(changes.getFirst().plan());
+    assertThat(changes.getLast().placement().defaults())
+        .isEqualTo(new Preference(List.of("n2"), Duration.ofMinutes(1)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30s, PT30S", "'1m30s ', PT90S", "0, PT0S", "2 minutes, PT2M", "Never, P36500D"})
+  void theFailbackAnnotationTakesTheValuesOfTheSetting(String value, Duration meant) {
+    planner.accept(annotated("starling.dev/failback", value));
+
+    assertThat(changes.getLast().placement().services().values())
+        .extracting(rule -> rule.preference().failback())
+        .containsExactly(meant);
+    assertThat(planner.unplanned()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "30", "false", "-1s", "31d", "1M", "{{ delay }}", "1s\n2s"})
+  void aBadFailbackAnnotationIsReportedAndTheServiceKeepsItsIp(String value) {
+    planner.accept(annotated("starling.dev/failback", value));
+
+    assertThat(changes.getLast().plan().services()).hasSize(1);
+    assertThat(changes.getLast().placement().services()).isEmpty();
+    assertThat(planner.unplanned())
+        .singleElement()
+        .asString()
+        .startsWith("SERVICE default/web: FAILBACK (starling.dev/failback is ignored: ")
+        .doesNotContain("\n");
   }
 
   private static Snapshot ownPodAt(String address) {
@@ -286,11 +328,32 @@ class ClusterPlannerTest {
     return new Snapshot(rest.services(), rest.endpoints(), rest.nodes(), pods, null);
   }
 
-  private static SpeakerConfig config(String yaml) {
-    return switch (ConfigFile.parse(yaml, new Surroundings("n1", "192.0.2.1", null))) {
-      case ConfigResult.Good(SpeakerConfig config) -> config;
-      case ConfigResult.Bad bad -> throw new AssertionError(bad.toString());
-    };
+  private static ExtendedConfig config(String yaml) {
+    ConfigFile.Reading reading =
+        ConfigFile.read(yaml.getBytes(UTF_8), new Surroundings("n1", "192.0.2.1", null));
+    return Objects.requireNonNull(reading.config(), reading.result().toString());
+  }
+
+  private static Snapshot annotated(String annotation, String value) {
+    Snapshot plain = snapshot("192.0.2.130", "n1", "n2");
+    KubeService web = plain.services().firstEntry().getValue();
+    var changed =
+        new KubeService(
+            web.name(),
+            web.uid(),
+            "",
+            web.type(),
+            null,
+            null,
+            web.labels(),
+            new TreeMap<>(Map.of(annotation, value)),
+            web.ingress());
+    return new Snapshot(
+        Snapshot.byName(List.of(changed), KubeService::name),
+        plain.endpoints(),
+        plain.nodes(),
+        plain.speakers(),
+        null);
   }
 
   private static Snapshot snapshot(String ip, String... nodes) {

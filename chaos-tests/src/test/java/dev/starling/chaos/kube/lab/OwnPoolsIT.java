@@ -55,6 +55,22 @@ class OwnPoolsIT extends SpeakersCase {
     awaitOwnerAmong(without(owner));
   }
 
+  @Test
+  void annotationsSelectTheOwnerAndHoldBackTheFailback() {
+    undo.add(() -> cluster.annotate("service", "web", "starling.dev/prefer-"));
+    undo.add(() -> cluster.annotate("service", "web", "starling.dev/failback-"));
+    cluster.annotate("service", "web", "starling.dev/failback=soon");
+    cluster.annotate("service", "web", "starling.dev/prefer=" + heir + "," + owner);
+    awaitOwnerAmong(List.of(heir));
+    assertThat(lab.files().log(owner))
+        .content()
+        .contains("placement: SERVICE default/web: FAILBACK");
+
+    cluster.annotate("service", "web", "starling.dev/failback=never");
+    restart(List.of(heir), Posix.SIGKILL);
+    awaitOwnerAmong(List.of(owner));
+  }
+
   /** The namespace comes before all others in a list. */
   @Test
   void aTenantWithDeepAndLargeObjectsKeepsNoSpeakerFromTheIpsOfOthers() {

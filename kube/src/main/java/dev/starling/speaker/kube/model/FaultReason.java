@@ -41,5 +41,15 @@ public enum FaultReason {
   /** The name is empty or longer than the API allows; the object is left out. */
   NAME,
   /** There are more of these than {@link Limits} allows; this one and all after it are left out. */
-  TOO_MANY
+  TOO_MANY,
+  /** The annotation {@code prefer} is no list of node names; it is ignored. */
+  PREFER,
+  /** A preferred node is no Node of the cluster; the rest of the list applies. */
+  PREFER_NODE,
+  /** The annotation {@code failback} is neither a duration nor {@code never}; it is ignored. */
+  FAILBACK,
+  /**
+   * An older Service shares an IP and has another {@code prefer} or {@code failback}, which wins.
+   */
+  PLACEMENT_CONFLICT
 }

@@ -3,6 +3,7 @@ package dev.starling.speaker.kube.model;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,8 @@ public record KubeService(
    * The oldest first; by the uid where one second had several. An older Service keeps what a newer
    * one asks for as well.
    */
-  static final Comparator<KubeService> BY_AGE =
+  @Internal
+  public static final Comparator<KubeService> BY_AGE =
       Comparator.comparing(KubeService::created)
           .thenComparing(KubeService::uid)
           .thenComparing(KubeService::name);

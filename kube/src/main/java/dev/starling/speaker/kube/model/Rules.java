@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The speaker's own settings for Kubernetes, the same on every speaker or they elect differently.
@@ -23,6 +24,12 @@ public record Rules(
   public static final Rules DEFAULTS =
       new Rules("", NodeRules.DEFAULTS, "starling.dev/policy", List.of());
 
+  /** The annotation of a Service with its preferred nodes. */
+  @Internal public static final String PREFER_ANNOTATION = "starling.dev/prefer";
+
+  /** The annotation of a Service with its failback delay. */
+  @Internal public static final String FAILBACK_ANNOTATION = "starling.dev/failback";
+
   /** Copies the list. */
   public Rules {
     pools = List.copyOf(pools);
@@ -32,6 +39,8 @@ public record Rules(
   public SortedSet<String> annotations() {
     SortedSet<String> names = new TreeSet<>(SharedIps.KEYS);
     names.add(policyAnnotation);
+    names.add(PREFER_ANNOTATION);
+    names.add(FAILBACK_ANNOTATION);
     if (nodes.drainAnnotation() != null) {
       names.add(nodes.drainAnnotation());
     }
