@@ -34,7 +34,7 @@ final class ModuleRulesTest {
     "dev.starling.membership.detect",
     "dev.starling.membership.diagnose",
     "dev.starling.membership.seal",
-    "dev.starling.speaker.config",
+    "dev.starling.speaker.config..",
     "dev.starling.speaker.core..",
     "dev.starling.speaker.kube.inputs",
     "dev.starling.speaker.kube.model..",
@@ -117,8 +117,8 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_CONFIGURATION_USES_ONLY_THE_LANGUAGE_AND_YAML =
       pure(
-          "dev.starling.speaker.config",
-          "dev.starling.speaker.config",
+          "dev.starling.speaker.config..",
+          "dev.starling.speaker.config..",
           "dev.starling.election",
           "java.net",
           "java.nio",
@@ -328,7 +328,8 @@ final class ModuleRulesTest {
 
   private static final class PackageFamilies implements SliceAssignment {
     private static final Pattern PART =
-        Pattern.compile("(?<=speaker\\.core|kube\\.model|kube\\.writes|membership\\.jgroups)\\..*");
+        Pattern.compile(
+            "(?<=speaker\\.config|speaker\\.core|kube\\.model|kube\\.writes|membership\\.jgroups)\\..*");
 
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {

@@ -1,7 +1,9 @@
 package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.YamlNode.Scalar;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.YamlNode;
+import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,7 +1,8 @@
 package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.YamlNode.Scalar;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.ApiStatus;

@@ -1,5 +1,9 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.Mistakes;
+import dev.starling.speaker.config.yaml.YamlNode;
+import dev.starling.speaker.config.yaml.YamlTree;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;

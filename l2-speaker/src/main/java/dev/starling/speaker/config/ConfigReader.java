@@ -5,6 +5,8 @@ import dev.starling.speaker.config.SpeakerConfig.Detection;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.placement.Preference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -8,7 +8,7 @@ import org.jetbrains.annotations.ApiStatus;
 @ApiStatus.Internal
 public final class Encodings {
   /** U+FFFD, which stands in the text for bytes that are not valid in the encoding. */
-  static final char REPLACEMENT = 0xfffd;
+  public static final char REPLACEMENT = 0xfffd;
 
   private static final char BYTE_ORDER_MARK = 0xfeff;
 

@@ -3,6 +3,8 @@ package dev.starling.speaker.config;
 import dev.starling.speaker.config.KubernetesConfig.NodeStates;
 import dev.starling.speaker.config.KubernetesConfig.Pool;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.YamlNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,6 +2,8 @@ package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.YamlNode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.placement.Preference;
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -1,17 +1,22 @@
 package dev.starling.speaker.config;
 
-import dev.starling.speaker.config.Mistakes.Cause;
-import dev.starling.speaker.config.YamlNode.Entries;
-import dev.starling.speaker.config.YamlNode.Entry;
-import dev.starling.speaker.config.YamlNode.Scalar;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.Mistakes;
+import dev.starling.speaker.config.yaml.Mistakes.Cause;
+import dev.starling.speaker.config.yaml.YamlNode;
+import dev.starling.speaker.config.yaml.YamlNode.Entries;
+import dev.starling.speaker.config.yaml.YamlNode.Entry;
+import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of one section of the file, with those that are unknown or repeated told as faults. */
-final class Section {
+@Internal
+public final class Section {
   private static final List<String> SECTIONS = List.of("detection", "http", Settings.KUBERNETES);
 
   private final YamlNode node;
@@ -25,7 +30,7 @@ final class Section {
    * @param prefix what the table's keys of this section start with, such as {@code peers[].}
    * @param path where it stands, such as {@code peers[2].}; both are empty for the whole file
    */
-  Section(YamlNode node, String prefix, String path, Faults faults) {
+  public Section(YamlNode node, String prefix, String path, Faults faults) {
     this.node = node;
     this.path = path;
     this.faults = faults;
@@ -98,22 +103,22 @@ final class Section {
   }
 
   /** The node of the section. */
-  YamlNode node() {
+  public YamlNode node() {
     return node;
   }
 
   /** Whether it has keys at all; if not, that has been told. */
-  boolean readable() {
+  public boolean readable() {
     return node instanceof Entries;
   }
 
   /** Where the value of a setting stands. */
-  String pathOf(Setting setting) {
+  public String pathOf(Setting setting) {
     return path + setting.name();
   }
 
   /** The value of a setting, or null; a missing one that is required is told. */
-  @Nullable YamlNode value(Setting setting) {
+  public @Nullable YamlNode value(Setting setting) {
     YamlNode value = values.get(setting.name());
     if (value == null && setting.required() && readable()) {
       String form = setting.kind().words();

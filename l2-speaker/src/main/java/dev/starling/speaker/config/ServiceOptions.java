@@ -1,7 +1,10 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.placement.Preference;
+import java.util.List;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
@@ -10,4 +13,9 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param together whether all of its IPs have one owner
  */
 @Internal
-public record ServiceOptions(boolean together, Preference preference, AddressMode address) {}
+public record ServiceOptions(
+    boolean together,
+    Preference preference,
+    AddressMode address,
+    List<Check> checks,
+    Hooks hooks) {}

@@ -3,6 +3,10 @@ package dev.starling.speaker.config;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.health.ChecksReader;
+import dev.starling.speaker.config.health.CommandReader;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.address.AddressMode;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -31,6 +35,7 @@ final class ServicesReader {
   private final Map<ServiceIp, Integer> lineByIp = new HashMap<>();
   private final SortedSet<String> linkNames = new TreeSet<>();
   private final SortedMap<String, ServiceOptions> options = new TreeMap<>();
+  private final ChecksReader checks;
   private int ipCount;
 
   /**
@@ -46,6 +51,7 @@ final class ServicesReader {
     this.values = new Values(faults);
     this.addresses = new Addresses(faults);
     this.knownNodes = knownNodes;
+    this.checks = new ChecksReader(faults);
   }
 
   /** The services; what is wrong with them is told. */
@@ -85,7 +91,9 @@ final class ServicesReader {
     return new ServiceOptions(
         together != null && Boolean.TRUE.equals(values.flag(together, section.pathOf(setting))),
         new PreferenceReader(faults, knownNodes).ofService(section, nodes),
-        address(section));
+        address(section),
+        checks.read(section),
+        new CommandReader(faults).hooks(section));
   }
 
   private AddressMode address(Section section) {

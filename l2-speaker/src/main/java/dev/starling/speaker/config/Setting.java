@@ -43,6 +43,12 @@ public record Setting(
     CHOICE("available or unique"),
     /** One of the words of the setting {@code address}. */
     ADDRESS_MODE("none, owner or healthy"),
+    /** What a failed health check does to its node. */
+    FAILURE_ACTION("demote or exclude"),
+    /** A program and its arguments. */
+    ARGUMENTS("list of arguments"),
+    /** HTTP status codes, or ranges of them. */
+    STATUS_CODES("list of status codes"),
     /** A list of names. */
     NAMES("list of names"),
     /** A list of addresses. */
@@ -78,8 +84,8 @@ public record Setting(
       case INTEGER -> min + " to " + max;
       case DURATION -> Durations.text(min) + " to " + Durations.text(max);
       case NAME, TEXT -> "at most " + max + " bytes";
-      case NAMES, ADDRESSES, SECTIONS -> min + " to " + max + " elements";
-      case ADDRESS, FLAG, CHOICE, ADDRESS_MODE -> "";
+      case NAMES, ADDRESSES, SECTIONS, ARGUMENTS, STATUS_CODES -> min + " to " + max + " elements";
+      case ADDRESS, FLAG, CHOICE, FAILURE_ACTION, ADDRESS_MODE -> "";
     };
   }
 }

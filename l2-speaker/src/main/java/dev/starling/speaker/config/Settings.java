@@ -1,6 +1,7 @@
 package dev.starling.speaker.config;
 
 import dev.starling.speaker.config.Setting.Kind;
+import dev.starling.speaker.config.health.HealthSettings;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -168,7 +169,7 @@ public final class Settings {
 
   /** Every setting, in the order of the page's table. */
   public static final List<Setting> ALL =
-      Stream.concat(
+      Stream.of(
               Stream.of(
                   NODE,
                   BIND,
@@ -189,7 +190,9 @@ public final class Settings {
                   SERVICE_ADDRESS,
                   PlacementSettings.SERVICE_TOGETHER,
                   PlacementSettings.SERVICE_PREFER,
-                  PlacementSettings.SERVICE_FAILBACK,
+                  PlacementSettings.SERVICE_FAILBACK),
+              HealthSettings.ALL.stream(),
+              Stream.of(
                   PlacementSettings.PREFER,
                   PlacementSettings.FAILBACK,
                   WITNESS,
@@ -202,6 +205,7 @@ public final class Settings {
                   HTTP_ADDRESS,
                   HTTP_PORT),
               KubernetesSettings.ALL.stream())
+          .flatMap(settings -> settings)
           .toList();
 
   /**

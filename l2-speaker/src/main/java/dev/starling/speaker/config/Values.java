@@ -1,10 +1,13 @@
 package dev.starling.speaker.config;
 
-import dev.starling.speaker.config.Mistakes.Cause;
 import dev.starling.speaker.config.Setting.Kind;
-import dev.starling.speaker.config.YamlNode.Entries;
-import dev.starling.speaker.config.YamlNode.Items;
-import dev.starling.speaker.config.YamlNode.Scalar;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.Mistakes;
+import dev.starling.speaker.config.yaml.Mistakes.Cause;
+import dev.starling.speaker.config.yaml.YamlNode;
+import dev.starling.speaker.config.yaml.YamlNode.Entries;
+import dev.starling.speaker.config.yaml.YamlNode.Items;
+import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -13,10 +16,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single values and lists. What returns null, or no element, has noted a fault. */
-final class Values {
+@Internal
+public final class Values {
   private static final int MAX_LINK_NAME = 15;
   private static final Set<String> TRUE = Set.of("true", "yes", "on", "y", "1");
   private static final Set<String> FALSE = Set.of("false", "no", "off", "n", "0");
@@ -30,12 +35,12 @@ final class Values {
 
   private final Faults faults;
 
-  Values(Faults faults) {
+  public Values(Faults faults) {
     this.faults = faults;
   }
 
   /** A name that other nodes compare with theirs. */
-  @Nullable String name(YamlNode node, String path, long maxBytes) {
+  public @Nullable String name(YamlNode node, String path, long maxBytes) {
     String text = checked(node, word(node, path, "a name"), path, "a name", maxBytes);
     if (text != null && text.codePoints().anyMatch(Values::breaksAName)) {
       int unseen = text.codePoints().filter(Values::breaksAName).findFirst().orElseThrow();
@@ -50,7 +55,7 @@ final class Values {
   }
 
   /** A name that only people read, so it may have spaces and any quotes. */
-  @Nullable String label(YamlNode node, String path, long maxBytes) {
+  public @Nullable String label(YamlNode node, String path, long maxBytes) {
     String given = expanded(node, path, "a name");
     String text = checked(node, given == null ? null : given.strip(), path, "a name", maxBytes);
     if (text != null && text.codePoints().anyMatch(c -> Faults.unseen(c) && !isJoiner(c))) {
@@ -76,7 +81,7 @@ final class Values {
   }
 
   /** Any text without control characters. */
-  @Nullable String text(YamlNode node, String path, String wanted, long maxBytes) {
+  public @Nullable String text(YamlNode node, String path, String wanted, long maxBytes) {
     String text = checked(node, unquoted(node, path, wanted), path, wanted, maxBytes);
     return text != null && text.startsWith("~/") ? refuse(node, path, Mistakes.TILDE) : text;
   }
@@ -108,7 +113,7 @@ final class Values {
     return null;
   }
 
-  @Nullable Integer integer(YamlNode node, String path, Setting setting) {
+  public @Nullable Integer integer(YamlNode node, String path, Setting setting) {
     String wanted = "a number from " + setting.limits();
     String text = word(node, path, wanted);
     if (text == null) {
@@ -138,7 +143,7 @@ final class Values {
         : Long.parseLong(form.group(3), 8);
   }
 
-  @Nullable Duration duration(YamlNode node, String path, Setting setting) {
+  public @Nullable Duration duration(YamlNode node, String path, Setting setting) {
     String wanted =
         setting.limits() + ", such as " + Objects.requireNonNullElse(setting.defaultText(), "24h");
     String text = word(node, path, wanted);
@@ -169,7 +174,7 @@ final class Values {
     return text.matches("[0-9.]+ *M") ? " may mean minutes or months" : " is no duration";
   }
 
-  @Nullable Boolean flag(YamlNode node, String path) {
+  public @Nullable Boolean flag(YamlNode node, String path) {
     String text = word(node, path, "true or false");
     if (text == null) {
       return null;
@@ -182,7 +187,7 @@ final class Values {
     return null;
   }
 
-  @Nullable String choice(YamlNode node, String path, List<String> words) {
+  public @Nullable String choice(YamlNode node, String path, List<String> words) {
     String wanted = String.join(" or ", words);
     String text = word(node, path, wanted);
     if (text == null) {
@@ -197,7 +202,7 @@ final class Values {
   }
 
   /** A value in which white space at either end, no-break spaces too, means nothing. */
-  @Nullable String word(YamlNode node, String path, String wanted) {
+  public @Nullable String word(YamlNode node, String path, String wanted) {
     String text = unquoted(node, path, wanted);
     return text == null ? null : trimmed(text);
   }
@@ -247,7 +252,7 @@ final class Values {
   }
 
   /** The elements of a list whose length is within the limits; none after a fault. */
-  List<YamlNode> items(YamlNode node, String path, Setting setting) {
+  public List<YamlNode> items(YamlNode node, String path, Setting setting) {
     return items(node, path, setting, 0);
   }
 

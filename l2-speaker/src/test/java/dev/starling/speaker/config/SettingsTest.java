@@ -51,7 +51,7 @@ class SettingsTest {
         String full =
             setting.key().startsWith(Settings.KUBERNETES)
                 ? KubernetesConfigTest.FULL
-                : ConfigFileTest.FULL;
+                : ConfigFileTest.FULL + ChecksConfigTest.FULL;
         assertThat(full).contains(name + ":");
       }
     }

@@ -1,18 +1,20 @@
-package dev.starling.speaker.config;
+package dev.starling.speaker.config.yaml;
 
+import dev.starling.speaker.config.Fault;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Recognises mistakes whose cause a plain syntax or format error would hide. */
-final class Mistakes {
-  static final Cause TEMPLATE =
+public final class Mistakes {
+  public static final Cause TEMPLATE =
       new Cause(
           "an unexpanded template variable",
           "render the template or write the value: Starling expands no variables");
-  static final Cause TYPOGRAPHIC_QUOTES =
+  public static final Cause TYPOGRAPHIC_QUOTES =
       new Cause("typographic quotes", "write straight quotes (\"), or none");
-  static final Cause TILDE = new Cause("a ~, which only a shell expands", "give the whole path");
+  public static final Cause TILDE =
+      new Cause("a ~, which only a shell expands", "give the whole path");
 
   private static final Cause FENCE =
       new Cause("a Markdown code fence", "remove the lines with ```");
@@ -65,22 +67,22 @@ final class Mistakes {
               + "(\\s[^:]*|\\{.*)?");
 
   /** What is wrong, as the object of "has", and what to do. */
-  record Cause(String what, String remedy) {}
+  public record Cause(String what, String remedy) {}
 
   private Mistakes() {}
 
   /** Whether a value is, or contains, a variable that a templating tool should have replaced. */
-  static boolean isTemplate(String value) {
+  public static boolean isTemplate(String value) {
     return VARIABLE.matcher(value).find();
   }
 
   /** Whether a value has a quote of a word processor at one end. YAML takes it as a letter. */
-  static boolean hasTypographicQuotes(String value) {
+  public static boolean hasTypographicQuotes(String value) {
     return QUOTE_AT_AN_END.matcher(value).find();
   }
 
   /** The mistake that a line or a part of one shows outside its comment, or null. */
-  static @Nullable Cause inLine(String line) {
+  public static @Nullable Cause inLine(String line) {
     String start = line.substring(0, Math.min(line.length(), MAX_LINE));
     String code = start.replaceFirst("(^|\\s)#.*", "");
     for (Sign sign : SIGNS) {
@@ -92,7 +94,7 @@ final class Mistakes {
   }
 
   /** The one fault of a refused file that is no settings file at all, or null. */
-  static @Nullable Fault otherFormat(String text) {
+  public static @Nullable Fault otherFormat(String text) {
     if (text.lines().anyMatch(line -> KEEPALIVED.matcher(line).matches())) {
       return new Fault(
           1,

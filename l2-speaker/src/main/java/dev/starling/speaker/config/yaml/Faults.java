@@ -1,14 +1,15 @@
-package dev.starling.speaker.config;
+package dev.starling.speaker.config.yaml;
 
+import dev.starling.speaker.config.Fault;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
 /** Collects what is wrong with one file. */
-final class Faults {
+public final class Faults {
   /** More would not be read; a file of 20,000 bad IPs has one cause. */
-  static final int MAX_TOLD = 100;
+  public static final int MAX_TOLD = 100;
 
   private static final int MAX_SHOWN = 60;
 
@@ -16,11 +17,11 @@ final class Faults {
   private int count;
 
   /** Notes a fault at a node. */
-  void add(YamlNode at, String path, String problem, String remedy) {
+  public void add(YamlNode at, String path, String problem, String remedy) {
     add(new Fault(at.line(), at.column(), path, problem, remedy));
   }
 
-  void add(Fault fault) {
+  public void add(Fault fault) {
     count++;
     if (told.size() < MAX_TOLD) {
       told.add(fault);
@@ -28,12 +29,12 @@ final class Faults {
   }
 
   /** How many so far, the untold ones as well. */
-  int count() {
+  public int count() {
     return count;
   }
 
   /** In the order of the file; the last one counts those that are left out. */
-  List<Fault> inOrder() {
+  public List<Fault> inOrder() {
     List<Fault> ordered = new ArrayList<>(told);
     ordered.sort(Comparator.comparingInt(Fault::line).thenComparingInt(Fault::column));
     if (count > told.size()) {
@@ -45,19 +46,19 @@ final class Faults {
   }
 
   /** A value in quotes, short and without control characters, fit for a terminal and a log. */
-  static String shown(String value) {
+  public static String shown(String value) {
     return '"' + visible(value, MAX_SHOWN) + '"';
   }
 
   /** At most {@code max} characters of {@code text}, with a ? for each that cannot be seen. */
-  static String visible(String text, int max) {
+  public static String visible(String text, int max) {
     StringBuilder visible = new StringBuilder();
     text.codePoints().limit(max).map(c -> unseen(c) ? '?' : c).forEach(visible::appendCodePoint);
     return visible.append(text.codePointCount(0, text.length()) > max ? "…" : "").toString();
   }
 
   /** The name of a space or an invisible character. */
-  static String nameOf(int c) {
+  public static String nameOf(int c) {
     return switch (c) {
       case ' ' -> "a space";
       case 0xa0 -> "a no-break space (U+00A0)";
@@ -65,7 +66,7 @@ final class Faults {
     };
   }
 
-  static boolean unseen(int c) {
+  public static boolean unseen(int c) {
     return switch (Character.getType(c)) {
       case Character.CONTROL,
           Character.FORMAT,

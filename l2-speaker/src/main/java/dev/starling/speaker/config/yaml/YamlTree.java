@@ -1,10 +1,13 @@
-package dev.starling.speaker.config;
+package dev.starling.speaker.config.yaml;
 
-import dev.starling.speaker.config.Mistakes.Cause;
-import dev.starling.speaker.config.YamlNode.Entries;
-import dev.starling.speaker.config.YamlNode.Entry;
-import dev.starling.speaker.config.YamlNode.Items;
-import dev.starling.speaker.config.YamlNode.Scalar;
+import dev.starling.speaker.config.Encodings;
+import dev.starling.speaker.config.Fault;
+import dev.starling.speaker.config.Settings;
+import dev.starling.speaker.config.yaml.Mistakes.Cause;
+import dev.starling.speaker.config.yaml.YamlNode.Entries;
+import dev.starling.speaker.config.yaml.YamlNode.Entry;
+import dev.starling.speaker.config.yaml.YamlNode.Items;
+import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,7 +40,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * composer has no limit on depth and shares aliased nodes without a bound on what walking them
  * costs.
  */
-final class YamlTree {
+public final class YamlTree {
   private static final int MAX_DEPTH = 16;
   private static final long MAX_NODES = 400_000;
   private static final int MAX_PROBLEM = 200;
@@ -84,7 +87,7 @@ final class YamlTree {
    *
    * @param damaged whether U+FFFD in the text stands for bytes that could not be decoded
    */
-  static @Nullable YamlNode parse(String text, boolean damaged, Faults faults) {
+  public static @Nullable YamlNode parse(String text, boolean damaged, Faults faults) {
     try {
       return new YamlTree(text, damaged, faults).document();
     } catch (NotUsable e) {

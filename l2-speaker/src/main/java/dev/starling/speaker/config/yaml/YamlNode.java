@@ -1,10 +1,10 @@
-package dev.starling.speaker.config;
+package dev.starling.speaker.config.yaml;
 
 import java.util.List;
 import java.util.Locale;
 
 /** A part of a YAML file, and where it stands: line and column count from 1. */
-sealed interface YamlNode {
+public sealed interface YamlNode {
   int line();
 
   int column();

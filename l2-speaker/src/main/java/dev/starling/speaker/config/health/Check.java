@@ -1,0 +1,16 @@
+package dev.starling.speaker.config.health;
+
+import dev.starling.speaker.core.health.Thresholds;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.time.Duration;
+
+/**
+ * One health check of a service.
+ *
+ * @param name unique within the service
+ * @param onFailure the node's health while the check fails
+ */
+public record Check(String name, Test test, ServiceHealth onFailure) {
+  /** What runs, and how its results count. Checks with equal tests share their runs. */
+  public record Test(Probe probe, Duration interval, Duration timeout, Thresholds thresholds) {}
+}

@@ -1,0 +1,104 @@
+package dev.starling.speaker.config.health;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.starling.speaker.config.Section;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.YamlNode;
+import dev.starling.speaker.core.health.Thresholds;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the health checks of all services of one file. */
+public final class ChecksReader {
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(3);
+
+  private final Faults faults;
+  private final Set<Check.Test> tests = new HashSet<>();
+
+  /** Creates a reader that notes its faults in {@code faults}. */
+  public ChecksReader(Faults faults) {
+    this.faults = faults;
+  }
+
+  /** Returns the checks of a service. */
+  public List<Check> read(Section service) {
+    List<YamlNode> items = new Fields(service, faults).items(HealthSettings.CHECKS);
+    List<Check> checks = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (int i = 0; i < items.size(); i++) {
+      String path = service.pathOf(HealthSettings.CHECKS) + "[" + i + "]";
+      Check check = check(items.get(i), path, names);
+      if (check == null) {
+        continue;
+      }
+      checks.add(check);
+      if (tests.add(check.test()) && tests.size() == HealthSettings.TESTS_MAX + 1) {
+        String remedy = "at most " + HealthSettings.TESTS_MAX + "; equal checks count once";
+        faults.add(items.get(i), path, "the file has too many different checks", remedy);
+      }
+    }
+    return List.copyOf(checks);
+  }
+
+  private @Nullable Check check(YamlNode item, String path, Set<String> names) {
+    int before = faults.count();
+    Section section = new Section(item, HealthSettings.PREFIX, path + ".", faults);
+    Fields fields = new Fields(section, faults);
+    Probe probe = new ProbeReader(fields, faults).read();
+    if (probe == null && faults.count() == before) {
+      faults.add(item, path, "has nothing to check", "give tcp, http or exec, such as {tcp: 80}");
+    }
+    Duration interval = fields.duration(HealthSettings.INTERVAL, INTERVAL);
+    Duration timeout =
+        fields.duration(
+            HealthSettings.TIMEOUT, probe instanceof Probe.Exec ? EXEC_TIMEOUT : TIMEOUT);
+    Thresholds thresholds = thresholds(fields);
+    String action = fields.choice(HealthSettings.ON_FAILURE, "demote", "exclude");
+    String given = fields.label(HealthSettings.NAME);
+    if (given != null && !names.add(given)) {
+      fields.refuse(HealthSettings.NAME, "is given twice", "give each check its own name");
+    }
+    if (probe == null) {
+      return null;
+    }
+    return new Check(
+        given == null ? unusedName(probe, names) : given,
+        new Check.Test(probe, interval, timeout, thresholds),
+        "exclude".equals(action) ? ServiceHealth.EXCLUDED : ServiceHealth.DEMOTED);
+  }
+
+  private static Thresholds thresholds(Fields fields) {
+    int rise = requireNonNullElse(fields.integer(HealthSettings.RISE), Thresholds.DEFAULT.rise());
+    Integer fall = fields.integer(HealthSettings.FALL);
+    return fall == null
+        ? new Thresholds(rise, Thresholds.DEFAULT.fall(), Thresholds.DEFAULT.fallWhenDown())
+        : new Thresholds(rise, fall, fall);
+  }
+
+  /** The name has no query and no argument: they may hold secrets, and the status is public. */
+  private static String unusedName(Probe probe, Set<String> names) {
+    String base =
+        switch (probe) {
+          case Probe.Tcp tcp -> "tcp " + tcp.endpoint();
+          case Probe.Http http ->
+              (http.tls() == null ? "http://" : "https://")
+                  + http.endpoint()
+                  + Faults.visible(http.target().replaceFirst("\\?.*", ""), 60);
+          case Probe.Exec exec ->
+              "exec " + Faults.visible(exec.program().file().replaceFirst(".*/", ""), 60);
+        };
+    String name = base;
+    for (int n = 2; !names.add(name); n++) {
+      name = base + " #" + n;
+    }
+    return name;
+  }
+}

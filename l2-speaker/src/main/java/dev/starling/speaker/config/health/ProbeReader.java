@@ -1,0 +1,196 @@
+package dev.starling.speaker.config.health;
+
+import static dev.starling.speaker.config.health.HealthSettings.CA_FILE;
+import static dev.starling.speaker.config.health.HealthSettings.CERT_FILE;
+import static dev.starling.speaker.config.health.HealthSettings.EXEC;
+import static dev.starling.speaker.config.health.HealthSettings.HOST;
+import static dev.starling.speaker.config.health.HealthSettings.HTTP;
+import static dev.starling.speaker.config.health.HealthSettings.KEY_FILE;
+import static dev.starling.speaker.config.health.HealthSettings.STATUS;
+import static dev.starling.speaker.config.health.HealthSettings.TCP;
+import static dev.starling.speaker.config.health.HealthSettings.USER;
+import static dev.starling.speaker.config.health.HealthSettings.VERIFY;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.Setting;
+import dev.starling.speaker.config.Values;
+import dev.starling.speaker.config.health.Probe.Endpoint;
+import dev.starling.speaker.config.health.Probe.StatusRange;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.yaml.YamlNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what one check tests: its {@code tcp}, {@code http} or {@code exec}, with the options. */
+final class ProbeReader {
+  private static final String HOST_FORM = "\\[[\\p{XDigit}:.]+]|[\\w.-]+";
+  private static final Pattern HOST_PORT = Pattern.compile("(" + HOST_FORM + ")?(?::(\\d+))?");
+  private static final Pattern HOST_HEADER = Pattern.compile("(" + HOST_FORM + ")(:\\d{1,5})?");
+  private static final Pattern URL = Pattern.compile("(?i)(https?)://([^/?#]+)([^#]*)(#.*)?");
+  private static final Pattern CODES =
+      Pattern.compile("(?i)([1-5]\\d\\d)(?: ?- ?([1-5]\\d\\d))?|([1-5])xx");
+  private static final String TCP_FORMS =
+      "a port, or host:port such as 127.0.0.1:80 or \"[::1]:80\"";
+  private static final String URL_FORM = "a URL such as http://localhost:8080/healthz";
+
+  private final Fields fields;
+  private final Faults faults;
+
+  ProbeReader(Fields fields, Faults faults) {
+    this.fields = fields;
+    this.faults = faults;
+  }
+
+  /** Returns null after a fault, and if the check has none of the three kinds. */
+  @Nullable Probe read() {
+    List<Setting> kinds = Stream.of(TCP, HTTP, EXEC).filter(fields::has).toList();
+    if (kinds.size() > 1) {
+      String problem = "stands beside " + kinds.getFirst().name();
+      fields.refuse(kinds.get(1), problem, "make it a check of its own");
+    }
+    if (kinds.size() != 1) {
+      return null;
+    }
+    if (!fields.has(HTTP)) {
+      fields.refuseWithout("http", STATUS, HOST, VERIFY, CA_FILE, CERT_FILE, KEY_FILE);
+    }
+    if (!fields.has(EXEC)) {
+      fields.refuseWithout("exec", USER);
+      return fields.has(TCP) ? tcp() : http();
+    }
+    CommandReader commands = new CommandReader(faults);
+    Program program = commands.program(fields, EXEC, commands.user(fields, USER));
+    return program == null ? null : new Probe.Exec(program);
+  }
+
+  private @Nullable Probe tcp() {
+    String given = fields.text(TCP, TCP_FORMS);
+    if (given == null) {
+      return null;
+    }
+    String text = given.strip();
+    Endpoint endpoint = endpoint(TCP, text.matches("\\d+") ? ":" + text : text, "", TCP_FORMS);
+    return endpoint == null ? null : new Probe.Tcp(endpoint);
+  }
+
+  private @Nullable Probe http() {
+    String text = fields.text(HTTP, URL_FORM);
+    if (text == null) {
+      return null;
+    }
+    Matcher url = URL.matcher(text.strip());
+    if (!url.matches()) {
+      fields.refuse(HTTP, "is no http or https URL", "give " + URL_FORM);
+      return null;
+    }
+    if (url.group(2).contains("@")) {
+      // The usual fault would print the password.
+      YamlNode node = Objects.requireNonNull(fields.node(HTTP));
+      String remedy = "use a path that needs none, or let status accept 401";
+      faults.add(node, fields.path(HTTP), "has a user or a password", remedy);
+      return null;
+    }
+    String target = url.group(3).startsWith("/") ? url.group(3) : "/" + url.group(3);
+    if (!target.matches("[!-~]+")) {
+      fields.refuse(HTTP, "has a space or a character outside ASCII", "percent-encode it");
+      return null;
+    }
+    boolean secure = url.group(1).equalsIgnoreCase("https");
+    if (!secure) {
+      fields.refuseWithout("an https URL", VERIFY, CA_FILE, CERT_FILE, KEY_FILE);
+    }
+    Endpoint endpoint = endpoint(HTTP, url.group(2), secure ? "443" : "80", URL_FORM);
+    String host = hostHeader();
+    List<StatusRange> expected = expected();
+    Probe.Tls tls = secure ? tls() : null;
+    return endpoint == null ? null : new Probe.Http(endpoint, target, host, expected, tls);
+  }
+
+  private @Nullable Endpoint endpoint(Setting setting, String text, String usualPort, String form) {
+    Matcher parts = HOST_PORT.matcher(text);
+    String port = parts.matches() ? Objects.requireNonNullElse(parts.group(2), usualPort) : "";
+    if (port.isEmpty()) {
+      fields.refuse(setting, "names no host and port", "give " + form);
+      return null;
+    }
+    if (!port.matches("[1-9]\\d{0,4}") || Integer.parseInt(port) > 65_535) {
+      fields.refuse(setting, "has no valid port", "give 1 to 65535, without a leading zero");
+      return null;
+    }
+    String host = host(setting, Objects.requireNonNullElse(parts.group(1), Endpoint.LOOPBACK));
+    return host == null ? null : new Endpoint(host, Integer.parseInt(port));
+  }
+
+  /** Takes no DNS name: a look-up has no deadline, and its failure would hit all nodes at once. */
+  private @Nullable String host(Setting setting, String text) {
+    String word = text.toLowerCase(Locale.ROOT);
+    if (word.equals(Endpoint.LOOPBACK) || word.equals(Endpoint.BIND)) {
+      return word;
+    }
+    ServiceIp ip = ServiceIp.parse(word.replaceAll("[\\[\\]]", ""));
+    if (ip == null) {
+      String remedy =
+          "give an IP address, localhost, or bind for this node's address"
+              + (setting.equals(HTTP) ? ", and the server's name as host" : "");
+      fields.refuse(setting, "has no IP address, and a check resolves no names", remedy);
+      return null;
+    }
+    return ip.address().isAnyLocalAddress() ? Endpoint.LOOPBACK : ip.text();
+  }
+
+  private @Nullable String hostHeader() {
+    String host = fields.text(HOST, "a host name");
+    if (host != null && !HOST_HEADER.matcher(host).matches()) {
+      fields.refuse(HOST, "is no host name", "give one such as www.example.com");
+      return null;
+    }
+    return host;
+  }
+
+  private List<StatusRange> expected() {
+    List<StatusRange> ranges = new ArrayList<>();
+    String wanted = "a code such as 200, or a range such as 200-299";
+    for (YamlNode item : fields.items(STATUS)) {
+      String text = new Values(faults).word(item, fields.path(STATUS), wanted);
+      StatusRange range = text == null ? null : range(text);
+      if (range != null) {
+        ranges.add(range);
+      } else if (text != null) {
+        faults.add(item, fields.path(STATUS), item.what() + " is no HTTP status", "give " + wanted);
+      }
+    }
+    return ranges.isEmpty() ? List.of(new StatusRange(200, 399)) : List.copyOf(ranges);
+  }
+
+  private static @Nullable StatusRange range(String text) {
+    Matcher codes = CODES.matcher(text);
+    if (!codes.matches()) {
+      return null;
+    }
+    if (codes.group(3) != null) {
+      int first = 100 * Integer.parseInt(codes.group(3));
+      return new StatusRange(first, first + 99);
+    }
+    int first = Integer.parseInt(codes.group(1));
+    int last = codes.group(2) == null ? first : Integer.parseInt(codes.group(2));
+    return first <= last ? new StatusRange(first, last) : null;
+  }
+
+  private Probe.Tls tls() {
+    String wanted = "the path of a PEM file";
+    String ca = fields.text(CA_FILE, wanted);
+    String certificate = fields.text(CERT_FILE, wanted);
+    String key = fields.text(KEY_FILE, wanted);
+    if (key != null && !fields.has(CERT_FILE)) {
+      fields.refuse(KEY_FILE, "has no certificate", "give certFile too");
+    }
+    boolean verify = Objects.requireNonNullElse(fields.flag(VERIFY), ca != null);
+    return new Probe.Tls(verify, verify ? ca : null, certificate, key == null ? certificate : key);
+  }
+}

@@ -1,0 +1,198 @@
+package dev.starling.speaker.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.config.health.Hooks;
+import dev.starling.speaker.config.health.Probe;
+import dev.starling.speaker.config.health.Probe.Endpoint;
+import dev.starling.speaker.config.health.Probe.StatusRange;
+import dev.starling.speaker.config.health.Program;
+import dev.starling.speaker.core.health.Thresholds;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ChecksConfigTest {
+  static final String FULL =
+      """
+      checks:
+      - {tcp: 80, name: front, interval: 2s, timeout: 4s, rise: 5, fall: 6, onFailure: exclude}
+      - http: "https://[::1]:6443/readyz?token=s3cret#top"
+        status: [200, 3xx, 401-403]
+        host: kubernetes
+        verify: true
+        caFile: ca.crt
+        certFile: /pki/client.crt
+        keyFile: /pki/client.key
+      - {exec: [pgrep, -x, haproxy], user: nobody}
+      onClaim: [/bin/sh, -c, "echo ${STARLING_IP} {{.State}}", "", 007]
+      onRelease: /etc/starling/demote
+      commandTimeout: 1m
+      commandUser: postgres:adm
+      """;
+
+  private static final String HEAD =
+      """
+      bind: 10.0.0.1
+      keyFile: key
+      oneNodeCluster: true
+      services:
+      """;
+
+  @Test
+  void everySettingIsRead() {
+    ServiceOptions options = good(FULL);
+    Duration half = Duration.ofMillis(500);
+    var tcp = new Probe.Tcp(new Endpoint("localhost", 80));
+    var http =
+        new Probe.Http(
+            new Endpoint("::1", 6443),
+            "/readyz?token=s3cret",
+            "kubernetes",
+            List.of(
+                new StatusRange(200, 200), new StatusRange(300, 399), new StatusRange(401, 403)),
+            new Probe.Tls(true, "ca.crt", "/pki/client.crt", "/pki/client.key"));
+    var exec = new Probe.Exec(new Program(List.of("pgrep", "-x", "haproxy"), "nobody"));
+    assertThat(options.checks())
+        .containsExactly(
+            new Check(
+                "front",
+                new Check.Test(
+                    tcp, Duration.ofSeconds(2), Duration.ofSeconds(4), new Thresholds(5, 6, 6)),
+                ServiceHealth.EXCLUDED),
+            new Check(
+                "https://[::1]:6443/readyz",
+                new Check.Test(http, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
+                ServiceHealth.DEMOTED),
+            new Check(
+                "exec pgrep",
+                new Check.Test(exec, half, Duration.ofSeconds(3), new Thresholds(2, 3, 1)),
+                ServiceHealth.DEMOTED));
+    List<String> claim = List.of("/bin/sh", "-c", "echo ${STARLING_IP} {{.State}}", "", "007");
+    assertThat(options.hooks())
+        .isEqualTo(
+            new Hooks(
+                new Program(claim, "postgres:adm"),
+                new Program(List.of("/etc/starling/demote"), "postgres:adm"),
+                Duration.ofMinutes(1)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {tcp: "80"}                            | tcp localhost:80
+          {tcp: ":80"}                           | tcp localhost:80
+          {tcp: "0.0.0.0:80"}                    | tcp localhost:80
+          {tcp: "[2001:DB8::1]:80"}              | tcp [2001:db8::1]:80
+          {tcp: "bind:80"}                       | tcp bind:80
+          {http: "HTTP://LocalHost"}             | http://localhost:80/
+          {http: "https://127.0.0.1?a=b"}        | https://127.0.0.1:443/
+          {exec: [/opt/my app/check, secret]}    | exec check
+          [{exec: [a, x]}, {exec: [a, y]}]       | exec a #2
+          """)
+  void aCheckIsNamedAfterItsTarget(String checks, String name) {
+    assertThat(good("checks: " + checks).checks().getLast().name()).isEqualTo(name);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', false",
+    "'caFile: ca', true",
+    "'verify: true', true",
+    "'caFile: ca, verify: false', false"
+  })
+  void aCertificateIsVerifiedOnRequestOrWithACa(String options, boolean verify) {
+    Check check = good("checks: {http: 'https://localhost', " + options + "}").checks().getFirst();
+    Probe.Tls tls = Objects.requireNonNull(((Probe.Http) check.test().probe()).tls());
+    assertThat(tls.verify()).isEqualTo(verify);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          checks: [{}]                                      | has nothing to check
+          checks: [{tpc: 80}]                               | did you mean
+          checks: [{tcp: 80, exec: [a]}]                    | make it a check of its own
+          checks: [{tcp: 0}]                                | has no valid port
+          checks: [{tcp: 65536}]                            | has no valid port
+          checks: [{tcp: 10.0.0.1}]                         | names no host and port
+          checks: [{tcp: "::1:80"}]                         | "[::1]:80"
+          checks: [{tcp: "db:5432"}]                        | resolves no names
+          checks: [{tcp: 80, status: 200}]                  | no effect without http
+          checks: [{tcp: 80, user: root}]                   | no effect without exec
+          checks: [{tcp: 80, interval: 2}]                  | has no unit
+          checks: [{tcp: 80, fall: 0}]                      | out of range
+          checks: [{tcp: 80, onFailure: fault}]             | give demote or exclude
+          checks: [{tcp: 1, name: a}, {tcp: 2, name: a}]    | is given twice
+          checks: [{http: /healthz}]                        | is no http or https URL
+          checks: [{http: "http://www.example.com/"}]       | the server's name as host
+          checks: [{http: "http://a:b@localhost/"}]         | http: has a user or a password
+          checks: [{http: "http://localhost/a b"}]          | percent-encode it
+          checks: [{http: "http://localhost", caFile: a}]   | no effect without an https URL
+          checks: [{http: "https://localhost", keyFile: a}] | give certFile too
+          checks: [{http: "http://localhost", status: 99}]  | is no HTTP status
+          checks: [{http: "http://localhost", host: a b}]   | is no host name
+          checks: [{exec: pgrep haproxy}]                   | is a shell string
+          checks: [{exec: [pgrep haproxy]}]                 | arguments in one element
+          checks: [{exec: [/usr/bin/pgrep -x a]}]           | arguments in one element
+          checks: [{exec: []}]                              | is an empty list
+          checks: [{exec: [a], user: "--root"}]             | is no user
+          onClaim: systemctl start nginx                    | [/bin/sh, -c,
+          onClaim: [./promote]                              | give the whole path
+          onClaim: [[a]]                                    | give one program
+          onClaim: [a, $STARLING_IP]                        | only a shell expands
+          onClaim: [a, {b: c}]                              | put the argument in quotes
+          onClaim: [a, "\\0"]                               | NUL
+          commandTimeout: 5s                                | no effect without onClaim
+          """)
+  void aMistakeHasOneFaultWithItsRemedy(String settings, String expected) {
+    assertThat(faults(service(settings))).singleElement().asString().contains(expected);
+  }
+
+  @Test
+  void equalChecksCountOnceTowardsTheLimit() {
+    assertThat(read(services(100, 64)).config()).isNotNull();
+    assertThat(faults(services(100, 70))).singleElement().asString().contains("at most 64");
+  }
+
+  private static String services(int count, int ports) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(
+            i ->
+                "- {name: s%d, ips: 10.0.1.%d, checks: {tcp: %d}}\n".formatted(i, i, 1 + i % ports))
+        .collect(Collectors.joining());
+  }
+
+  private static String service(String settings) {
+    return "- name: web\n  ips: [10.0.0.80]\n" + settings.indent(2);
+  }
+
+  private static ConfigFile.Reading read(String services) {
+    byte[] bytes = (HEAD + services).getBytes(StandardCharsets.UTF_8);
+    return ConfigFile.read(bytes, Surroundings.named("n1"));
+  }
+
+  private static List<String> faults(String services) {
+    return read(services).result() instanceof ConfigResult.Bad(List<Fault> faults)
+        ? faults.stream().map(fault -> fault.text("f")).toList()
+        : List.of();
+  }
+
+  private static ServiceOptions good(String settings) {
+    assertThat(faults(service(settings))).isEmpty();
+    ExtendedConfig config = Objects.requireNonNull(read(service(settings)).config());
+    return config.services().firstEntry().getValue();
+  }
+}
