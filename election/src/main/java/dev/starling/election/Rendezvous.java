@@ -9,6 +9,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Function;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The order in which nodes may claim an IP: ascending SHA-256(UTF-8(node) ‖ "#" ‖ text of the IP),
@@ -24,12 +26,26 @@ public final class Rendezvous {
    * one hash for each node: keep the result for as long as the nodes stay the same.
    */
   public static List<String> order(ServiceIp ip, Collection<String> nodes) {
+    byte[] suffix = suffix(ip);
+    return sorted(_ -> suffix, nodes);
+  }
+
+  /** The same order, where each node is hashed with an IP of its own choice. */
+  @Internal
+  public static List<String> orderBy(Function<String, ServiceIp> ips, Collection<String> nodes) {
+    return sorted(node -> suffix(ips.apply(node)), nodes);
+  }
+
+  private static byte[] suffix(ServiceIp ip) {
+    return ("#" + ip.text()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static List<String> sorted(Function<String, byte[]> suffixes, Collection<String> nodes) {
     MessageDigest sha256 = sha256();
-    byte[] suffix = ("#" + ip.text()).getBytes(StandardCharsets.UTF_8);
     List<Claim> claims = new ArrayList<>(nodes.size());
     for (String node : new TreeSet<>(nodes)) {
       sha256.update(node.getBytes(StandardCharsets.UTF_8));
-      claims.add(new Claim(node, sha256.digest(suffix)));
+      claims.add(new Claim(node, sha256.digest(suffixes.apply(node))));
     }
     claims.sort((a, b) -> Arrays.compareUnsigned(a.digest, b.digest));
     return claims.stream().map(claim -> claim.node).toList();

@@ -22,7 +22,9 @@ public enum Capability {
   LINK_CHECKS(1, "link-checks"),
 
   /** The speaker sends the service list of its file, and elects by those of its peers. */
-  SERVICE_LISTS(2, "service-lists");
+  SERVICE_LISTS(2, "service-lists"),
+  /** The speaker sends its health, preference and failback state, and elects by its peers'. */
+  PLACEMENT(3, "placement");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;

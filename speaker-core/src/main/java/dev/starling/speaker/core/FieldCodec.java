@@ -20,6 +20,9 @@ public final class FieldCodec {
   /** The field with the service list of a member's settings file. */
   public static final int SERVICE_LIST = 2;
 
+  /** The field with a member's health, preference and failback state. */
+  public static final int STANDING = 3;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */
@@ -59,8 +62,13 @@ public final class FieldCodec {
   }
 
   public static ServiceIp getIp(ByteBuffer in) {
+    return ip(getBytes(in));
+  }
+
+  /** Returns the IP of these bytes, or signals a malformed field. */
+  public static ServiceIp ip(byte[] bytes) {
     try {
-      return new ServiceIp(InetAddress.getByAddress(getBytes(in)));
+      return new ServiceIp(InetAddress.getByAddress(bytes));
     } catch (UnknownHostException e) {
       throw new IllegalArgumentException("an address has 4 or 16 bytes", e);
     }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.core;
 
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * One failover with its phases, as the new owner saw it. All times are on the monotonic clock, in
@@ -43,6 +44,9 @@ public record FlightRecord(
     /** Two groups became one. */
     MERGE,
     /** The configured services changed. */
-    CONFIGURATION
+    CONFIGURATION,
+    /** A health check fails on the owner. */
+    @Internal
+    UNHEALTHY
   }
 }

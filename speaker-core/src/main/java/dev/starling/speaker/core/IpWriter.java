@@ -3,9 +3,11 @@ package dev.starling.speaker.core;
 import dev.starling.election.Exclusion;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Ranking;
+import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.placement.ServiceHealth;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,6 +40,12 @@ record IpWriter(
     Ranking ranking = wanted.ranking(facts);
     SortedMap<String, String> excluded = new TreeMap<>();
     ranking.excluded().forEach((name, reason) -> excluded.put(name, word(reason, name, wanted)));
+    // As with a lost subnet, a node that is only a last resort is shown with the reason.
+    List<String> plain = Rendezvous.preferring(wanted.hashed(), wanted.service().eligibility());
+    excluded.putAll(
+        outcome.standings().outranked(ranking.candidates(), ip, wanted.service(), plain));
+    List<String> candidates =
+        ranking.candidates().stream().filter(name -> !excluded.containsKey(name)).toList();
     String owner = outcome.owners().get(ip);
     return new SpeakerStatus.IpStatus(
         ip.text(),
@@ -47,18 +55,21 @@ record IpWriter(
         node.equals(owner),
         permitHeld && advertised.test(ip),
         owner == null ? silence(ip, wanted, ranking, permitHeld) : null,
-        ranking.candidates(),
+        candidates,
         excluded,
         wanted.service().linksOf(node),
         outcome.sinceMillis(ip, nowNanos));
   }
 
-  private static String word(Exclusion reason, String name, OwnerTable.Wanted wanted) {
+  private String word(Exclusion reason, String name, OwnerTable.Wanted wanted) {
     if (reason != Exclusion.NODE_NOT_LISTED) {
       return reason.name();
     }
-    return wanted.service().eligibility().of(name) == null
-        ? wanted.service().why().getOrDefault(name, reason.name())
+    if (wanted.service().eligibility().of(name) == null) {
+      return wanted.service().why().getOrDefault(name, reason.name());
+    }
+    return outcome.standings().health(name, wanted.ip()) == ServiceHealth.EXCLUDED
+        ? "CHECK_FAILED"
         : "SETTINGS_DIFFER";
   }
 

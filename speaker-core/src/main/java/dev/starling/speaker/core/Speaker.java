@@ -2,6 +2,7 @@ package dev.starling.speaker.core;
 
 import dev.starling.election.NodeFacts;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
@@ -18,6 +19,7 @@ import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
+import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.servicelist.ServiceLists;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
@@ -77,6 +79,7 @@ public final class Speaker {
   private final List<Advertiser> advertisers;
   private final LinkChecks linkChecks;
   private final ServiceLists serviceLists;
+  private final Placement placement;
   private final StateClock clock;
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
@@ -101,6 +104,7 @@ public final class Speaker {
     this.node = node;
     memberTable = new MemberTable(self, node);
     exchange = new DescriptionExchange(self, memberTable, own);
+    placement = new Placement(node, memberTable, exchange);
     settling = new Settling(patience.settleNanos());
     l2 = new L2Advertiser(node, memberTable, links, listening, seed);
     advertisers = List.of(l2);
@@ -116,6 +120,7 @@ public final class Speaker {
   public List<Effect> step(Event event, long nowNanos) {
     StepEffects out = new StepEffects();
     handle(event, nowNanos, out);
+    placement.handle(event, nowNanos);
     if (linkChecks.handle(event)) {
       // The capture reports a witness once in 100 ms, and may have spent that on this reply.
       isolation.witnessHeard(listening.at(nowNanos));
@@ -144,6 +149,7 @@ public final class Speaker {
     next = Instants.earlier(next, drainState.deadlineNanos());
     next = Instants.earlier(next, listening.when(linkChecks.deadlineNanos()));
     next = Instants.earlier(next, serviceLists.deadlineNanos());
+    next = Instants.earlier(next, placement.deadlineNanos());
     if (ownership.waitsForDescriptions() || awaitsReports) {
       next = Instants.earlier(next, viewNanos + DESCRIBE_NANOS);
     }
@@ -194,7 +200,9 @@ public final class Speaker {
   /** Returns what the link checks and the comparison of the files have found. */
   @Internal
   public Diagnosis diagnosis() {
-    return new Diagnosis(linkChecks.evidence(), linkChecks.problems(), serviceLists.problems());
+    List<Problem> problems =
+        Stream.concat(linkChecks.problems().stream(), placement.problems().stream()).toList();
+    return new Diagnosis(linkChecks.evidence(), problems, serviceLists.problems());
   }
 
   /** Returns, for each capability of this build, the members that lack it. */
@@ -323,6 +331,7 @@ public final class Speaker {
     compareServices(nowNanos);
     describe(plan, view, nowNanos, out);
     reconcile(plan, nowNanos, out);
+    place(nowNanos);
     if (own.updateAttributes(
         ownership.isCutShort(), links.macs(), memberTable.others(), nowNanos)) {
       sendDescription(view.id(), out);
@@ -361,10 +370,17 @@ public final class Speaker {
     }
   }
 
+  private void place(long nowNanos) {
+    List<Byte> services = serviceLists.field();
+    int used = linkChecks.field().size() + (services == null ? 0 : services.size());
+    placement.update(ownership.table().owners(), ExtensionFields.BYTES_MAX - used, nowNanos);
+  }
+
   private SortedMap<Integer, List<Byte>> fields() {
     SortedMap<Integer, List<Byte>> fields = new TreeMap<>();
     fields.put(FieldCodec.LINK_REPORTS, linkChecks.field());
     fields.compute(FieldCodec.SERVICE_LIST, (_, _) -> serviceLists.field());
+    fields.compute(FieldCodec.STANDING, (_, _) -> placement.field());
     return fields;
   }
 
@@ -389,10 +405,12 @@ public final class Speaker {
     drainState.update(current.drain(), nowNanos);
     Description wanted =
         new Description(
-            settling.isSettled() && !awaitsLinks,
+            settling.isSettled() && !awaitsLinks && !placement.awaitsFirstResults(),
             drainState.isDraining(),
             links.advertisedNames(),
             links.lostSubnets());
+    placement.describe(wanted, quorum(nowNanos).silence(false) == null, nowNanos);
+    place(nowNanos);
     boolean changed = own.describe(wanted, memberTable.others(), nowNanos);
     if (viewIsNew && !changed) {
       own.restartConfirmation(memberTable.others(), nowNanos);
@@ -415,7 +433,8 @@ public final class Speaker {
   }
 
   private boolean knowsAll(long nowNanos) {
-    return memberTable.knowsAll() || nowNanos - viewNanos >= DESCRIBE_NANOS;
+    return (memberTable.knowsAll() && placement.knowsPeers())
+        || nowNanos - viewNanos >= DESCRIBE_NANOS;
   }
 
   private void reconcile(Plan current, long nowNanos, StepEffects out) {
@@ -439,6 +458,7 @@ public final class Speaker {
     var group =
         new OwnershipReconciler.GroupState(
             facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos));
+    ownership.place(placement.standings());
     Assignment assignment = ownership.reconcile(group, nowNanos, out);
     for (Advertiser advertiser : advertisers) {
       advertiser.reconcile(assignment, nowNanos, out);

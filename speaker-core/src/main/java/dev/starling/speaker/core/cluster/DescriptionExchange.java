@@ -8,6 +8,7 @@ import dev.starling.speaker.core.StepEffects;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -55,10 +56,10 @@ public final class DescriptionExchange {
   }
 
   /** Whether every member that can use this value of a field has acknowledged it. */
-  public boolean isAcknowledged(int type, List<Byte> value) {
+  public boolean isAcknowledged(int type, @Nullable List<Byte> value) {
     return memberTable.others().isEmpty()
         || memberTable.hasOlderMember()
-        || (value.equals(sentFields.get(type)) && own.unconfirmed() == 0);
+        || (Objects.equals(value, sentFields.get(type)) && own.unconfirmed() == 0);
   }
 
   /** Sends {@code said} to whoever has not confirmed it, by those who have: each time another. */

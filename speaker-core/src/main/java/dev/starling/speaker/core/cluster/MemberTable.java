@@ -183,6 +183,10 @@ public final class MemberTable {
     }
     told.put(member, said);
     revision++;
+    if (!stranger && !usesFields(member)) {
+      // No member sends fields now, and these would be out of date when the older member has left.
+      fields.clear();
+    }
     return true;
   }
 
@@ -318,6 +322,15 @@ public final class MemberTable {
   public List<String> nodesLacking(Capability capability) {
     return others().stream()
         .filter(member -> !supports(member, capability))
+        .map(this::nameOf)
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the other members whose description has arrived and lacks {@code capability}. */
+  public List<String> nodesKnownToLack(Capability capability) {
+    return others().stream()
+        .filter(member -> knows(member) && !supports(member, capability))
         .map(this::nameOf)
         .sorted()
         .toList();

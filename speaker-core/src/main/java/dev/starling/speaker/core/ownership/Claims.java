@@ -6,6 +6,7 @@ import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.placement.Standings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -70,6 +71,11 @@ final class Claims {
             String previous = before.getOrDefault(ip, ownership.lastOwnerBefore(ip));
             FlightRecord.Cause cause =
                 causeOf(previous, facts, gone, trigger, of -> ownership.isCutOff(of, ip));
+            if (cause == FlightRecord.Cause.RETURN
+                && previous != null
+                && isHealthierThan(previous, ip, ownership.standings())) {
+              cause = FlightRecord.Cause.UNHEALTHY;
+            }
             String from = previous == null || previous.equals(self) ? "" : previous;
             claims
                 .computeIfAbsent(cause, _ -> new TreeMap<>(Comparator.naturalOrder()))
@@ -79,6 +85,10 @@ final class Claims {
           }
         });
     return new Outcome(notes, claims, owned);
+  }
+
+  private boolean isHealthierThan(String node, ServiceIp ip, Standings standings) {
+    return standings.health(self, ip).compareTo(standings.health(node, ip)) < 0;
   }
 
   private static Note released(ServiceIp ip, OwnerTable ownership, @Nullable String newOwner) {

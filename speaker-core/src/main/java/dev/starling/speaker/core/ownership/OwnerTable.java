@@ -11,6 +11,7 @@ import dev.starling.election.Terms;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
 import java.util.Collections;
@@ -33,7 +34,7 @@ public final class OwnerTable {
    * One IP as it is wanted.
    *
    * @param hashed the nodes in the order of their hashes
-   * @param order the same with those first that are preferred
+   * @param order the same, sorted by standing and score
    */
   public record Wanted(
       ServicePlan service, Demand demand, List<String> hashed, List<String> order) {
@@ -55,7 +56,8 @@ public final class OwnerTable {
   public record Outcome(
       SortedMap<ServiceIp, Wanted> wanted,
       SortedMap<ServiceIp, String> owners,
-      SortedMap<ServiceIp, Long> sinceNanos) {
+      SortedMap<ServiceIp, Long> sinceNanos,
+      Standings standings) {
 
     /** How long {@code ip} has had the owner that it has, or none. */
     public long sinceMillis(ServiceIp ip, long nowNanos) {
@@ -81,6 +83,8 @@ public final class OwnerTable {
   private SortedMap<ServiceIp, SortedSet<String>> refusals = new TreeMap<>();
   private SortedMap<ServiceIp, Long> sinceNanos = new TreeMap<>();
   private boolean sinceIsShared;
+  private SortedMap<ServiceIp, SortedSet<ServiceIp>> companions = new TreeMap<>();
+  private Standings standings = Standings.NONE;
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
   private final SortedMap<ServiceIp, String> lastBefore = new TreeMap<>();
 
@@ -90,25 +94,44 @@ public final class OwnerTable {
     SortedMap<ServiceIp, Wanted> before = wanted;
     SortedMap<ServiceIp, Wanted> next = new TreeMap<>();
     nodes = List.copyOf(new TreeSet<>(known));
-    SortedMap<ServiceIp, SortedSet<ServiceIp>> companions = plan.ipsByKey();
+    companions = plan.ipsByKey();
+    refusals = new TreeMap<>();
+    Map<List<Object>, Eligibility> shared = new HashMap<>();
     for (ServicePlan service : plan.services()) {
       for (ServiceIp ip : service.ips()) {
         Wanted old = sameNodes ? before.get(ip) : null;
         ServiceIp key = service.keyOf(ip);
-        SortedSet<ServiceIp> with = companions.getOrDefault(key, Collections.emptySortedSet());
-        Demand demand = new Demand(ip, service.eligibility(), with);
         List<String> hashed =
             old != null && old.service().keyOf(ip).equals(key)
                 ? old.hashed()
                 : Rendezvous.order(key, nodes);
-        List<String> order = Rendezvous.preferring(hashed, service.eligibility());
-        next.put(ip, new Wanted(service, demand, hashed, order));
+        next.put(ip, want(ip, service, hashed, shared));
       }
     }
     wanted = next;
-    refusals = new TreeMap<>();
     unshare();
     sinceNanos.keySet().retainAll(wanted.keySet());
+  }
+
+  /** Applies the refusals and the standings. IPs with equal candidates use one {@code shared}. */
+  private Wanted want(
+      ServiceIp ip,
+      ServicePlan service,
+      List<String> hashed,
+      Map<List<Object>, Eligibility> shared) {
+    Eligibility planned = service.eligibility();
+    SortedSet<String> out = standings.excluded(ip);
+    out.addAll(refusals.getOrDefault(ip, Collections.emptySortedSet()));
+    Eligibility left =
+        out.isEmpty()
+            ? planned
+            : shared.computeIfAbsent(List.of(planned, out), _ -> without(planned, out));
+    SortedSet<ServiceIp> with = standings.companions(ip);
+    if (with.isEmpty()) {
+      with = companions.getOrDefault(service.keyOf(ip), Collections.emptySortedSet());
+    }
+    List<String> order = standings.order(ip, service, Rendezvous.preferring(hashed, planned));
+    return new Wanted(service, new Demand(ip, left, with), hashed, order);
   }
 
   /**
@@ -123,23 +146,41 @@ public final class OwnerTable {
     SortedSet<ServiceIp> affected = new TreeSet<>(refusals.keySet());
     affected.addAll(next.keySet());
     refusals = next;
-    // Snapshots on other threads hold the old map.
-    wanted = new TreeMap<>(wanted);
-    Map<List<Object>, Eligibility> shared = new HashMap<>();
-    for (ServiceIp ip : affected) {
-      Wanted old = wanted.get(ip);
-      if (old != null) {
-        Eligibility planned = old.service().eligibility();
-        SortedSet<String> out = next.get(ip);
-        Eligibility left =
-            out == null
-                ? planned
-                : shared.computeIfAbsent(List.of(planned, out), _ -> without(planned, out));
-        Demand demand = new Demand(ip, left, old.demand().companions());
-        wanted.put(ip, new Wanted(old.service(), demand, old.hashed(), old.order()));
-      }
-    }
+    renew(affected);
     return true;
+  }
+
+  /**
+   * Ranks the nodes by their standings.
+   *
+   * @return whether that may change an election
+   */
+  @SuppressWarnings("ReferenceEquality") // called in each step
+  boolean place(Standings next) {
+    if (next == standings) {
+      return false;
+    }
+    SortedSet<ServiceIp> affected = next.changedSince(standings);
+    standings = next;
+    if (affected != null && affected.isEmpty()) {
+      return false;
+    }
+    renew(affected == null ? wanted.keySet() : affected);
+    return true;
+  }
+
+  Standings standings() {
+    return standings;
+  }
+
+  private void renew(Collection<ServiceIp> ips) {
+    // Snapshots on other threads hold the old map.
+    SortedMap<ServiceIp, Wanted> next = new TreeMap<>(wanted);
+    Map<List<Object>, Eligibility> shared = new HashMap<>();
+    for (ServiceIp ip : ips) {
+      next.computeIfPresent(ip, (_, old) -> want(ip, old.service(), old.hashed(), shared));
+    }
+    wanted = next;
   }
 
   private Eligibility without(Eligibility planned, SortedSet<String> out) {
@@ -222,7 +263,7 @@ public final class OwnerTable {
   /** The outcome as it is now, for any thread: what is in it does not change any more. */
   public Outcome outcome() {
     sinceIsShared = true;
-    return new Outcome(wanted, owners, sinceNanos);
+    return new Outcome(wanted, owners, sinceNanos, standings);
   }
 
   private void unshare() {

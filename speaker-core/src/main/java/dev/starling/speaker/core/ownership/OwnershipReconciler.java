@@ -15,6 +15,7 @@ import dev.starling.speaker.core.StepEffects;
 import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
 import java.util.List;
@@ -124,6 +125,14 @@ public final class OwnershipReconciler {
     if (table.refuse(refusals)) {
       successors.invalidate();
       trigger = edited ? Claims.Trigger.CONFIGURATION : trigger;
+      lastInput = null;
+    }
+  }
+
+  /** Sets the health, preference and failback state of the nodes. */
+  public void place(Standings standings) {
+    if (table.place(standings)) {
+      successors.invalidate();
       lastInput = null;
     }
   }

@@ -1,0 +1,31 @@
+package dev.starling.speaker.core.placement;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node declares about its fitness for some IPs.
+ *
+ * @param stable whether the node has been fit for the failback time
+ * @param preference its position in {@code prefer}, from 0; {@link #UNLISTED} if it has none
+ */
+record Bid(ServiceHealth health, boolean stable, int preference) {
+  static final int UNLISTED = 255;
+
+  /** The bid of a node without placement settings. */
+  static final Bid NEUTRAL = new Bid(ServiceHealth.HEALTHY, true, UNLISTED);
+
+  static int position(String node, @Nullable List<String> preferred) {
+    int index = preferred == null ? -1 : preferred.indexOf(node);
+    return index < 0 ? UNLISTED : Math.min(index, UNLISTED - 1);
+  }
+
+  /**
+   * Returns a number that is lower for a better node. A holder ranks as a stable node, so it loses
+   * the IP only to a healthier node, or to a stable one that is preferred.
+   */
+  int rank(boolean holds) {
+    int tier = health == ServiceHealth.HEALTHY ? 0 : 2;
+    return (tier + (stable || holds ? 0 : 1)) * (UNLISTED + 1) + preference;
+  }
+}

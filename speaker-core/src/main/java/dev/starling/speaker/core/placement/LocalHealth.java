@@ -1,0 +1,87 @@
+package dev.starling.speaker.core.placement;
+
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.time.Instants;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The health of each service on this node, from the plans and the results of the checks. */
+public final class LocalHealth {
+  /**
+   * A service with checks.
+   *
+   * @param recoveredNanos when it last became healthy; {@link Instants#NEVER} if it always was
+   * @param tested whether a result has arrived
+   */
+  private record State(ServiceHealth health, long recoveredNanos, boolean tested) {}
+
+  private static final State UNCHECKED = new State(ServiceHealth.HEALTHY, Instants.NEVER, true);
+
+  private SortedMap<String, State> states = new TreeMap<>();
+  private @Nullable Plan plan;
+  private long revision;
+
+  /** Follows the plans and the results. */
+  public void handle(Event event, long nowNanos) {
+    switch (event) {
+      case Event.PlanChanged changed -> plan(changed.plan(), changed.placement());
+      case Event.HealthChanged(String service, ServiceHealth health) -> {
+        State last = states.get(service);
+        if (last != null) {
+          long recovered = last.health == health ? last.recoveredNanos : nowNanos;
+          states.put(service, new State(health, recovered, true));
+          revision++;
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private void plan(Plan next, PlacementRules rules) {
+    Plan before = plan;
+    SortedMap<String, State> kept = new TreeMap<>();
+    rules
+        .services()
+        .forEach(
+            (name, rule) -> {
+              if (rule.untested() != ServiceHealth.HEALTHY) {
+                State state = states.get(name);
+                // A check that is added to a running service must not move its IPs before it has
+                // run.
+                if (state == null && before != null && hasService(before, name)) {
+                  state = UNCHECKED;
+                }
+                kept.put(
+                    name,
+                    state == null ? new State(rule.untested(), Instants.NEVER, false) : state);
+              }
+            });
+    states = kept;
+    plan = next;
+    revision++;
+  }
+
+  private static boolean hasService(Plan plan, String name) {
+    return plan.services().stream().anyMatch(service -> service.name().equals(name));
+  }
+
+  /** Returns the health of a service; one without checks is healthy. */
+  public ServiceHealth of(String service) {
+    return states.getOrDefault(service, UNCHECKED).health;
+  }
+
+  /** Returns a counter that grows whenever the health of a service may have changed. */
+  public long revision() {
+    return revision;
+  }
+
+  long recoveredNanos(String service) {
+    return states.getOrDefault(service, UNCHECKED).recoveredNanos;
+  }
+
+  boolean allTested() {
+    return states.values().stream().allMatch(State::tested);
+  }
+}

@@ -1,0 +1,162 @@
+package dev.starling.speaker.core.placement;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.time.Instants;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Derives this node's standing from its settings, its health and how long it has been fit. */
+final class LocalStanding {
+  private final String node;
+  private final LocalHealth health;
+  private final Holds holds = new Holds();
+  private PlacementRules rules = PlacementRules.NONE;
+  private List<ServicePlan> ownServices = List.of();
+  private SortedSet<Duration> sharedTimes = new TreeSet<>();
+  private SortedMap<ServiceIp, ServiceIp> leaders = new TreeMap<>();
+  private Description last = Description.UNKNOWN;
+  private long fitNanos = Instants.NEVER;
+  private long stableNanos = Instants.NEVER;
+  private boolean cutShort;
+
+  LocalStanding(String node, LocalHealth health) {
+    this.node = node;
+    this.health = health;
+  }
+
+  void plan(Event.PlanChanged changed) {
+    rules = changed.placement();
+    ownServices = new ArrayList<>();
+    sharedTimes = new TreeSet<>();
+    leaders = new TreeMap<>();
+    for (ServicePlan service : changed.plan().services()) {
+      ServiceRule rule = ruleOf(service);
+      if (changed.fromFile() && !rule.equals(ServiceRule.NONE)) {
+        ownServices.add(service);
+      }
+      Duration failback = rule.preference().orElse(rules.defaults()).failback();
+      if (failback == null || failback.isZero()) {
+        continue;
+      }
+      for (ServiceIp ip : service.ips()) {
+        leaders.put(ip, Objects.requireNonNullElse(rule.leader(), service.keyOf(ip)));
+      }
+      if (!changed.fromFile()
+          && rule.preference().failback() != null
+          && !failback.equals(Preference.NEVER)) {
+        sharedTimes.add(failback);
+      }
+    }
+    // The key of a shared IP may be missing from the plan; the lowest IP of its group then leads.
+    changed
+        .plan()
+        .ipsByKey()
+        .forEach(
+            (key, ips) -> {
+              if (!ips.contains(key)) {
+                ips.forEach(ip -> leaders.replace(ip, ips.getFirst()));
+              }
+            });
+  }
+
+  private ServiceRule ruleOf(ServicePlan service) {
+    return rules.services().getOrDefault(service.name(), ServiceRule.NONE);
+  }
+
+  /**
+   * Restarts the failback time whenever the node returns or regains a link or a subnet.
+   *
+   * @return whether that is a change
+   */
+  boolean describe(Description now, boolean mayClaim, long nowNanos) {
+    long before = fitNanos;
+    if (!now.settled() || now.draining() || now.usableLinks().isEmpty() || !mayClaim) {
+      fitNanos = Instants.NEVER;
+    } else if (fitNanos == Instants.NEVER
+        || !last.usableLinks().containsAll(now.usableLinks())
+        || !now.lostSubnets().containsAll(last.lostSubnets())) {
+      fitNanos = nowNanos;
+    }
+    last = now;
+    return fitNanos != before;
+  }
+
+  Standing derive(
+      Predicate<ServiceIp> owned, Predicate<ServiceIp> heldByPeer, int bytesMax, long nowNanos) {
+    stableNanos = Instants.NEVER;
+    List<Standing.Entry> entries = ownServices.stream().map(each -> entry(each, nowNanos)).toList();
+    SortedSet<ServiceIp> held = holds.update(leaders, owned, heldByPeer, nowNanos);
+    Bid fallback = bid(ServiceHealth.HEALTHY, rules.defaults(), fitNanos, nowNanos);
+    Standing standing = Standing.of(fallback, stableMillis(nowNanos), entries, held, bytesMax);
+    int ips = entries.stream().mapToInt(entry -> entry.ips().size()).sum();
+    cutShort = standing.entries().size() < ips || standing.held().size() < held.size();
+    return standing;
+  }
+
+  private Standing.Entry entry(ServicePlan service, long nowNanos) {
+    ServiceRule rule = ruleOf(service);
+    ServiceHealth state = health.of(service.name());
+    long recovered = health.recoveredNanos(service.name());
+    long since = fitNanos;
+    if (state != ServiceHealth.HEALTHY) {
+      since = Instants.NEVER;
+    } else if (since != Instants.NEVER && recovered != Instants.NEVER && recovered - since > 0) {
+      since = recovered;
+    }
+    Bid bid = bid(state, rule.preference().orElse(rules.defaults()), since, nowNanos);
+    ServiceIp leader = rule.leader();
+    List<ServiceIp> ips = new ArrayList<>(service.ips());
+    if (leader != null && ips.remove(leader)) {
+      ips.addFirst(leader);
+    }
+    return new Standing.Entry(bid, leader != null, ips);
+  }
+
+  private Bid bid(ServiceHealth state, Preference preference, long sinceNanos, long nowNanos) {
+    Duration failback = Objects.requireNonNullElse(preference.failback(), Duration.ZERO);
+    boolean stable = failback.isZero() || hasPassed(failback, sinceNanos, nowNanos);
+    return new Bid(state, stable, Bid.position(node, preference.nodes()));
+  }
+
+  private long stableMillis(long nowNanos) {
+    long passed = 0;
+    for (Duration time : sharedTimes) {
+      if (!hasPassed(time, fitNanos, nowNanos)) {
+        return passed;
+      }
+      passed = time.toMillis();
+    }
+    return Standing.LONG_AGO;
+  }
+
+  /** Also notes when a time that has not passed yet will. */
+  private boolean hasPassed(Duration time, long sinceNanos, long nowNanos) {
+    if (sinceNanos == Instants.NEVER || time.equals(Preference.NEVER)) {
+      return false;
+    }
+    long end = sinceNanos + time.toNanos();
+    boolean passed = Instants.hasCome(end, nowNanos);
+    stableNanos = passed ? stableNanos : Instants.earlier(stableNanos, end);
+    return passed;
+  }
+
+  /** Whether the last standing was too large for one message. */
+  boolean isCutShort() {
+    return cutShort;
+  }
+
+  /** Returns when the standing changes by time alone. */
+  long deadlineNanos() {
+    return Instants.earlier(stableNanos, holds.deadlineNanos());
+  }
+}

@@ -1,0 +1,219 @@
+package dev.starling.speaker.core.placement;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Problem;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.cluster.DescriptionExchange;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Declares this node's standing to its peers, and collects theirs for the election. While a member
+ * lacks {@link Capability#PLACEMENT}, this node declares nothing and ignores the shared rules, so
+ * that all members elect as that member does.
+ */
+public final class Placement {
+  /** How long a starting speaker waits for the first results of its checks. */
+  public static final long FIRST_RESULTS_NANOS = 2_000_000_000L;
+
+  private static final Problem TOO_LARGE =
+      new Problem(
+          "placement_too_large",
+          "",
+          "This node's placement does not fit into one message, so checks, together, prefer and"
+              + " failback are ignored for some IPs.",
+          "Give these settings to fewer services, or divide the services among several clusters.");
+
+  private final String node;
+  private final MemberTable members;
+  private final DescriptionExchange exchange;
+  private final LocalHealth health = new LocalHealth();
+  private final LocalStanding local;
+  private final UnacknowledgedStandings own = new UnacknowledgedStandings();
+  private SortedMap<String, Standing> peers = new TreeMap<>();
+  private SortedMap<String, ServiceRule> shared = Collections.emptySortedMap();
+  private SortedMap<ServiceIp, String> owners = new TreeMap<>();
+  private List<Standing> settledPeers = List.of();
+  private List<String> older = List.of();
+  private Standings standings = Standings.NONE;
+  private long membersRevision = -1;
+  private long healthRevision = -1;
+  private long resultsNanos = Instants.NEVER;
+  private int bytesMax;
+  private boolean planned;
+  private boolean used;
+  private boolean holderSettles;
+  private boolean ownIsStale;
+  private boolean standingsAreStale;
+
+  public Placement(String node, MemberTable members, DescriptionExchange exchange) {
+    this.node = node;
+    this.members = members;
+    this.exchange = exchange;
+    local = new LocalStanding(node, health);
+  }
+
+  /** Returns the health of this node's services. */
+  public LocalHealth health() {
+    return health;
+  }
+
+  /** Follows the plans and the results of the health checks. */
+  public void handle(Event event, long nowNanos) {
+    health.handle(event, nowNanos);
+    if (event instanceof Event.PlanChanged changed) {
+      local.plan(changed);
+      used = !changed.placement().equals(PlacementRules.NONE);
+      shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
+      resultsNanos = planned ? resultsNanos : nowNanos + FIRST_RESULTS_NANOS;
+      planned = true;
+      standingsAreStale = true;
+    }
+    if (resultsNanos != Instants.NEVER
+        && (health.allTested() || Instants.hasCome(resultsNanos, nowNanos))) {
+      resultsNanos = Instants.NEVER;
+    }
+  }
+
+  /**
+   * Whether the speaker should not become a candidate yet. Otherwise the node whose first check
+   * ends first would take every IP of a new cluster, and with a failback time keep it.
+   */
+  public boolean awaitsFirstResults() {
+    return resultsNanos != Instants.NEVER;
+  }
+
+  /** Whether this node knows enough of its peers' standings to take an IP. */
+  public boolean knowsPeers() {
+    View view = members.view();
+    return !used || (members.hasAllFields() && !(holderSettles && view != null && view.isMerge()));
+  }
+
+  /**
+   * Takes the description that is about to be sent, so that the same message has the standing that
+   * belongs to it.
+   *
+   * @param mayClaim false while the speaker is isolated or yields to another group
+   */
+  public void describe(Description wanted, boolean mayClaim, long nowNanos) {
+    ownIsStale |= local.describe(wanted, mayClaim, nowNanos);
+  }
+
+  /**
+   * Brings this node's standing up to date, before a description is sent and after an election.
+   *
+   * @param elected the owners; the same map while they do not change
+   * @param room the bytes that the other fields of a description leave
+   */
+  @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
+  public void update(SortedMap<ServiceIp, String> elected, int room, long nowNanos) {
+    if (membersRevision != members.revision()) {
+      membersRevision = members.revision();
+      readPeers();
+    }
+    if (ownIsStale
+        || elected != owners
+        || room != bytesMax
+        || healthRevision != health.revision()
+        || Instants.hasCome(local.deadlineNanos(), nowNanos)) {
+      ownIsStale = false;
+      owners = elected;
+      bytesMax = room;
+      healthRevision = health.revision();
+      Standing derived =
+          local.derive(ip -> node.equals(owners.get(ip)), this::isHeldByPeer, room, nowNanos);
+      standingsAreStale |= own.replace(older.isEmpty() ? derived : Standing.NEUTRAL, nowNanos);
+    }
+    standingsAreStale |=
+        own.expire(() -> exchange.isAcknowledged(FieldCodec.STANDING, field()), nowNanos);
+  }
+
+  private boolean isHeldByPeer(ServiceIp ip) {
+    return settledPeers.stream().anyMatch(peer -> peer.held().contains(ip));
+  }
+
+  private void readPeers() {
+    SortedMap<String, Standing> next = new TreeMap<>();
+    members
+        .field(FieldCodec.STANDING)
+        .forEach(
+            (name, field) -> {
+              Standing last = peers.get(name);
+              Standing read =
+                  last != null && last.field().equals(field) ? last : Standing.parse(field);
+              next.put(name, Objects.requireNonNullElse(read, Standing.NEUTRAL));
+            });
+    List<Standing> settled = new ArrayList<>();
+    holderSettles = false;
+    SortedSet<String> absent = new TreeSet<>(peers.keySet());
+    for (MemberId member : members.others()) {
+      Standing standing = next.get(members.nameOf(member));
+      absent.remove(members.nameOf(member));
+      if (standing != null && members.descriptionOf(member).settled()) {
+        settled.add(standing);
+      } else if (standing != null) {
+        holderSettles |= !standing.held().isEmpty();
+      }
+    }
+    // The rank of a departed node is irrelevant. It stays, so that a failover sorts few IPs.
+    absent.retainAll(members.knownNodes());
+    absent.forEach(name -> next.put(name, peers.getOrDefault(name, Standing.NEUTRAL).withoutIps()));
+    List<String> lacking = members.nodesKnownToLack(Capability.PLACEMENT);
+    boolean changed = !next.equals(peers) || !lacking.equals(older);
+    standingsAreStale |= changed;
+    ownIsStale |= changed || !settled.equals(settledPeers);
+    peers = next;
+    settledPeers = settled;
+    older = lacking;
+  }
+
+  /** Returns the standings to elect by; the same object while they do not change. */
+  public Standings standings() {
+    if (standingsAreStale) {
+      standingsAreStale = false;
+      var rules = older.isEmpty() ? shared : Collections.<String, ServiceRule>emptySortedMap();
+      standings = new Standings(node, own.all(), peers, rules);
+    }
+    return standings;
+  }
+
+  /** Returns this node's standing as a field of its description; null if it is neutral. */
+  public @Nullable List<Byte> field() {
+    return own.latest().equals(Standing.NEUTRAL) ? null : own.latest().field();
+  }
+
+  /** Returns why the placement settings are not in full effect. */
+  public List<Problem> problems() {
+    if (used && !older.isEmpty()) {
+      return List.of(
+          new Problem(
+              "placement_waiting",
+              older.getFirst(),
+              "The election ignores checks, together, prefer and failback, because an older"
+                  + " speaker runs on "
+                  + String.join(", ", older)
+                  + ".",
+              "Upgrade every speaker."));
+    }
+    return local.isCutShort() ? List.of(TOO_LARGE) : List.of();
+  }
+
+  public long deadlineNanos() {
+    return Instants.earlier(
+        resultsNanos, Instants.earlier(local.deadlineNanos(), own.deadlineNanos()));
+  }
+}

@@ -1,0 +1,158 @@
+package dev.starling.speaker.core.placement;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.FieldCodec;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one node declares about its rank. Immutable, and equal if the bytes are.
+ *
+ * <p>On the wire: the fallback bid, {@code stableMillis} (8 bytes), the number of entries (2
+ * bytes), each entry as a bid and a list of IPs, and the list of held IPs. A bid is a byte of flags
+ * (1 demoted, 2 excluded, 4 stable, 8 together) and a byte for the preference.
+ */
+final class Standing {
+  /** The value of {@link #stableMillis} once every failback time has passed. */
+  static final long LONG_AGO = Long.MAX_VALUE;
+
+  private static final int DEMOTED = 1;
+  private static final int EXCLUDED = 2;
+  private static final int STABLE = 4;
+  private static final int TOGETHER = 8;
+  private static final int COUNT_BYTES = 2;
+  private static final int ENTRY_BYTES_MIN = 4;
+  private static final int BYTES_MIN = 14;
+
+  /** What a node declares by sending nothing. */
+  static final Standing NEUTRAL = of(Bid.NEUTRAL, LONG_AGO, List.of(), new TreeSet<>(), BYTES_MIN);
+
+  /**
+   * The bid for one service of the node's own file.
+   *
+   * @param together whether the first of {@code ips} stands for all in the hash
+   */
+  record Entry(Bid bid, boolean together, List<ServiceIp> ips) {}
+
+  private final List<Byte> field;
+  private final Bid fallback;
+  private final long stableMillis;
+  private final SortedMap<ServiceIp, Entry> entries = new TreeMap<>();
+  private final SortedSet<ServiceIp> held;
+
+  private Standing(List<Byte> field, ByteBuffer in) {
+    this.field = field;
+    fallback = bid(in.get(), in.get());
+    stableMillis = in.getLong();
+    for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
+      byte flags = in.get();
+      var entry = new Entry(bid(flags, in.get()), (flags & TOGETHER) != 0, IpListCodec.read(in));
+      entry.ips.forEach(ip -> entries.putIfAbsent(ip, entry));
+    }
+    held = Collections.unmodifiableSortedSet(new TreeSet<>(IpListCodec.read(in)));
+  }
+
+  /** Reads a field; returns null if it is malformed. */
+  static @Nullable Standing parse(List<Byte> field) {
+    return FieldCodec.read(field, in -> new Standing(field, in));
+  }
+
+  /**
+   * Returns a standing of at most {@code bytesMax} bytes. It lacks the entries and held IPs that do
+   * not fit, so that this node elects by exactly what its peers receive.
+   */
+  static Standing of(
+      Bid fallback,
+      long stableMillis,
+      List<Entry> entries,
+      SortedSet<ServiceIp> held,
+      int bytesMax) {
+    ByteBuffer out = ByteBuffer.allocate(Math.max(bytesMax, BYTES_MIN));
+    put(out, fallback, false);
+    int countAt = out.putLong(stableMillis).position();
+    out.putShort((short) 0).limit(out.capacity() - COUNT_BYTES);
+    int count = 0;
+    for (Entry entry : entries) {
+      count += putWhole(out, entry) ? 1 : 0;
+    }
+    IpListCodec.write(out.putShort(countAt, (short) count).limit(out.capacity()), held);
+    return Objects.requireNonNull(parse(FieldCodec.written(out)));
+  }
+
+  private static boolean putWhole(ByteBuffer out, Entry entry) {
+    if (out.remaining() < ENTRY_BYTES_MIN) {
+      return false;
+    }
+    int start = out.position();
+    put(out, entry.bid, entry.together);
+    boolean whole = IpListCodec.write(out, entry.ips) == entry.ips.size();
+    out.position(whole ? out.position() : start);
+    return whole;
+  }
+
+  private static void put(ByteBuffer out, Bid bid, boolean together) {
+    int health =
+        switch (bid.health()) {
+          case HEALTHY -> 0;
+          case DEMOTED -> DEMOTED;
+          case EXCLUDED -> EXCLUDED;
+        };
+    out.put((byte) (health | (bid.stable() ? STABLE : 0) | (together ? TOGETHER : 0)));
+    out.put((byte) bid.preference());
+  }
+
+  private static Bid bid(byte flags, byte preference) {
+    ServiceHealth health = (flags & DEMOTED) != 0 ? ServiceHealth.DEMOTED : ServiceHealth.HEALTHY;
+    return new Bid(
+        (flags & EXCLUDED) != 0 ? ServiceHealth.EXCLUDED : health,
+        (flags & STABLE) != 0,
+        Byte.toUnsignedInt(preference));
+  }
+
+  /** Returns what is left without the entries and the held IPs. */
+  Standing withoutIps() {
+    return entries.isEmpty() && held.isEmpty()
+        ? this
+        : of(fallback, stableMillis, List.of(), new TreeSet<>(), BYTES_MIN);
+  }
+
+  List<Byte> field() {
+    return field;
+  }
+
+  /** Returns the bid for each IP without an entry, from the defaults of the node's file. */
+  Bid fallback() {
+    return fallback;
+  }
+
+  /** Returns how long the node has been fit, rounded down to a failback time of a shared rule. */
+  long stableMillis() {
+    return stableMillis;
+  }
+
+  SortedMap<ServiceIp, Entry> entries() {
+    return Collections.unmodifiableSortedMap(entries);
+  }
+
+  /** Returns the IPs with a failback time that the node owns. */
+  SortedSet<ServiceIp> held() {
+    return held;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Standing standing && field.equals(standing.field);
+  }
+
+  @Override
+  public int hashCode() {
+    return field.hashCode();
+  }
+}
