@@ -457,7 +457,7 @@ public final class Speaker {
     }
     var group =
         new OwnershipReconciler.GroupState(
-            facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos));
+            facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos), placement.delayed());
     ownership.place(placement.standings());
     Assignment assignment = ownership.reconcile(group, nowNanos, out);
     for (Advertiser advertiser : advertisers) {

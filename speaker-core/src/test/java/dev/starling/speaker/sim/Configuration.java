@@ -5,6 +5,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.placement.PlacementRules;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What is wanted of the speakers; each hears of a change when the cluster tells it. */
@@ -20,6 +22,9 @@ final class Configuration {
   private final Cluster cluster;
   private final Map<Integer, Set<ServiceIp>> omitted = new HashMap<>();
   private @Nullable SortedSet<String> allowed;
+
+  /** The placement settings that a node reads. */
+  Function<SimNode, PlacementRules> placement = _ -> PlacementRules.NONE;
 
   Configuration(Cluster cluster) {
     this.cluster = cluster;
@@ -60,7 +65,8 @@ final class Configuration {
                 : List.of(),
             speakers,
             true);
-    return new Event.PlanChanged(plan(node, drain), policy, false, cluster.fromFiles);
+    return new Event.PlanChanged(
+        plan(node, drain), policy, false, cluster.fromFiles, placement.apply(node));
   }
 
   private Plan plan(SimNode node, boolean drain) {

@@ -15,6 +15,7 @@ import dev.starling.speaker.core.StepEffects;
 import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.placement.ClaimDelays;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
@@ -41,7 +42,8 @@ public final class OwnershipReconciler {
       SortedMap<String, NodeFacts> facts,
       boolean established,
       QuorumStatus quorum,
-      boolean described) {}
+      boolean described,
+      ClaimDelays.Delayed delayed) {}
 
   /** All inputs of an election but the plan; equal inputs give an equal result. */
   private record Input(
@@ -54,6 +56,7 @@ public final class OwnershipReconciler {
       boolean mustAskSoon,
       boolean fencing,
       SortedSet<String> leftOut,
+      ClaimDelays.Delayed delayed,
       long advertiserRevisions) {}
 
   private final String node;
@@ -209,6 +212,7 @@ public final class OwnershipReconciler {
             quorum.mustAskSoon(),
             fencing.isOpen(nowNanos),
             fencing.leftOut(nowNanos),
+            group.delayed(),
             revisions);
     if (!input.equals(lastInput)) {
       lastInput = input;
@@ -247,7 +251,9 @@ public final class OwnershipReconciler {
       boolean claimable,
       Input input,
       long nowNanos) {
-    if (!node.equals(previous) && bootstrap.isForAnotherNode(want, input.expectedFacts())) {
+    if (!node.equals(previous)
+        && (bootstrap.isForAnotherNode(want, input.expectedFacts())
+            || input.delayed().covers(want.ip(), want.service()))) {
       return false;
     }
     var request =

@@ -20,6 +20,13 @@ final class Holds {
   private final SortedMap<ServiceIp, Long> endNanos = new TreeMap<>();
 
   private long deadlineNanos = Instants.NEVER;
+  private long barredNanos = Instants.NEVER;
+
+  /** Ends all holds, and takes no new one before {@code untilNanos}. */
+  void forfeit(long untilNanos) {
+    endNanos.clear();
+    barredNanos = untilNanos;
+  }
 
   /**
    * Follows the election, and returns the held IPs.
@@ -34,7 +41,11 @@ final class Holds {
       Predicate<ServiceIp> heldByPeer,
       long nowNanos) {
     endNanos.keySet().retainAll(leaders.keySet());
-    deadlineNanos = Instants.NEVER;
+    barredNanos = Instants.hasCome(barredNanos, nowNanos) ? Instants.NEVER : barredNanos;
+    deadlineNanos = barredNanos;
+    if (barredNanos != Instants.NEVER) {
+      return new TreeSet<>();
+    }
     leaders.forEach(
         (ip, leader) -> {
           Long end = endNanos.get(ip);

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The health of each service on this node, from the plans and the results of the checks. */
 public final class LocalHealth {
+  /** How long a starting speaker waits for the first results of its checks. */
+  static final long FIRST_RESULTS_NANOS = 2_000_000_000L;
+
   /**
    * A service with checks.
    *
@@ -22,11 +25,15 @@ public final class LocalHealth {
   private SortedMap<String, State> states = new TreeMap<>();
   private @Nullable Plan plan;
   private long revision;
+  private long waitEndNanos = Instants.NEVER;
 
   /** Follows the plans and the results. */
   public void handle(Event event, long nowNanos) {
     switch (event) {
-      case Event.PlanChanged changed -> plan(changed.plan(), changed.placement());
+      case Event.PlanChanged changed -> {
+        waitEndNanos = plan == null ? nowNanos + FIRST_RESULTS_NANOS : waitEndNanos;
+        plan(changed.plan(), changed.placement());
+      }
       case Event.HealthChanged(String service, ServiceHealth health) -> {
         State last = states.get(service);
         if (last != null) {
@@ -36,6 +43,12 @@ public final class LocalHealth {
         }
       }
       default -> {}
+    }
+    if (waitEndNanos != Instants.NEVER
+        && (Instants.hasCome(waitEndNanos, nowNanos)
+            || states.values().stream().allMatch(State::tested))) {
+      waitEndNanos = Instants.NEVER;
+      revision++;
     }
   }
 
@@ -81,7 +94,17 @@ public final class LocalHealth {
     return states.getOrDefault(service, UNCHECKED).recoveredNanos;
   }
 
-  boolean allTested() {
-    return states.values().stream().allMatch(State::tested);
+  /**
+   * Returns the health for the peers. A speaker that waits for its first results is no candidate,
+   * and passes for healthy, so that a group that is forming keeps its IPs free for it.
+   */
+  ServiceHealth declared(String service) {
+    State state = states.getOrDefault(service, UNCHECKED);
+    return state.tested || waitEndNanos == Instants.NEVER ? state.health : ServiceHealth.HEALTHY;
+  }
+
+  /** Returns when the wait for the first results ends, or {@link Instants#NEVER} after it. */
+  long deadlineNanos() {
+    return waitEndNanos;
   }
 }

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,7 +106,7 @@ final class LocalStanding {
 
   private Standing.Entry entry(ServicePlan service, long nowNanos) {
     ServiceRule rule = ruleOf(service);
-    ServiceHealth state = health.of(service.name());
+    ServiceHealth state = health.declared(service.name());
     long recovered = health.recoveredNanos(service.name());
     long since = fitNanos;
     if (state != ServiceHealth.HEALTHY) {
@@ -148,6 +149,23 @@ final class LocalStanding {
     boolean passed = Instants.hasCome(end, nowNanos);
     stableNanos = passed ? stableNanos : Instants.earlier(stableNanos, end);
     return passed;
+  }
+
+  /**
+   * A view has come while the lease was lost, so a peer may have served this node's IPs. After a
+   * merge that peer first has to settle and declare its holds.
+   */
+  void doubt(boolean merge, long nowNanos) {
+    fitNanos = Instants.NEVER;
+    // Without a merge the bar outlasts only this step, whose election releases the IPs.
+    holds.forfeit(nowNanos + (merge ? LocalMemberState.GAIN_NANOS : 1));
+  }
+
+  /** Returns the IPs with a failback time that {@code standing} does not hold. */
+  SortedSet<ServiceIp> unheld(Standing standing) {
+    SortedSet<ServiceIp> ips = new TreeSet<>(leaders.keySet());
+    ips.removeAll(standing.held());
+    return ips;
   }
 
   /** Whether the last standing was too large for one message. */

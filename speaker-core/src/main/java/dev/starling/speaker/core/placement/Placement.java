@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * that all members elect as that member does.
  */
 public final class Placement {
-  /** How long a starting speaker waits for the first results of its checks. */
-  public static final long FIRST_RESULTS_NANOS = 2_000_000_000L;
 
   private static final Problem TOO_LARGE =
       new Problem(
@@ -44,6 +42,7 @@ public final class Placement {
   private final LocalHealth health = new LocalHealth();
   private final LocalStanding local;
   private final UnacknowledgedStandings own = new UnacknowledgedStandings();
+  private final ClaimDelays delays = new ClaimDelays();
   private SortedMap<String, Standing> peers = new TreeMap<>();
   private SortedMap<String, ServiceRule> shared = Collections.emptySortedMap();
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
@@ -52,10 +51,11 @@ public final class Placement {
   private Standings standings = Standings.NONE;
   private long membersRevision = -1;
   private long healthRevision = -1;
-  private long resultsNanos = Instants.NEVER;
+
   private int bytesMax;
-  private boolean planned;
+
   private boolean used;
+  private boolean permitHeld = true;
   private boolean holderSettles;
   private boolean ownIsStale;
   private boolean standingsAreStale;
@@ -72,20 +72,22 @@ public final class Placement {
     return health;
   }
 
-  /** Follows the plans and the results of the health checks. */
+  /** Follows the plans, the lease and the results of the health checks. */
   public void handle(Event event, long nowNanos) {
     health.handle(event, nowNanos);
+    if (event instanceof Event.PermitChanged(boolean held)) {
+      permitHeld = held;
+    }
+    if (event instanceof Event.ViewInstalled(View view) && used && !permitHeld) {
+      local.doubt(view.isMerge(), nowNanos);
+      ownIsStale = true;
+    }
     if (event instanceof Event.PlanChanged changed) {
       local.plan(changed);
       used = !changed.placement().equals(PlacementRules.NONE);
       shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
-      resultsNanos = planned ? resultsNanos : nowNanos + FIRST_RESULTS_NANOS;
-      planned = true;
+
       standingsAreStale = true;
-    }
-    if (resultsNanos != Instants.NEVER
-        && (health.allTested() || Instants.hasCome(resultsNanos, nowNanos))) {
-      resultsNanos = Instants.NEVER;
     }
   }
 
@@ -94,7 +96,7 @@ public final class Placement {
    * ends first would take every IP of a new cluster, and with a failback time keep it.
    */
   public boolean awaitsFirstResults() {
-    return resultsNanos != Instants.NEVER;
+    return health.deadlineNanos() != Instants.NEVER;
   }
 
   /** Whether this node knows enough of its peers' standings to take an IP. */
@@ -111,6 +113,8 @@ public final class Placement {
    */
   public void describe(Description wanted, boolean mayClaim, long nowNanos) {
     ownIsStale |= local.describe(wanted, mayClaim, nowNanos);
+    delays.update(
+        mayClaim, members.members().size() == 1, () -> local.unheld(own.latest()), nowNanos);
   }
 
   /**
@@ -123,7 +127,7 @@ public final class Placement {
   public void update(SortedMap<ServiceIp, String> elected, int room, long nowNanos) {
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
-      readPeers();
+      readPeers(nowNanos);
     }
     if (ownIsStale
         || elected != owners
@@ -146,7 +150,7 @@ public final class Placement {
     return settledPeers.stream().anyMatch(peer -> peer.held().contains(ip));
   }
 
-  private void readPeers() {
+  private void readPeers(long nowNanos) {
     SortedMap<String, Standing> next = new TreeMap<>();
     members
         .field(FieldCodec.STANDING)
@@ -173,12 +177,20 @@ public final class Placement {
     absent.retainAll(members.knownNodes());
     absent.forEach(name -> next.put(name, peers.getOrDefault(name, Standing.NEUTRAL).withoutIps()));
     List<String> lacking = members.nodesKnownToLack(Capability.PLACEMENT);
+    if (lacking.isEmpty() != older.isEmpty() && (used || !peers.isEmpty())) {
+      delays.rulesSwitched(nowNanos);
+    }
     boolean changed = !next.equals(peers) || !lacking.equals(older);
     standingsAreStale |= changed;
     ownIsStale |= changed || !settled.equals(settledPeers);
     peers = next;
     settledPeers = settled;
     older = lacking;
+  }
+
+  /** Returns the IPs that this node must not claim yet, although it may win them. */
+  public ClaimDelays.Delayed delayed() {
+    return delays.delayed();
   }
 
   /** Returns the standings to elect by; the same object while they do not change. */
@@ -214,6 +226,7 @@ public final class Placement {
 
   public long deadlineNanos() {
     return Instants.earlier(
-        resultsNanos, Instants.earlier(local.deadlineNanos(), own.deadlineNanos()));
+        Instants.earlier(health.deadlineNanos(), delays.deadlineNanos()),
+        Instants.earlier(local.deadlineNanos(), own.deadlineNanos()));
   }
 }

@@ -1,0 +1,76 @@
+package dev.starling.speaker.core.placement;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.function.Supplier;
+
+/** The two moments in which the standings alone do not justify a claim. */
+public final class ClaimDelays {
+  /** A shorter silence is the check that follows the death of the only peer. */
+  private static final long ISOLATION_NANOS = 500_000_000L;
+
+  /** How long a speaker that was isolated waits for the merge with its peers. */
+  private static final long MERGE_NANOS = 1_000_000_000L;
+
+  /**
+   * The IPs that this node may keep, but not claim, at the moment.
+   *
+   * @param unique whether those are all IPs with the policy {@code unique}
+   */
+  public record Delayed(boolean unique, SortedSet<ServiceIp> ips) {
+    static final Delayed NONE = new Delayed(false, Collections.emptySortedSet());
+
+    public boolean covers(ServiceIp ip, ServicePlan service) {
+      return (unique && service.unique()) || ips.contains(ip);
+    }
+  }
+
+  private long silentNanos = Instants.NEVER;
+  private long returnEndNanos = Instants.NEVER;
+  private long switchEndNanos = Instants.NEVER;
+  private SortedSet<ServiceIp> notHeld = Collections.emptySortedSet();
+
+  /**
+   * An older member has joined or left. Each member learns that at another moment, and two of them
+   * may elect by different rules until then.
+   */
+  void rulesSwitched(long nowNanos) {
+    switchEndNanos = nowNanos + LocalMemberState.GAIN_NANOS;
+  }
+
+  /**
+   * Follows the isolation. The peer that served meanwhile may yield before the merge, which would
+   * leave its IPs to the node that returns.
+   *
+   * @param unheld returns the IPs with a failback time that this node does not hold
+   */
+  void update(
+      boolean mayClaim, boolean alone, Supplier<SortedSet<ServiceIp>> unheld, long nowNanos) {
+    if (mayClaim && silentNanos != Instants.NEVER && nowNanos - silentNanos >= ISOLATION_NANOS) {
+      notHeld = unheld.get();
+      returnEndNanos = notHeld.isEmpty() ? Instants.NEVER : nowNanos + MERGE_NANOS;
+    }
+    silentNanos = mayClaim ? Instants.NEVER : Instants.earlier(silentNanos, nowNanos);
+    if (!alone || Instants.hasCome(returnEndNanos, nowNanos)) {
+      returnEndNanos = Instants.NEVER;
+      notHeld = Collections.emptySortedSet();
+    }
+    if (Instants.hasCome(switchEndNanos, nowNanos)) {
+      switchEndNanos = Instants.NEVER;
+    }
+  }
+
+  Delayed delayed() {
+    return deadlineNanos() == Instants.NEVER
+        ? Delayed.NONE
+        : new Delayed(switchEndNanos != Instants.NEVER, notHeld);
+  }
+
+  long deadlineNanos() {
+    return Instants.earlier(returnEndNanos, switchEndNanos);
+  }
+}

@@ -1,0 +1,235 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.placement.Preference;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Health checks, {@code together}, {@code prefer} and {@code failback} in random histories. */
+class PlacementSimTest {
+  @Test
+  void anIpMovesOnlyToAHealthierNodeOrAfterTheFailbackTime() {
+    simulate(20, 2, PlacementSimTest::oneChangeAtATime);
+  }
+
+  @Test
+  void flappingChecksNeverGiveAnIpTwoOwners() {
+    simulate(40, 2, PlacementSimTest::flapping);
+  }
+
+  @Test
+  void aNodeThatWasCutOffLeavesTheIpsWithTheirOwners() {
+    simulate(40, 2, PlacementSimTest::cutOff);
+  }
+
+  @Test
+  void allMembersAgreeAfterAPartitionHeals() {
+    simulate(40, 2, PlacementSimTest::partition);
+  }
+
+  @Test
+  void filesThatPreferDifferentNodesStillGiveOneOwner() {
+    simulate(80, 2, PlacementSimTest::edits);
+  }
+
+  @Test
+  void theSettingsWaitWhileAnOlderSpeakerIsAMember() {
+    simulate(80, 3, PlacementSimTest::rollback);
+  }
+
+  private static void simulate(int share, int sizeMin, Consumer<PlacedCluster> history) {
+    assertThat(
+            Histories.firstFailure(
+                Histories.COUNT / share, seed -> PlacedCluster.run(seed, sizeMin, history)))
+        .isEmpty();
+  }
+
+  private static void oneChangeAtATime(PlacedCluster placed) {
+    placed.strict = true;
+    placed.startAll();
+    assertBestOwns(placed);
+    for (int round = 0; round < 3; round++) {
+      // Every node that is fit now has passed its failback time.
+      placed.cluster.runMillis(placed.failback.equals(PlacedCluster.DELAY) ? 8_000 : 0);
+      int index = placed.random.nextInt(placed.size);
+      SortedMap<ServiceIp, String> first = placed.agreedOwners();
+      Runnable repair = impair(placed, index);
+      placed.cluster.runMillis(1_500);
+      if (placed.failback.equals(Preference.NEVER)) {
+        first.remove(placed.cluster.uniqueIp);
+        assertKept(placed, first);
+      }
+      SortedMap<ServiceIp, String> before = placed.agreedOwners();
+      repair.run();
+      placed.cluster.runMillis(3_000);
+      if (placed.failback.isZero()) {
+        assertBestOwns(placed);
+      } else {
+        assertKept(placed, before);
+      }
+    }
+    SortedMap<ServiceIp, String> before = placed.agreedOwners();
+    placed.cluster.runMillis(8_000);
+    if (placed.failback.equals(Preference.NEVER)) {
+      assertKept(placed, before);
+    } else if (Arrays.asList(placed.health).contains(ServiceHealth.HEALTHY)) {
+      assertBestOwns(placed);
+    }
+  }
+
+  /** Takes a node out in some way, and returns what brings it back. */
+  private static Runnable impair(PlacedCluster placed, int index) {
+    Cluster cluster = placed.cluster;
+    switch (placed.random.nextInt(6)) {
+      case 0 -> {
+        cluster.kill(index);
+        return () -> placed.start(index);
+      }
+      case 1 -> {
+        cluster.drain(index, true);
+        return () -> cluster.drain(index, false);
+      }
+      case 2 -> {
+        // This one stays ill, so that some histories end without a healthy node.
+        placed.setHealth(index, ServiceHealth.DEMOTED);
+        return () -> {};
+      }
+      default -> {
+        placed.setHealth(index, ServiceHealth.values()[placed.random.nextInt(1, 3)]);
+        return () -> placed.setHealth(index, ServiceHealth.HEALTHY);
+      }
+    }
+  }
+
+  private static void flapping(PlacedCluster placed) {
+    placed.cluster.fromFiles = true;
+    placed.strict = true;
+    placed.startAll();
+    placed.cluster.loss = placed.random.nextInt(3) == 0 ? 0.02 : 0;
+    for (int i = 0; i < 60; i++) {
+      ServiceHealth health = ServiceHealth.values()[Math.max(0, placed.random.nextInt(-1, 3))];
+      placed.setHealth(placed.random.nextInt(placed.size), health);
+      placed.cluster.runMillis(placed.random.nextInt(placed.random.nextBoolean() ? 3 : 40));
+    }
+    placed.cluster.loss = 0;
+    placed.cluster.runMillis(1_000);
+    placed.agreedOwners();
+  }
+
+  private static void cutOff(PlacedCluster placed) {
+    placed.failback = placed.random.nextBoolean() ? Preference.NEVER : PlacedCluster.DELAY;
+    placed.startAll();
+    placed.cluster.runMillis(8_000);
+    int index = placed.random.nextInt(placed.size);
+    placed.cluster.say("cut " + SimNode.nameOf(index));
+    long millis = placed.random.nextLong(1_000, 4_500);
+    boolean paused = placed.random.nextInt(3) == 0;
+    if (paused) {
+      placed.cluster.pause(index, millis);
+    } else {
+      placed.cluster.faults.cut(index);
+    }
+    placed.cluster.runMillis(millis - 1);
+    SortedMap<ServiceIp, String> before = new TreeMap<>();
+    for (ServiceIp ip : placed.cluster.ips) {
+      placed.answering(ip).forEach(name -> before.put(ip, name));
+    }
+    assertThat(before.values()).isNotEmpty().doesNotContain(SimNode.nameOf(index));
+    placed.cluster.say("heal");
+    placed.cluster.faults.heal();
+    placed.cluster.runMillis(4_500);
+    assertKept(placed, before);
+  }
+
+  private static void partition(PlacedCluster placed) {
+    placed.failback = Preference.NEVER;
+    placed.startAll();
+    Cluster cluster = placed.cluster;
+    boolean segment = placed.random.nextBoolean();
+    for (int i = 0; i < placed.size; i++) {
+      int side = placed.random.nextInt(2);
+      cluster.say(SimNode.nameOf(i) + " is on side " + side + (segment ? "" : " for datagrams"));
+      cluster.faults.place(i, segment ? side : Faults.CLIENT_SIDE);
+      cluster.faults.part(i, side);
+    }
+    cluster.runMillis(placed.random.nextInt(100, 5_000));
+    placed.setHealth(
+        placed.random.nextInt(placed.size), ServiceHealth.values()[placed.random.nextInt(3)]);
+    cluster.runMillis(placed.random.nextInt(500));
+    cluster.say("heal");
+    cluster.faults.heal();
+    cluster.runMillis(5_000);
+    SortedMap<ServiceIp, String> owners = placed.agreedOwners();
+    placed.strict = true;
+    cluster.runMillis(4_000);
+    assertThat(placed.agreedOwners()).isEqualTo(owners);
+  }
+
+  private static void edits(PlacedCluster placed) {
+    placed.failback = Duration.ZERO;
+    // Only the defaults can differ between nodes that share their services.
+    placed.asDefaults |= !placed.cluster.fromFiles;
+    placed.startAll();
+    for (int round = 0; round < 5; round++) {
+      int index = placed.random.nextInt(placed.size);
+      placed.prefer.set(index, placed.someNodes());
+      placed.reload(index);
+      placed.cluster.runMillis(200);
+      assertBestOwns(placed);
+    }
+    assertThat(placed.cluster.conflicts).isZero();
+  }
+
+  private static void rollback(PlacedCluster placed) {
+    placed.failback = Duration.ZERO;
+    placed.startAll();
+    Cluster cluster = placed.cluster;
+    int index = placed.random.nextInt(placed.size);
+    cluster.kill(index);
+    cluster.runMillis(500);
+    cluster.start(index);
+    cluster.nodes.get(index).legacy = true;
+    placed.reload(index);
+    cluster.runMillis(4_000);
+    new Invariants(cluster).checkPeace();
+    assertThat(cluster.nodes.get((index + 1) % placed.size).speaker.diagnosis().problems())
+        .extracting(Problem::cause, Problem::peer)
+        .containsExactly(tuple("placement_waiting", SimNode.nameOf(index)));
+
+    cluster.kill(index);
+    cluster.runMillis(2_000);
+    assertBestOwns(placed);
+    placed.start(index);
+    cluster.runMillis(4_000);
+    assertBestOwns(placed);
+    cluster.nodes.forEach(node -> assertThat(node.speaker.diagnosis().problems()).isEmpty());
+  }
+
+  private static void assertBestOwns(PlacedCluster placed) {
+    placed
+        .agreedOwners()
+        .forEach(
+            (ip, owner) ->
+                assertThat(owner).as(ip.text()).isEqualTo(placed.fittest(ip).getFirst()));
+  }
+
+  /** An owner may have lost its IP only to a healthier node. */
+  private static void assertKept(PlacedCluster placed, SortedMap<ServiceIp, String> before) {
+    SortedMap<ServiceIp, String> now = placed.agreedOwners();
+    before.forEach(
+        (ip, owner) -> {
+          if (placed.fittest(ip).contains(owner)) {
+            assertThat(now).containsEntry(ip, owner);
+          }
+        });
+  }
+}
