@@ -25,9 +25,13 @@ final class KeygenCommand implements Command {
 
   @Override
   public int run(ParseResult arguments, Console console) {
+    console.out().println(newKey());
+    return ExitCode.OK;
+  }
+
+  static String newKey() {
     byte[] key = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(key);
-    console.out().println(Base64.getUrlEncoder().withoutPadding().encodeToString(key));
-    return ExitCode.OK;
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(key);
   }
 }

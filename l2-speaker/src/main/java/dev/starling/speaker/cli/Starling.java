@@ -36,6 +36,7 @@ public final class Starling {
             new SpeakerCommand(process, defaultFile),
             new CheckCommand(keyCheck, defaultFile),
             new KeygenCommand(),
+            new ManifestCommand(),
             new OwnersCommand(),
             new StatusCommand(),
             new VersionCommand(),

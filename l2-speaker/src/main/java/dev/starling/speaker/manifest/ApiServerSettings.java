@@ -1,0 +1,105 @@
+package dev.starling.speaker.manifest;
+
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings file of the speakers on the control-plane nodes.
+ *
+ * @param peers all control-plane nodes
+ * @param ips the addresses of the API server
+ * @param apiPort the port of the API server on each node
+ * @param client for an API server that refuses anonymous requests
+ */
+public record ApiServerSettings(
+    List<Peer> peers,
+    List<ServiceIp> ips,
+    int apiPort,
+    @Nullable ClientCertificate client,
+    @Nullable Ingress ingress) {
+  /** A control-plane node. */
+  public record Peer(String name, ServiceIp address) {}
+
+  /** The paths of two PEM files. */
+  public record ClientCertificate(String certFile, String keyFile) {}
+
+  /**
+   * The addresses of an ingress controller.
+   *
+   * @param check the URL of its health endpoint, or a TCP port
+   */
+  public record Ingress(List<ServiceIp> ips, String check) {}
+
+  /** Returns the file. The caller validates it with the settings parser. */
+  public String text() {
+    StringBuilder text = new StringBuilder();
+    text.append(
+        """
+        # The same file on each control-plane node.
+        # The cluster name and the ports differ from those of the DaemonSet.
+        cluster: starling-api
+        port: %s
+        http: {port: %s}
+        keyFile: key
+        """
+            .formatted(StaticPod.PORT, StaticPod.HTTP_PORT));
+    if (peers.size() == 1) {
+      text.append("# Remove this line when you add a second node.\noneNodeCluster: true\n");
+    }
+    text.append("peers:\n");
+    for (Peer peer : peers) {
+      text.append(
+          "  - {name: %s, address: %s}\n"
+              .formatted(quoted(peer.name()), quoted(peer.address().text())));
+    }
+    text.append(
+        """
+        # Each move breaks open connections, so a recovered node waits before it takes an IP back.
+        failback: 30s
+        services:
+        """);
+    text.append(service("api-server", ips, apiCheck()));
+    if (ingress != null) {
+      String check =
+          ingress.check().matches("[0-9]+")
+              ? "tcp: " + ingress.check()
+              : "http: " + quoted(ingress.check());
+      text.append(service("ingress", ingress.ips(), List.of(check)));
+    }
+    return text.toString();
+  }
+
+  /** {@code /readyz} and not {@code /livez}: only the former fails during a shutdown. */
+  private List<String> apiCheck() {
+    String url = "http: " + quoted("https://127.0.0.1:" + apiPort + "/readyz");
+    String timeout = "timeout: 2s";
+    return client == null
+        ? List.of(url, timeout)
+        : List.of(
+            url,
+            timeout,
+            "certFile: " + quoted(client.certFile()),
+            "keyFile: " + quoted(client.keyFile()));
+  }
+
+  private static String service(String name, List<ServiceIp> ips, List<String> check) {
+    return """
+          - name: %s
+            ips: [%s]
+            together: true
+            address: healthy
+            checks:
+              - %s
+        """
+        .formatted(
+            name,
+            ips.stream().map(ip -> quoted(ip.text())).collect(Collectors.joining(", ")),
+            String.join("\n        ", check));
+  }
+
+  private static String quoted(String text) {
+    return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+  }
+}
