@@ -73,7 +73,8 @@ public final class EventQueue {
       Event.@Nullable PlanChanged waiting, Event.@Nullable PlanChanged next) {
     Event.PlanChanged later = Objects.requireNonNull(next);
     boolean asked = later.asked() || (waiting != null && waiting.asked());
-    return new Event.PlanChanged(later.plan(), later.linkPolicy(), asked, later.fromFile());
+    return new Event.PlanChanged(
+        later.plan(), later.linkPolicy(), asked, later.fromFile(), later.placement());
   }
 
   /** Adds an event that may be lost; says whether it was taken. */

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.Preference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +66,16 @@ class EventQueueTest {
             new EventQueue.Happened(
                 new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), false), 42));
     assertThat(queue.poll(0)).isNull();
+  }
+
+  @Test
+  void aPlanKeepsItsPlacementRules() throws InterruptedException {
+    var rules = new PlacementRules(new Preference(List.of("n2"), null), new TreeMap<>());
+    var change = new Event.PlanChanged(plan("n1"), Configs.clusterPolicy(), true, true, rules);
+
+    queue.post(change);
+
+    assertThat(queue.poll(0)).isEqualTo(new EventQueue.Happened(change, 42));
   }
 
   private static Plan plan(String node) {
