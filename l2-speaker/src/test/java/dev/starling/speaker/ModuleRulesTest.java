@@ -119,6 +119,9 @@ final class ModuleRulesTest {
       pure(
           "dev.starling.speaker.config..",
           "dev.starling.speaker.config..",
+          "dev.starling.speaker.core.address",
+          "dev.starling.speaker.core.health",
+          "dev.starling.speaker.core.placement",
           "dev.starling.election",
           "java.net",
           "java.nio",

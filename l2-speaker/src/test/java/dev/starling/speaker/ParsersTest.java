@@ -89,6 +89,8 @@ class ParsersTest {
           Map.entry(SPEAKER + "core.FieldCodec", "LinkReportFuzzTest"),
           Map.entry(SPEAKER + "core.linkcheck.LinkReport", "LinkReportFuzzTest"),
           Map.entry(SPEAKER + "core.servicelist.ServiceList", "ServiceListFuzzTest"),
+          Map.entry(SPEAKER + "core.placement.Standing", "StandingFuzzTest"),
+          Map.entry(SPEAKER + "core.placement.IpListCodec", "StandingFuzzTest"),
           Map.entry(SPEAKER + "http.HttpEndpoint", "HttpEndpointFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.ApiStatus", "InputsFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.SecretReader", "InputsFuzzTest"),

@@ -8,6 +8,7 @@ import dev.starling.speaker.config.yaml.YamlNode.Entries;
 import dev.starling.speaker.config.yaml.YamlNode.Entry;
 import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -177,7 +178,7 @@ public final class Section {
           Settings.ALL.stream()
               .filter(setting -> setting.name().equals(key.text()))
               .map(Setting::key)
-              .findFirst()
+              .min(Comparator.comparingInt(each -> each.split("\\.", -1).length))
               .orElse(null);
       remedy =
           elsewhere != null

@@ -51,7 +51,7 @@ class SettingsTest {
         String full =
             setting.key().startsWith(Settings.KUBERNETES)
                 ? KubernetesConfigTest.FULL
-                : ConfigFileTest.FULL + ChecksConfigTest.FULL;
+                : ConfigFileTest.FULL + ChecksConfigTest.FULL + PlacementConfigTest.FULL;
         assertThat(full).contains(name + ":");
       }
     }

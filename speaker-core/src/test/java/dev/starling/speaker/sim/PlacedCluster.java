@@ -37,9 +37,9 @@ final class PlacedCluster {
   /** Whether two nodes must not answer for an IP at any moment. */
   boolean strict;
 
-  PlacedCluster(long seed, int sizeMin) {
+  PlacedCluster(long seed, int sizeMin, int sizeMax) {
     random = new SplittableRandom(seed);
-    size = random.nextInt(sizeMin, 6);
+    size = random.nextInt(sizeMin, sizeMax + 1);
     cluster = new Cluster(size, random.nextLong(), this::checkMoment);
     cluster.delayMaxNanos = random.nextLong(500_000, 4_000_000);
     cluster.fromFiles = random.nextInt(3) > 0;
@@ -54,7 +54,7 @@ final class PlacedCluster {
 
   /** Runs a history, and adds its story to a failure. */
   static void run(long seed, int sizeMin, Consumer<PlacedCluster> history) {
-    var placed = new PlacedCluster(seed, sizeMin);
+    var placed = new PlacedCluster(seed, sizeMin, 5);
     try {
       history.accept(placed);
     } catch (AssertionError e) {

@@ -8,7 +8,9 @@ import dev.starling.membership.Problem;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -155,19 +157,30 @@ class PlacementSimTest {
     placed.startAll();
     Cluster cluster = placed.cluster;
     boolean segment = placed.random.nextBoolean();
+    List<List<String>> sides = List.of(new ArrayList<>(), new ArrayList<>());
     for (int i = 0; i < placed.size; i++) {
       int side = placed.random.nextInt(2);
       cluster.say(SimNode.nameOf(i) + " is on side " + side + (segment ? "" : " for datagrams"));
       cluster.faults.place(i, segment ? side : Faults.CLIENT_SIDE);
       cluster.faults.part(i, side);
+      sides.get(side).add(SimNode.nameOf(i));
     }
-    cluster.runMillis(placed.random.nextInt(100, 5_000));
+    int millis = placed.random.nextInt(100, 5_000);
+    cluster.runMillis(millis);
     placed.setHealth(
         placed.random.nextInt(placed.size), ServiceHealth.values()[placed.random.nextInt(3)]);
-    cluster.runMillis(placed.random.nextInt(500));
+    cluster.runMillis(placed.random.nextInt(50, 500));
+    List<String> larger = sides.get(2 * sides.get(0).size() > placed.size ? 0 : 1);
+    SortedMap<ServiceIp, String> ofMajority = new TreeMap<>();
+    for (SimNode node : cluster.nodes) {
+      if (millis > 1_500 && 2 * larger.size() > placed.size && larger.contains(node.name)) {
+        node.published().forEach(ip -> ofMajority.put(ip, node.name));
+      }
+    }
     cluster.say("heal");
     cluster.faults.heal();
     cluster.runMillis(5_000);
+    assertKept(placed, ofMajority);
     SortedMap<ServiceIp, String> owners = placed.agreedOwners();
     placed.strict = true;
     cluster.runMillis(4_000);

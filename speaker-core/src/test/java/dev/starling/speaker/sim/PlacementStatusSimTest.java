@@ -1,0 +1,125 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** What the status and the notes say about placement, in a pair that prefers n1. */
+class PlacementStatusSimTest {
+  private final PlacedCluster placed = pair();
+  private final Cluster cluster = placed.cluster;
+  private final ServiceIp ip = cluster.ips.getFirst();
+
+  private static PlacedCluster pair() {
+    PlacedCluster pair = new PlacedCluster(1, 2, 2);
+    pair.cluster.fromFiles = true;
+    pair.failback = PlacedCluster.DELAY;
+    pair.together = true;
+    Collections.fill(pair.prefer, List.of("n1", "n2"));
+    return pair;
+  }
+
+  @Test
+  void eachReasonForWhichThePreferredNodeIsNotTheOwnerHasItsWord() {
+    placed.startAll();
+    assertShown("n1", Map.of());
+
+    change(0, ServiceHealth.DEMOTED);
+    assertShown("n2", Map.of("n1", "UNHEALTHY"));
+    assertThat(status(1).failovers().getFirst().cause()).isEqualTo(FlightRecord.Cause.UNHEALTHY);
+
+    change(1, ServiceHealth.DEMOTED);
+    assertShown("n2", Map.of("n1", "FAILBACK"));
+
+    change(1, ServiceHealth.HEALTHY);
+    change(0, ServiceHealth.EXCLUDED);
+    assertShown("n2", Map.of("n1", "CHECK_FAILED"));
+
+    change(0, ServiceHealth.HEALTHY);
+    cluster.runMillis(PlacedCluster.DELAY.toMillis() - 100);
+    assertShown("n2", Map.of("n1", "FAILBACK"));
+
+    cluster.runMillis(100);
+    assertShown("n1", Map.of());
+    assertThat(status(0).failovers().getFirst().cause()).isEqualTo(FlightRecord.Cause.RETURN);
+  }
+
+  @Test
+  void aFailureDuringTheFailbackTimeStartsItAgain() {
+    placed.startAll();
+    change(0, ServiceHealth.DEMOTED);
+    change(0, ServiceHealth.HEALTHY);
+    cluster.runMillis(6_000);
+    change(0, ServiceHealth.DEMOTED);
+    change(0, ServiceHealth.HEALTHY);
+
+    cluster.runMillis(7_000);
+    assertThat(placed.answering(ip)).containsExactly("n2");
+    cluster.runMillis(1_100);
+    assertThat(placed.answering(ip)).containsExactly("n1");
+  }
+
+  @Test
+  void aNodeWhoseCheckNeverEndsStartsUnhealthyAndOwnsOnlyAsTheLastResort() {
+    cluster.start(0);
+    placed.start(1);
+    cluster.runMillis(4_000);
+    assertShown("n2", Map.of("n1", "UNHEALTHY"));
+
+    cluster.kill(1);
+    cluster.runMillis(500);
+
+    assertThat(placed.answering(ip)).containsExactly("n1");
+  }
+
+  @Test
+  void aCheckThatIsAddedToARunningServiceMovesNothingBeforeItsResult() {
+    Function<SimNode, PlacementRules> checked = cluster.configuration.placement;
+    cluster.configuration.placement = _ -> PlacementRules.NONE;
+    placed.together = false;
+    placed.failback = Duration.ZERO;
+    Collections.fill(placed.prefer, List.of());
+    placed.startAll();
+    SortedMap<ServiceIp, String> owners = placed.agreedOwners();
+
+    cluster.configuration.placement = checked;
+    for (int index = 0; index < 2; index++) {
+      placed.reload(index);
+      cluster.runMillis(3_500);
+      assertThat(placed.agreedOwners()).isEqualTo(owners);
+    }
+  }
+
+  private void change(int index, ServiceHealth health) {
+    placed.setHealth(index, health);
+    cluster.runMillis(50);
+  }
+
+  private SpeakerStatus status(int index) {
+    return cluster.nodes.get(index).speaker.status(Long.MAX_VALUE, cluster.nowNanos()).get();
+  }
+
+  private void assertShown(String owner, Map<String, String> excluded) {
+    for (int index = 0; index < 2; index++) {
+      assertThat(status(index).ips())
+          .hasSize(4)
+          .allSatisfy(
+              each -> {
+                assertThat(each.owner()).isEqualTo(owner);
+                assertThat(each.candidates()).startsWith(owner).hasSize(2 - excluded.size());
+                assertThat(each.excluded()).isEqualTo(excluded);
+              });
+    }
+  }
+}
