@@ -63,6 +63,10 @@ final class PlacedCluster {
     }
   }
 
+  ServiceHealth oneOf(ServiceHealth... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
   List<String> someNodes() {
     List<String> names =
         new ArrayList<>(IntStream.range(0, size).mapToObj(SimNode::nameOf).toList());
@@ -130,7 +134,8 @@ final class PlacedCluster {
     ServiceIp key = together && !ip.equals(cluster.uniqueIp) ? cluster.ips.getFirst() : ip;
     List<String> hashed = Rendezvous.order(key, best.stream().map(node -> node.name).toList());
     return best.stream()
-        .sorted(Comparator.comparingInt(this::position).thenComparing(n -> hashed.indexOf(n.name)))
+        .sorted(
+            Comparator.comparingInt(this::position).thenComparingInt(n -> hashed.indexOf(n.name)))
         .map(node -> node.name)
         .toList();
   }
@@ -164,7 +169,8 @@ final class PlacedCluster {
       assertThat(node.speaker.owners().byIp()).as("owners on " + node.name).isEqualTo(owners);
     }
     if (together) {
-      assertThat(cluster.ips.subList(0, 3).stream().map(owners::get).distinct()).hasSize(1);
+      assertThat(cluster.ips.subList(0, 3).stream().map(ip -> owners.get(ip)).distinct())
+          .hasSize(1);
     }
     return owners;
   }

@@ -91,25 +91,25 @@ class PlacementSimTest {
   /** Takes a node out in some way, and returns what brings it back. */
   private static Runnable impair(PlacedCluster placed, int index) {
     Cluster cluster = placed.cluster;
-    switch (placed.random.nextInt(6)) {
+    return switch (placed.random.nextInt(6)) {
       case 0 -> {
         cluster.kill(index);
-        return () -> placed.start(index);
+        yield () -> placed.start(index);
       }
       case 1 -> {
         cluster.drain(index, true);
-        return () -> cluster.drain(index, false);
+        yield () -> cluster.drain(index, false);
       }
       case 2 -> {
         // This one stays ill, so that some histories end without a healthy node.
         placed.setHealth(index, ServiceHealth.DEMOTED);
-        return () -> {};
+        yield () -> {};
       }
       default -> {
-        placed.setHealth(index, ServiceHealth.values()[placed.random.nextInt(1, 3)]);
-        return () -> placed.setHealth(index, ServiceHealth.HEALTHY);
+        placed.setHealth(index, placed.oneOf(ServiceHealth.DEMOTED, ServiceHealth.EXCLUDED));
+        yield () -> placed.setHealth(index, ServiceHealth.HEALTHY);
       }
-    }
+    };
   }
 
   private static void flapping(PlacedCluster placed) {
@@ -118,7 +118,10 @@ class PlacementSimTest {
     placed.startAll();
     placed.cluster.loss = placed.random.nextInt(3) == 0 ? 0.02 : 0;
     for (int i = 0; i < 60; i++) {
-      ServiceHealth health = ServiceHealth.values()[Math.max(0, placed.random.nextInt(-1, 3))];
+      ServiceHealth health =
+          placed.random.nextInt(4) == 0
+              ? ServiceHealth.HEALTHY
+              : placed.oneOf(ServiceHealth.values());
       placed.setHealth(placed.random.nextInt(placed.size), health);
       placed.cluster.runMillis(placed.random.nextInt(placed.random.nextBoolean() ? 3 : 40));
     }
@@ -167,8 +170,7 @@ class PlacementSimTest {
     }
     int millis = placed.random.nextInt(100, 5_000);
     cluster.runMillis(millis);
-    placed.setHealth(
-        placed.random.nextInt(placed.size), ServiceHealth.values()[placed.random.nextInt(3)]);
+    placed.setHealth(placed.random.nextInt(placed.size), placed.oneOf(ServiceHealth.values()));
     cluster.runMillis(placed.random.nextInt(50, 500));
     List<String> larger = sides.get(2 * sides.get(0).size() > placed.size ? 0 : 1);
     SortedMap<ServiceIp, String> ofMajority = new TreeMap<>();

@@ -105,7 +105,11 @@ public final class OwnerTable {
             old != null && old.service().keyOf(ip).equals(key)
                 ? old.hashed()
                 : Rendezvous.order(key, nodes);
-        next.put(ip, want(ip, service, hashed, shared));
+        List<String> order =
+            old != null && ranksAlike(old, service, hashed)
+                ? old.order()
+                : order(ip, service, hashed);
+        next.put(ip, new Wanted(service, demand(ip, service, shared), hashed, order));
       }
     }
     wanted = next;
@@ -113,12 +117,22 @@ public final class OwnerTable {
     sinceNanos.keySet().retainAll(wanted.keySet());
   }
 
-  /** Applies the refusals and the standings. IPs with equal candidates use one {@code shared}. */
-  private Wanted want(
-      ServiceIp ip,
-      ServicePlan service,
-      List<String> hashed,
-      Map<List<Object>, Eligibility> shared) {
+  /* A large cluster gets a new plan every second, and sorting 10,000 IPs takes up to 0.3 s. */
+  private boolean ranksAlike(Wanted old, ServicePlan service, List<String> hashed) {
+    return !standings.isNeutral()
+        && old.service().name().equals(service.name())
+        && Rendezvous.preferring(old.hashed(), old.service().eligibility())
+            .equals(Rendezvous.preferring(hashed, service.eligibility()));
+  }
+
+  private List<String> order(ServiceIp ip, ServicePlan service, List<String> hashed) {
+    return standings.order(ip, service, Rendezvous.preferring(hashed, service.eligibility()));
+  }
+
+  /**
+   * Applies the refusals and the standings. IPs with equal candidates use one of {@code shared}.
+   */
+  private Demand demand(ServiceIp ip, ServicePlan service, Map<List<Object>, Eligibility> shared) {
     Eligibility planned = service.eligibility();
     SortedSet<String> out = standings.excluded(ip);
     out.addAll(refusals.getOrDefault(ip, Collections.emptySortedSet()));
@@ -130,8 +144,7 @@ public final class OwnerTable {
     if (with.isEmpty()) {
       with = companions.getOrDefault(service.keyOf(ip), Collections.emptySortedSet());
     }
-    List<String> order = standings.order(ip, service, Rendezvous.preferring(hashed, planned));
-    return new Wanted(service, new Demand(ip, left, with), hashed, order);
+    return new Demand(ip, left, with);
   }
 
   /**
@@ -178,7 +191,12 @@ public final class OwnerTable {
     SortedMap<ServiceIp, Wanted> next = new TreeMap<>(wanted);
     Map<List<Object>, Eligibility> shared = new HashMap<>();
     for (ServiceIp ip : ips) {
-      next.computeIfPresent(ip, (_, old) -> want(ip, old.service(), old.hashed(), shared));
+      Wanted old = wanted.get(ip);
+      if (old != null) {
+        ServicePlan service = old.service();
+        List<String> order = order(ip, service, old.hashed());
+        next.put(ip, new Wanted(service, demand(ip, service, shared), old.hashed(), order));
+      }
     }
     wanted = next;
   }

@@ -54,6 +54,11 @@ public final class Standings {
     neutral = shared.isEmpty() && all.stream().allMatch(Standing.NEUTRAL::equals);
   }
 
+  /** Whether every order is that without placement settings. */
+  public boolean isNeutral() {
+    return neutral;
+  }
+
   /** Sorts the nodes for an IP. {@code plain} is their order without placement settings. */
   public List<String> order(ServiceIp ip, ServicePlan service, List<String> plain) {
     if (neutral) {
@@ -133,7 +138,7 @@ public final class Standings {
     if (!withEntries.isEmpty()) {
       Stream.concat(Stream.of(self), peers.keySet().stream())
           .filter(node -> health(node, ip) == ServiceHealth.EXCLUDED)
-          .forEach(excluded::add);
+          .forEach(node -> excluded.add(node));
     }
     return excluded;
   }
@@ -212,10 +217,10 @@ public final class Standings {
   private static boolean addDifferences(Standing one, Standing other, SortedSet<ServiceIp> ips) {
     Stream.concat(one.entries().keySet().stream(), other.entries().keySet().stream())
         .filter(ip -> !Objects.equals(one.entries().get(ip), other.entries().get(ip)))
-        .forEach(ips::add);
+        .forEach(ip -> ips.add(ip));
     Stream.concat(one.held().stream(), other.held().stream())
         .filter(ip -> one.held().contains(ip) != other.held().contains(ip))
-        .forEach(ips::add);
+        .forEach(ip -> ips.add(ip));
     return one.fallback().equals(other.fallback()) && one.stableMillis() == other.stableMillis();
   }
 }
