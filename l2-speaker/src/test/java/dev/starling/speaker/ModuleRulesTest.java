@@ -209,7 +209,7 @@ final class ModuleRulesTest {
   static final ArchRule ONLY_PCAP_SEES_PCAP4J =
       noClasses()
           .that()
-          .resideOutsideOfPackage("dev.starling.arpndp.pcap..")
+          .resideOutsideOfPackages("dev.starling.arpndp.pcap..", "dev.starling.speaker.systemd")
           .and()
           .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.AddressEvents.*")
           .should()

@@ -126,6 +126,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.Listing", "hands over to the readers of each kind"),
           Map.entry(SPEAKER + "kube.Reflector", "hands over to the readers of each kind"),
           Map.entry(SPEAKER + "kube.inputs.ApiObject", "holds what the readers have read"),
+          Map.entry(SPEAKER + "systemd.SystemdNotifier", "one number of systemd's"),
           Map.entry(SPEAKER + "jvm.ProcessStart", "the kernel's numbers of this process"),
           Map.entry(SPEAKER + "realtime.RealTime", "the kernel's numbers of threads"));
 

@@ -42,6 +42,8 @@ import dev.starling.speaker.status.NoteReporter;
 import dev.starling.speaker.status.ProblemMonitor;
 import dev.starling.speaker.status.ProgressDeadline;
 import dev.starling.speaker.status.StatusProvider;
+import dev.starling.speaker.systemd.StatusLine;
+import dev.starling.speaker.systemd.SystemdNotifier;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -77,6 +79,7 @@ final class RunningSpeaker {
   private final PlanSource plans;
   private final ProgressDeadline deadline;
   private final ProblemMonitor problems;
+  private final SystemdNotifier systemd;
   private @Nullable ConfigReloader reloader;
   private @Nullable HttpEndpoint http;
   private volatile @Nullable RealTime realTime;
@@ -127,6 +130,14 @@ final class RunningSpeaker {
         new ProgressDeadline(
             membership::activity, loop::transientState, config.settle(), System::nanoTime);
     problems = new ProblemMonitor(problemSources());
+    systemd =
+        SystemdNotifier.of(
+            System.getenv(),
+            new SystemdNotifier.Sources(loop::isSettled, loop::turnNanos, this::statusLine));
+  }
+
+  private String statusLine() {
+    return StatusLine.of(loop.status(Duration.ofMillis(100)), problems.current());
   }
 
   private List<Supplier<List<Problem>>> problemSources() {
@@ -157,6 +168,7 @@ final class RunningSpeaker {
       speaker.realTime = RealTime.begin();
     }
     speaker.observe(source, first, stretching, identity);
+    speaker.systemd.start();
     return speaker;
   }
 
@@ -265,6 +277,7 @@ final class RunningSpeaker {
   void end() throws InterruptedException {
     problems.close();
     queue.post(new Event.DrainRequested());
+    systemd.stopping();
     boolean drained = left.await(DRAIN_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
     ports.silence();
     watchdog.close();
