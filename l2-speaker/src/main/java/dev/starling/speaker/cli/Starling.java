@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,7 +50,9 @@ public final class Starling {
     return usual == null ? parseAndRun(console, arguments) : process.run(usual);
   }
 
-  private int parseAndRun(Console console, String... arguments) {
+  /** Returns the commands and their options, from which the manual page is generated. */
+  @Internal
+  public CommandLine model() {
     String[] versionLines = {"starling " + version, "commit " + commit()};
     CommandSpec root = spec("starling").version(versionLines);
     root.usageMessage().header("Layer-2 failover for service IPs.");
@@ -58,8 +61,12 @@ public final class Starling {
       command.describe(spec);
       root.addSubcommand(command.name(), spec);
     }
+    return new CommandLine(root);
+  }
+
+  private int parseAndRun(Console console, String... arguments) {
     CommandLine line =
-        new CommandLine(root)
+        model()
             .setOut(console.out())
             .setErr(console.err())
             .setExecutionStrategy(parsed -> execute(parsed, console))

@@ -1,0 +1,23 @@
+# An example of /etc/starling/starling.yaml. All hosts get the same file and the same key. As root:
+#   (umask 077; starling keygen > /etc/starling/key)    # on one host; copy the key to the others
+#   starling check && systemctl enable --now starling   # on each host, after you edited this file
+# The speaker applies later changes by itself. docs/settings.md lists every setting.
+keyFile: key
+
+# Every host. Each finds its own entry by its host name.
+peers:
+  - {name: n1, address: 192.0.2.11}
+  - {name: n2, address: 192.0.2.12}
+
+services:
+  - name: web
+    ips: [192.0.2.100]
+    address: owner        # the speaker adds the IP to the host that owns it
+    # together: true      # all IPs of the service have one owner
+    # prefer: [n1, n2]    # n1 owns the IP while it is healthy
+    # failback: 30s       # how long a returning host waits for its IP; or never
+    # checks:             # the IP leaves a host whose check fails
+    #   - {tcp: 80}
+    #   - {exec: [/usr/bin/pgrep, haproxy]}
+    # onClaim: [/etc/starling/promote]
+    # onRelease: [/etc/starling/demote]
