@@ -1,0 +1,65 @@
+# Needs the repository variable STARLING_IMAGE, and the secrets REGISTRY_USER and REGISTRY_PASSWORD.
+name: release
+on:
+  push:
+    tags: ["v[0-9]*"]
+permissions:
+  contents: read
+env:
+  STARLING_IMAGE: ${{ vars.STARLING_IMAGE }}
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v4
+      - run: bin/release check "$GITHUB_REF_NAME"
+      - if: env.HAS_LOGIN != 'true'
+        env:
+          HAS_LOGIN: ${{ secrets.REGISTRY_USER != '' && secrets.REGISTRY_PASSWORD != '' }}
+        run: |
+          echo "::error::Set the secrets REGISTRY_USER and REGISTRY_PASSWORD for $STARLING_IMAGE"
+          exit 1
+  build:
+    needs: check
+    # Each architecture builds on its own kind of machine, which the start-up caches need.
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: bin/release build "$GITHUB_REF_NAME"
+      # Installs these very packages under systemd, and fails over between them.
+      - run: sudo -E env CI=true bin/chaos HostPackagesIT -Dpackages=target/release
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.runner }}
+          path: target/release/starling*
+          if-no-files-found: error
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/download-artifact@v4
+        with:
+          path: target/release
+          merge-multiple: true
+      - env:
+          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+        run: |
+          printf '%s' "$REGISTRY_PASSWORD" |
+            skopeo login --username "$REGISTRY_USER" --password-stdin "${STARLING_IMAGE%%/*}"
+      - env:
+          GH_TOKEN: ${{ github.token }}
+        run: bin/release publish "$GITHUB_REF_NAME"

@@ -1,0 +1,75 @@
+package dev.starling.chaos.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Needs;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code bin/release} on tiny images, with stand-ins for the programs that upload. */
+class ReleaseIT {
+  private static final String IMAGE = "images.example.com/team/starling";
+  private static final String RELEASE = "PATH=$PWD/stub:$PATH STARLING_IMAGE=$1 bin/release $2 $3";
+
+  private Shell shell;
+
+  @BeforeEach
+  void buildBothArchitectures(@TempDir Path folder) {
+    shell = Shell.repository(folder);
+    Needs.need(shell.attempt("type jq").code() == 0, "jq is missing; run bin/setup --chaos");
+    shell.run(
+        """
+        git tag v1.2.0-rc1
+        mkdir -p stub layer target/release; touch layer/file environment calls
+        echo 'echo skopeo "$@" >>calls; cp -r "${4#oci:}" pushed' >stub/skopeo
+        echo 'echo gh "$@" >>calls' >stub/gh
+        chmod +x stub/*
+        echo '  image: localhost/starling:dev' >target/release/starling-static-pod.yaml
+        for arch in amd64 arm64; do
+          echo $arch | tee target/release/starling{_1.2.0-rc1_$arch.deb,-1.2.0-rc1-linux-$arch.tar.gz}
+          ARCH=$arch NAME=starling:1 TIME=2030-01-01 SOURCE_DATE_EPOCH=1 VERSION=1 REVISION=1 \\
+            bin/lib/image-oci $PWD/target/release/starling-image-1.2.0-rc1-$arch.tar \\
+            $PWD/environment $PWD/layer
+        done
+        """);
+  }
+
+  @Test
+  void theManifestsNameTheImageThatWasPushedForBothArchitectures() {
+    shell.run(RELEASE, IMAGE, "publish", "v1.2.0-rc1");
+    String digest = shell.run("jq -r '.manifests[].digest' pushed/index.json");
+    String index = "pushed/blobs/" + digest.replace(':', '/');
+    assertThat("sha256:" + shell.run("sha256sum <$1", index)).startsWith(digest);
+    assertThat(shell.run("jq -r '.manifests[].platform.architecture' $1", index))
+        .isEqualTo("amd64\narm64");
+    shell.run("jq -r '.manifests[].digest' $1 | tr : / | (cd pushed/blobs; xargs ls)", index);
+    assertThat(shell.run("grep -h ' image: ' target/release/*.yaml").lines())
+        .hasSizeGreaterThan(2)
+        .allMatch(line -> line.endsWith(IMAGE + ":1.2.0-rc1@" + digest));
+    assertThat(shell.run("cd target/release; sha256sum --check SHA256SUMS"))
+        .contains("arm64.deb", "amd64.tar.gz", "starling.yaml");
+    assertThat(shell.run("cat calls").lines())
+        .satisfiesExactly(
+            call -> assertThat(call).startsWith("skopeo").endsWith(IMAGE + ":1.2.0-rc1"),
+            call -> assertThat(call).contains("create v1.2.0-rc1", "--prerelease", "arm64.deb"));
+  }
+
+  @Test
+  void anIncompleteReleasePublishesNothing() {
+    assertRefused("", "v1.2.0-rc1", "STARLING_IMAGE is not set");
+    assertRefused("starling", "v1.2.0-rc1", "must be HOST/PATH");
+    assertRefused(IMAGE + ":1", "v1.2.0-rc1", "without a tag");
+    assertRefused(IMAGE, "v1.2.0", "these sources are 1.2.0~rc1, not v1.2.0");
+    shell.run("rm target/release/*arm64.deb");
+    assertRefused(IMAGE, "v1.2.0-rc1", "run bin/release build on arm64");
+    assertThat(shell.run("cat calls")).isEmpty();
+  }
+
+  private void assertRefused(String image, String tag, String message) {
+    Shell.Result result = shell.attempt(RELEASE, image, "publish", tag);
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.output()).contains(message);
+  }
+}
