@@ -36,6 +36,7 @@ public final class Starling {
         List.of(
             new SpeakerCommand(process, defaultFile),
             new CheckCommand(keyCheck, defaultFile),
+            new ImportCommand(),
             new KeygenCommand(),
             new ManifestCommand(),
             new OwnersCommand(),

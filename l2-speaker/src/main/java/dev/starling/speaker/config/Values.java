@@ -229,7 +229,7 @@ public final class Values {
   private @Nullable String expanded(YamlNode node, String path, String wanted) {
     String text = scalar(node, path, wanted);
     return text != null && Mistakes.isTemplate(trimmed(text))
-        ? refuse(node, path, Mistakes.TEMPLATE)
+        ? refuse(node, path, Mistakes.ofTemplate(trimmed(text)))
         : text;
   }
 

@@ -16,6 +16,10 @@ public final class Mistakes {
   public static final Cause TILDE =
       new Cause("a ~, which only a shell expands", "give the whole path");
 
+  private static final Cause PLACEHOLDER =
+      new Cause(
+          "a placeholder of 'starling import'",
+          "replace it and its angle brackets: keepalived's files did not tell this value");
   private static final Cause FENCE =
       new Cause("a Markdown code fence", "remove the lines with ```");
   private static final Cause NO_BREAK_SPACE =
@@ -76,6 +80,11 @@ public final class Mistakes {
     return VARIABLE.matcher(value).find();
   }
 
+  /** The cause for a value that {@link #isTemplate} accepts. */
+  public static Cause ofTemplate(String value) {
+    return value.startsWith("<FILL-IN-") ? PLACEHOLDER : TEMPLATE;
+  }
+
   /** Whether a value has a quote of a word processor at one end. YAML takes it as a letter. */
   public static boolean hasTypographicQuotes(String value) {
     return QUOTE_AT_AN_END.matcher(value).find();
@@ -101,7 +110,7 @@ public final class Mistakes {
           1,
           "",
           "this is a keepalived.conf, which Starling does not read",
-          "write a YAML file as docs/hosts.md shows under \"From keepalived\"");
+          "convert it with 'starling import keepalived FILE...'");
     }
     if (hasKey(text, "apiVersion:") && hasKey(text, "kind:")) {
       return new Fault(

@@ -1,0 +1,180 @@
+package dev.starling.speaker.keepalived;
+
+import dev.starling.speaker.keepalived.Instance.Vip;
+import dev.starling.speaker.keepalived.Report.Kind;
+import dev.starling.speaker.keepalived.Service.Member;
+import dev.starling.speaker.keepalived.Tracker.Probe;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Writes the {@code checks} of a service, and decides what each weight means. */
+final class ChecksWriter {
+  private final Service service;
+  private final boolean allFiles;
+  private final Report report;
+
+  /** {@code allFiles} is false if the priority of some host is unknown. */
+  ChecksWriter(Service service, boolean allFiles, Report report) {
+    this.service = service;
+    this.allFiles = allFiles;
+    this.report = report;
+  }
+
+  /** Returns the lines, relative to the service's keys. */
+  List<String> lines(Set<String> links) {
+    Map<String, Map<Integer, Tracker>> byName = new LinkedHashMap<>();
+    for (Member member : service.ranked()) {
+      for (Tracker tracker : Stream.concat(member.trackers().stream(), ownLinks(member)).toList()) {
+        byName
+            .computeIfAbsent(tracker.name(), _ -> new LinkedHashMap<>())
+            .merge(member.host().number(), tracker, (a, b) -> b.weight() == 0 ? b : a);
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (Map<Integer, Tracker> byHost : byName.values()) {
+      if (!isOwnLink(byHost, links)) {
+        lines.addAll(check(byHost, names));
+      }
+    }
+    if (!lines.isEmpty()) {
+      boolean active = lines.stream().anyMatch(line -> !line.startsWith("#"));
+      lines.addFirst(active ? "checks:" : "# checks:");
+    }
+    return lines;
+  }
+
+  /** keepalived needs all links of a sync group, while one of {@code interfaces} is enough. */
+  private static Stream<Tracker> ownLinks(Member member) {
+    Map<String, Tracker> links = new LinkedHashMap<>();
+    for (Instance instance : member.instances()) {
+      for (Vip vip : instance.vips()) {
+        if (vip.link() != null && !vip.link().equals(Vip.UNKNOWN_LINK)) {
+          links.putIfAbsent(vip.link(), TrackerReader.link(vip.entry(), vip.link()));
+        }
+      }
+    }
+    return links.size() > 1 ? links.values().stream() : Stream.empty();
+  }
+
+  private boolean isOwnLink(Map<Integer, Tracker> byHost, Set<String> links) {
+    for (Member member : service.members()) {
+      Tracker tracker = byHost.get(member.host().number());
+      if (tracker != null
+          && (tracker.reverse()
+              || ownLinks(member).findAny().isPresent()
+              || links.stream()
+                  .map(TrackerReader::linkCheckName)
+                  .noneMatch(tracker.name()::equals))) {
+        return false;
+      }
+    }
+    for (Tracker tracker : byHost.values()) {
+      report.add(Kind.NEEDLESS, tracker.entry(), "Starling watches the service's own interface");
+    }
+    return true;
+  }
+
+  private List<String> check(Map<Integer, Tracker> byHost, Set<String> names) {
+    Collection<Tracker> all = byHost.values();
+    Tracker first = all.iterator().next();
+    Probe probe = first.probe();
+    List<String> argv = probe.script().argv();
+    if (all.stream().anyMatch(t -> !t.probe().script().argv().equals(probe.script().argv()))) {
+      note(Kind.MISSING, all, "its command differs between the hosts; fill in one that suits all");
+      argv = List.of(Script.PLACEHOLDER);
+    } else if (all.stream()
+        .anyMatch(t -> !t.probe().equals(probe) || t.reverse() != first.reverse())) {
+      note(Kind.CHANGED, all, "the hosts differ in its options; the preferred host's are used");
+    }
+    boolean everywhere = all.size() == service.members().size();
+    if (!everywhere) {
+      note(
+          Kind.CHANGED,
+          all,
+          "only some hosts track it; it now runs on all, and a failure only demotes a host");
+    }
+    boolean exclude = everywhere && all.stream().allMatch(tracker -> tracker.weight() == 0);
+    boolean active = exclude || moves(byHost);
+    List<String> lines = new ArrayList<>();
+    lines.add("  - name: " + Text.yaml(SettingsWriter.unusedName(first.name(), "check", names)));
+    lines.addAll(keys(argv, first));
+    lines.add("    onFailure: " + (exclude ? "exclude" : "demote"));
+    if (!active) {
+      lines.replaceAll(line -> "# " + line);
+      lines.addFirst("# With weight " + first.weight() + " this check never moved the IPs.");
+    }
+    return lines;
+  }
+
+  private static List<String> keys(List<String> argv, Tracker tracker) {
+    Probe probe = tracker.probe();
+    boolean reverse = tracker.reverse();
+    String tcp = reverse ? null : Script.tcpTarget(argv);
+    List<String> lines = new ArrayList<>();
+    if (tcp != null) {
+      lines.add("    tcp: " + Text.yaml(tcp));
+    } else {
+      boolean negate = reverse && !argv.getFirst().equals(Script.PLACEHOLDER);
+      lines.add(
+          "    exec: "
+              + Text.yaml(negate ? List.of("/bin/sh", "-c", "! " + Text.shell(argv)) : argv));
+      if (probe.script().user() != null) {
+        lines.add("    user: " + Text.yaml(probe.script().user()));
+      }
+    }
+    lines.add("    interval: " + Text.duration(probe.interval()));
+    lines.add("    timeout: " + Text.duration(probe.timeout()));
+    lines.add("    rise: " + (reverse ? probe.fall() : probe.rise()));
+    lines.add("    fall: " + (reverse ? probe.rise() : probe.fall()));
+    return lines;
+  }
+
+  /** Whether a failure changes the order of the hosts. Reports where demotion is not the same. */
+  private boolean moves(Map<Integer, Tracker> byHost) {
+    Collection<Tracker> all = byHost.values();
+    List<Member> ranked = service.ranked();
+    boolean some = false;
+    boolean always = true;
+    for (int i = 0; i < ranked.size(); i++) {
+      Tracker tracker = byHost.get(ranked.get(i).host().number());
+      if (tracker == null) {
+        continue;
+      }
+      int failed = tracker.weight() == 0 ? 0 : ranked.get(i).priority(Math.abs(tracker.weight()));
+      some |= failed == 0;
+      for (Member lower : ranked.subList(i + 1, ranked.size())) {
+        // A backup takes over only from a lower priority, not from an equal one.
+        some |= failed < lower.priority(0);
+        always &= failed < lower.priority(0);
+      }
+    }
+    if (!allFiles) {
+      note(
+          Kind.CHANGED, all, "a failure now demotes the host; import all files to test the weight");
+      return true;
+    }
+    if (!some) {
+      note(
+          Kind.MISSING,
+          all,
+          "its weight alone is too small to change the order, so the check is commented out;"
+              + " enable it if its failure should move the IPs, or if the script has side effects");
+    } else if (ranked.stream().allMatch(member -> member.lead().failback() == Instance.NEVER)) {
+      note(Kind.CHANGED, all, "with nopreempt a weight moved no IP; a failure now does");
+    } else if (!always) {
+      note(Kind.CHANGED, all, "its weight passed only some hosts; a failure now ranks a host last");
+    }
+    return some;
+  }
+
+  private void note(Kind kind, Collection<Tracker> trackers, String text) {
+    trackers.forEach(tracker -> report.add(kind, tracker.entry(), text));
+  }
+}

@@ -1,0 +1,151 @@
+package dev.starling.speaker.keepalived;
+
+import dev.starling.speaker.keepalived.Instance.Notification;
+import dev.starling.speaker.keepalived.Report.Kind;
+import dev.starling.speaker.keepalived.Service.Member;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Writes {@code onClaim} and {@code onRelease} from the {@code notify} scripts of a service. */
+final class HooksWriter {
+  private static final List<String> RELEASED = List.of("BACKUP", "FAULT", "STOP");
+
+  private final Service service;
+  private final Report report;
+
+  HooksWriter(Service service, Report report) {
+    this.service = service;
+    this.report = report;
+  }
+
+  /** Returns the lines, relative to the service's keys. */
+  List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    hook("onClaim", List.of("MASTER"), lines);
+    hook("onRelease", RELEASED, lines);
+    List<Notification> all = service.members().stream().flatMap(m -> of(m).stream()).toList();
+    Set<String> users = new HashSet<>();
+    all.forEach(notification -> users.add(Objects.toString(notification.script().user(), "")));
+    if (users.size() > 1) {
+      note(Kind.MISSING, all, "the scripts run as different users; fill in one for all");
+      lines.add("commandUser: " + Text.placeholder("user"));
+    } else if (!all.isEmpty() && !users.contains("")) {
+      lines.add("commandUser: " + Text.yaml(users.iterator().next()));
+    }
+    return lines;
+  }
+
+  private void hook(String key, List<String> states, List<String> lines) {
+    List<List<Notification>> byHost = new ArrayList<>();
+    for (Member member : service.ranked()) {
+      List<Notification> own =
+          of(member).stream().filter(n -> n.state() == null || states.contains(n.state())).toList();
+      if (!own.isEmpty()) {
+        byHost.add(own);
+      }
+    }
+    if (byHost.isEmpty()) {
+      return;
+    }
+    List<Notification> all = byHost.stream().flatMap(List::stream).toList();
+    List<String> argv = argv(byHost.getFirst(), states);
+    if (byHost.stream().map(HooksWriter::commands).distinct().count() > 1) {
+      note(
+          Kind.MISSING,
+          all,
+          "the scripts differ between the hosts; fill in " + key + " with one that suits all");
+      argv = List.of(Script.PLACEHOLDER);
+    } else if (Validator.faultOf(key, Text.yaml(argv)) != null) {
+      note(Kind.MISSING, all, "it does not fit into one command; fill in " + key);
+      argv = List.of(Script.PLACEHOLDER);
+    } else if (byHost.size() < service.members().size()) {
+      note(Kind.CHANGED, all, "only some hosts have it; it now runs on all, so install it there");
+    }
+    for (Notification each : all) {
+      if (each.state() == null && each.type().equals("INSTANCE")) {
+        report.changed(each.directive(), "its last argument, the priority, is now a constant");
+      }
+    }
+    lines.add(key + ": " + Text.yaml(argv));
+  }
+
+  private static List<Notification> of(Member member) {
+    return member.instances().stream().flatMap(i -> i.notifications().stream()).toList();
+  }
+
+  private static Set<String> commands(List<Notification> notifications) {
+    return notifications.stream()
+        .map(each -> each.state() + " " + Text.shell(each.script().argv()))
+        .collect(Collectors.toSet());
+  }
+
+  /** One program where that is enough, else a shell that selects by the state. */
+  private static List<String> argv(List<Notification> notifications, List<String> states) {
+    if (notifications.stream().anyMatch(each -> each.script().isPlaceholder())) {
+      return List.of(Script.PLACEHOLDER);
+    }
+    if (states.size() == 1 && notifications.size() == 1) {
+      Notification only = notifications.getFirst();
+      if (only.state() != null) {
+        return only.script().argv();
+      }
+      if (!isShell(only)) {
+        List<String> argv = new ArrayList<>(only.script().argv());
+        argv.addAll(List.of(only.type(), only.name(), "MASTER", String.valueOf(only.priority())));
+        return argv;
+      }
+    }
+    Map<String, List<String>> statesByCommands = new LinkedHashMap<>();
+    for (String state : states) {
+      String commands =
+          notifications.stream()
+              .filter(each -> state.equals(each.state()))
+              .map(each -> Text.shell(each.script().argv()))
+              .collect(Collectors.joining("; "));
+      statesByCommands.computeIfAbsent(commands, _ -> new ArrayList<>()).add(state);
+    }
+    List<String> steps = new ArrayList<>();
+    if (statesByCommands.size() == 1) {
+      steps.addAll(statesByCommands.keySet());
+      steps.remove("");
+    } else {
+      statesByCommands.remove("");
+      StringBuilder select = new StringBuilder("case $STARLING_STATE in ");
+      statesByCommands.forEach(
+          (commands, when) ->
+              select.append(String.join("|", when)).append(") ").append(commands).append(";; "));
+      steps.add(select + "esac");
+    }
+    // keepalived starts the generic script after the one for the state.
+    notifications.stream().filter(each -> each.state() == null).forEach(n -> steps.add(generic(n)));
+    return List.of("/bin/sh", "-c", String.join("; ", steps));
+  }
+
+  private static String generic(Notification notification) {
+    List<String> argv = notification.script().argv();
+    String arguments =
+        " "
+            + Text.shell(List.of(notification.type(), notification.name()))
+            + " $STARLING_STATE "
+            + notification.priority();
+    return isShell(notification)
+        ? Text.shell(List.of(argv.getFirst(), "-c", argv.getLast() + arguments))
+        : Text.shell(argv) + arguments;
+  }
+
+  /** Whether the import has put a shell around the line, so that arguments belong into it. */
+  private static boolean isShell(Notification notification) {
+    List<String> argv = notification.script().argv();
+    return argv.size() == 3 && argv.getLast().equals(notification.directive().value().strip());
+  }
+
+  private void note(Kind kind, List<Notification> notifications, String text) {
+    notifications.forEach(each -> report.add(kind, each.directive(), text));
+  }
+}

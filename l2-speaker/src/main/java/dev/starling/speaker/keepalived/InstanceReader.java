@@ -1,0 +1,245 @@
+package dev.starling.speaker.keepalived;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.keepalived.Instance.Notification;
+import dev.starling.speaker.keepalived.Instance.Peer;
+import dev.starling.speaker.keepalived.Instance.Vip;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the instances and sync groups of one host. */
+final class InstanceReader {
+  private static final int ADDRESS_OWNER = 255;
+  private static final List<String> STATES = List.of("MASTER", "BACKUP", "FAULT", "STOP");
+
+  private final Directive root;
+  private final Report report;
+  private final TrackerReader trackers;
+  private final Map<String, Directive> groupOfInstance = new HashMap<>();
+  private final Set<Directive> groupsRead = new HashSet<>();
+  private @Nullable String defaultUser;
+  private boolean strict;
+
+  InstanceReader(Directive root, Report report) {
+    this.root = root;
+    this.report = report;
+    for (Directive global : root.all("global_defs")) {
+      strict |= has(global, "vrrp_strict");
+      Directive user = global.last(report, "script_user");
+      if (user != null) {
+        defaultUser = Script.user(user.arguments(), user, report);
+      }
+    }
+    this.trackers = new TrackerReader(root, defaultUser, report);
+  }
+
+  List<Instance> read() {
+    List<Directive> blocks = root.all("vrrp_instance");
+    Set<String> names = blocks.stream().map(Directive::value).collect(Collectors.toSet());
+    for (Directive group : root.all("vrrp_sync_group")) {
+      for (Directive entry : group.entries("group")) {
+        for (String name : entry.words()) {
+          if (!names.contains(name) || groupOfInstance.putIfAbsent(name, group) != null) {
+            report.missing(
+                entry, Text.shown(name) + " is no instance, or in two groups; correct it");
+          }
+        }
+      }
+    }
+    return blocks.stream().map(this::instance).toList();
+  }
+
+  private Instance instance(Directive block) {
+    Directive group = groupOfInstance.get(block.value());
+    int priority = block.integer(report, "priority", 1, ADDRESS_OWNER, 100);
+    boolean master = isMaster(block, priority);
+    List<Tracker> tracked = obeyed(trackers.read(block), group, priority);
+    List<Notification> notifications = notifications(block, "INSTANCE", priority);
+    if (group != null && groupsRead.add(group)) {
+      tracked.addAll(trackers.read(group));
+      notifications.addAll(notifications(group, "GROUP", 0));
+    }
+    Directive source = block.single(report, "unicast_src_ip", "mcast_src_ip");
+    return new Instance(
+        block,
+        block.children().stream()
+            .filter(child -> child.keyword().equals("virtual_router_id"))
+            .map(Directive::value)
+            .reduce("", (_, last) -> last),
+        group == null ? null : group.value(),
+        priority,
+        master,
+        failback(block, master || priority == ADDRESS_OWNER),
+        vips(block),
+        source == null ? null : hostAddress(source, source.value()),
+        block.entries("unicast_peer").stream().map(this::peer).toList(),
+        tracked,
+        notifications);
+  }
+
+  private boolean isMaster(Directive block, int priority) {
+    Directive state = block.single(report, "state");
+    if (state != null && !STATES.subList(0, 2).contains(state.value())) {
+      state.invalid(report, state.value(), "MASTER or BACKUP", "BACKUP");
+    }
+    return state == null ? priority == ADDRESS_OWNER : state.value().equals("MASTER");
+  }
+
+  private long failback(Directive block, boolean master) {
+    List<Directive> preemption = block.all("preempt", "nopreempt");
+    boolean never = !preemption.isEmpty() && preemption.getLast().keyword().equals("nopreempt");
+    long delay = block.millis(report, "preempt_delay", 0);
+    if (never && master) {
+      report.missing(
+          preemption.getLast(),
+          "keepalived ignores it with state MASTER or priority 255; set failback: never if you"
+              + " want it");
+    }
+    if (delay > 0 && (master || never || isStrict(block))) {
+      report.missing(
+          block.all("preempt_delay").getLast(),
+          "keepalived ignores it with state MASTER, nopreempt or strict mode; set failback: "
+              + Text.duration(delay)
+              + " if you want it");
+      delay = 0;
+    }
+    return never && !master ? Instance.NEVER : delay;
+  }
+
+  private boolean isStrict(Directive block) {
+    return block.children().stream()
+        .filter(child -> child.keyword().equals("strict_mode"))
+        .map(child -> !child.value().matches("off|false|no"))
+        .reduce(strict, (_, last) -> last);
+  }
+
+  /** keepalived drops weights where they would tear a sync group apart, or lower priority 255. */
+  private List<Tracker> obeyed(List<Tracker> tracked, @Nullable Directive group, int priority) {
+    boolean grouped =
+        group != null && group.all("sync_group_tracking_weight", "global_tracking").isEmpty();
+    List<Tracker> obeyed = new ArrayList<>();
+    for (Tracker tracker : tracked) {
+      if (tracker.weight() == 0 || !(grouped || priority == ADDRESS_OWNER)) {
+        obeyed.add(tracker);
+      } else if (grouped && !tracker.name().equals(tracker.entry().keyword())) {
+        report.changed(tracker.entry(), "keepalived ignores an interface's weight in a sync group");
+        obeyed.add(tracker.unweighted());
+      } else {
+        report.missing(
+            tracker.entry(),
+            "keepalived ignores a weighted check in a member of a sync group and with priority"
+                + " 255; add it to checks if you want it");
+      }
+    }
+    return obeyed;
+  }
+
+  private List<Notification> notifications(Directive block, String type, int priority) {
+    List<Notification> found = new ArrayList<>();
+    for (String state : STATES) {
+      notification(block, "notify_" + state.toLowerCase(Locale.ROOT), state, type, priority, found);
+    }
+    notification(block, "notify", null, type, priority, found);
+    return found;
+  }
+
+  private void notification(
+      Directive block,
+      String keyword,
+      @Nullable String state,
+      String type,
+      int priority,
+      List<Notification> found) {
+    List<Directive> given = block.all(keyword);
+    if (given.isEmpty()) {
+      return;
+    }
+    // Unlike other keywords, the first one counts.
+    Directive first = given.getFirst();
+    for (Directive later : given.subList(1, given.size())) {
+      report.missing(later, "keepalived runs only the first one; call both from one script");
+    }
+    List<String> words = first.arguments();
+    String user =
+        words.size() > 1 ? Script.user(words.subList(1, words.size()), first, report) : defaultUser;
+    Script script = Script.of(first, user, report);
+    if (script != null) {
+      found.add(new Notification(first, script, state, type, block.value(), priority));
+    }
+  }
+
+  private List<Vip> vips(Directive block) {
+    Directive given = block.single(report, "interface");
+    String link = given == null ? null : link(given, given.value());
+    List<Vip> vips = new ArrayList<>();
+    for (Directive entry : block.entries("virtual_ipaddress", "virtual_ipaddress_excluded")) {
+      List<String> options = new ArrayList<>(entry.arguments());
+      int dev = options.indexOf("dev");
+      String device = link;
+      if (dev >= 0 && dev + 1 < options.size()) {
+        device = link(entry, options.get(dev + 1));
+        options.subList(dev, dev + 2).clear();
+      }
+      if (!options.isEmpty()) {
+        report.missing(
+            entry,
+            Text.shown(String.join(" ", options))
+                + " has no equivalent; the owner has the plain address on lo");
+      }
+      vips.add(new Vip(entry, serviceIp(entry), device));
+    }
+    return vips;
+  }
+
+  private @Nullable ServiceIp serviceIp(Directive entry) {
+    String address = entry.keyword().replaceFirst("(?s)/.*", "");
+    ServiceIp ip = ServiceIp.parse(address);
+    String fault = Validator.faultOf("ips", Text.yaml(List.of(address)));
+    if (fault == null && ip != null) {
+      return ip;
+    }
+    report.missing(entry, (fault == null ? "it is no IP address" : fault) + "; fill in the IP");
+    return null;
+  }
+
+  private String link(Directive directive, String name) {
+    // An alias such as eth0:1 is a label of an address of eth0.
+    String link = name.replaceFirst(":\\w+$", "");
+    String fault = Validator.faultOf("interfaces", Text.yaml(List.of(link)));
+    if (fault != null) {
+      report.missing(directive, fault + "; fill in the interface");
+    }
+    return fault == null ? link : Vip.UNKNOWN_LINK;
+  }
+
+  private Peer peer(Directive entry) {
+    if (!entry.arguments().isEmpty()) {
+      report.missing(entry, "only the first address of a line counts, and no TTL is checked");
+    }
+    return new Peer(entry, hostAddress(entry, entry.keyword()));
+  }
+
+  private @Nullable ServiceIp hostAddress(Directive directive, String text) {
+    ServiceIp ip = ServiceIp.parse(text);
+    if (ip == null
+        || (ip.isIpv6() && ip.address().isLinkLocalAddress())
+        || Validator.faultOf("ips", Text.yaml(ip.text())) != null) {
+      report.missing(
+          directive,
+          Text.shown(text) + " is no address that a speaker can be reached at; fill in peers");
+      return null;
+    }
+    return ip;
+  }
+
+  private static boolean has(Directive block, String keyword) {
+    return block.children().stream().anyMatch(child -> child.keyword().equals(keyword));
+  }
+}

@@ -1,0 +1,136 @@
+package dev.starling.speaker.keepalived;
+
+import dev.starling.speaker.keepalived.Report.Kind;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Reports every directive that the conversion has not read, with what to do instead. */
+final class Leftovers {
+  private record Advice(Kind kind, Pattern keywords, String text) {}
+
+  /** The first match counts. */
+  private static final List<Advice> ADVICE =
+      List.of(
+          missing(
+              "virtual_server(_group)?|real_server|lvs_(?!id).*|ipvs_.*|checker_.*|SSL",
+              "IPVS load balancing is out of scope; keep keepalived for it, without its"
+                  + " vrrp_instance blocks, or use a proxy such as HAProxy"),
+          missing(
+              "notification_email.*|smtp_.*|no_email_faults",
+              "mail is out of scope; alert on Starling's metrics, or send mail from onClaim"),
+          missing(
+              "virtual_(routes|rules)",
+              "Starling sets no routes or rules; add them in onClaim and remove them in onRelease"),
+          missing(
+              "static_(ipaddress|routes|rules)|track_group",
+              "move it to the host's network configuration"),
+          missing(
+              "use_vmac.*|vmac_.*|use_ipvlan",
+              "Starling has no virtual MAC; the owner announces its own, so clients must accept"
+                  + " gratuitous ARP"),
+          missing(
+              "(vrrp_)?track_file",
+              "Starling reads no priority from a file; add an exec check that tests the file, or"
+                  + " set drain: true for maintenance"),
+          missing("track_bfd|bfd_.*", "Starling has no BFD; name the neighbour as witness"),
+          missing(
+              "(vrrp_)?notify_fifo.*|fifo_write_vrrp_states_on_reload",
+              "Starling writes no FIFO; use onClaim and onRelease"),
+          missing(
+              "notify_(master_rx_lower_pri|deleted)|(vrrp_)?notify_priority_changes",
+              "Starling has no such event; use onClaim and onRelease"),
+          missing(
+              "(startup|shutdown)_script.*",
+              "use ExecStartPre= or ExecStopPost= in a drop-in of the systemd unit"),
+          missing(
+              "enable_(snmp.*|traps|dbus)|snmp_socket|dbus_.*",
+              "Starling has no SNMP or D-Bus; use its metrics and starling status"),
+          missing(
+              "net_namespace.*|namespace_with_ipsets|vrf",
+              "start the speaker in that namespace or VRF"),
+          missing("no_accept", "the owner accepts packets for the IP; drop them in your firewall"),
+          missing(
+              "dont_track_primary",
+              "a node whose link is down always gives up the IPs of the link"),
+          missing(
+              "vrrp_(startup_delay|delay_after_boot)",
+              "use failback to keep the IPs from a host that has just started"),
+          missing(
+              "(vrrp_)?garp_master_refresh.*|(vrrp_)?garp_extra_if",
+              "Starling announces only after a claim; run arping from a timer if a switch needs"
+                  + " more"),
+          missing(
+              "vrrp_(rt_)?priority|max_auto_priority",
+              "set realtime: true if the speaker needs priority on a busy host"),
+          needless("vrrp_script|vrrp_track_process", "no instance tracks it"),
+          needless(
+              "authentication|auth_(type|pass|hmac)",
+              "the key in keyFile authenticates and encrypts all messages"),
+          needless(
+              "advert_int|(vrrp_)?down_timer_adverts",
+              "Starling detects a dead host by detection.interval and detection.timeout"),
+          needless("virtual_router_id", "the cluster's name and key keep groups apart"),
+          needless("router_id|lvs_id", "a node is known by its name in peers"),
+          needless(
+              "(vrrp_)?(min_)?(garp|gna)_.*|vrrp_min_garp",
+              "Starling repeats its announcements on its own schedule"),
+          needless("init_fail", "every check fails until it has passed"),
+          needless(
+              "enable_script_security",
+              "Starling refuses commands from a settings file that others can write"),
+          needless(
+              "(vrrp_)?(version|strict(_mode)?|skip_check_adv_addr|check_unicast_src|mcast_.*"
+                  + "|lower_prio_no_advert|higher_prio_send_advert|iptables|ipsets)|nftables.*"
+                  + "|unicast_(ttl|fault_no_peer)|(old_unicast|v3)_checksum.*|native_ipv6|accept"
+                  + "|track_src_ip|kernel_rx_buf_size|vrrp_rx_bufs_.*|timer_expired_backup"
+                  + "|owner_ignore_adverts",
+              "it tunes VRRP, which Starling does not speak"),
+          needless(
+              "debug|log_.*|instance|use_pid_dir|(vrrp_)?process_names?|linkbeat_.*|umask"
+                  + "|dynamic_interfaces|promote_secondaries|include_check|child_wait_time"
+                  + "|vrrp_(no_swap|cpu_affinity|rlimit_rt.*|netlink_.*)|reload_.*|script_user"
+                  + "|default_interface|use_symlink_paths|(tmp_config_directory|config_save_dir)",
+              "it tunes the keepalived process"));
+
+  private Leftovers() {}
+
+  static void report(Directive block, Report report) {
+    for (Directive child : block.children()) {
+      if (child.isRead()) {
+        report(child, report);
+        continue;
+      }
+      ADVICE.stream()
+          .filter(advice -> advice.keywords.matcher(child.keyword()).matches())
+          .findFirst()
+          .ifPresentOrElse(
+              advice -> report.add(advice.kind, child, advice.text),
+              () -> report.missing(child, unknown(child)));
+      hidden(child, report);
+    }
+  }
+
+  /** A misplaced brace can put an instance into a block that the report names only as a whole. */
+  private static void hidden(Directive block, Report report) {
+    for (Directive child : block.children()) {
+      if (child.keyword().equals("vrrp_instance")) {
+        report.missing(child, unknown(child));
+      }
+      hidden(child, report);
+    }
+  }
+
+  private static String unknown(Directive directive) {
+    return Text.isTemplate(directive.keyword())
+        ? "a template variable; import the rendered files"
+        : "unknown in this place or form; check its spelling and the braces around it";
+  }
+
+  private static Advice missing(String keywords, String text) {
+    return new Advice(Kind.MISSING, Pattern.compile(keywords), text);
+  }
+
+  private static Advice needless(String keywords, String text) {
+    return new Advice(Kind.NEEDLESS, Pattern.compile(keywords), text);
+  }
+}
