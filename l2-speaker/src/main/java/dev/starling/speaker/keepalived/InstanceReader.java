@@ -227,7 +227,7 @@ final class InstanceReader {
   }
 
   private @Nullable ServiceIp hostAddress(Directive directive, String text) {
-    ServiceIp ip = ServiceIp.parse(text);
+    ServiceIp ip = ServiceIp.parse(text.replaceFirst("/[0-9]+$", ""));
     if (ip == null
         || (ip.isIpv6() && ip.address().isLinkLocalAddress())
         || Validator.faultOf("ips", Text.yaml(ip.text())) != null) {

@@ -243,6 +243,7 @@ class ConversionTest {
           unicast_peer {; 10.0.0.1; 10.0.0.2; }   | unicast_peer {; 10.0.0.1; 10.0.0.2; } | ? ?
           unicast_peer {; 10.0.0.2; 10.0.0.3; }   | unicast_peer {; 10.0.0.1; 10.0.0.3; } | 10.0.0.1 10.0.0.2 10.0.0.3
           mcast_src_ip 10.0.0.1                               | mcast_src_ip 10.0.0.1     | 10.0.0.1 ?
+          unicast_src_ip 10.0.0.1/24; unicast_peer { 10.0.0.2/24 } | | 10.0.0.1 10.0.0.2
           unicast_src_ip fe80::1; unicast_peer { 192.0.2.9 }  |                           | ? ?
           """)
   void theHostsAddressesComeFromTheUnicastSettings(String a, @Nullable String b, String wanted) {
