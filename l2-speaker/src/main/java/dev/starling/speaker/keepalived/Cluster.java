@@ -27,7 +27,7 @@ final class Cluster {
   /** Addresses from {@code unicast_peer} that belong to one of several hosts without an address. */
   private final Set<ServiceIp> candidates = new LinkedHashSet<>();
 
-  private boolean ipv6;
+  private final boolean ipv6;
 
   Cluster(List<Host> withFiles, Report report) {
     this.hosts = new ArrayList<>(withFiles);

@@ -6,7 +6,6 @@ import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Surroundings;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Validator {
   private static final Pattern PLACEHOLDER = Pattern.compile("<FILL-IN-([a-z]+)[\\w-]*>");
   private static final String ONE_NODE =
-      "bind: 127.0.0.1\noneNodeCluster: true\nkeyFile: key\nservices: [{%s}]\n";
+      "bind: 127.0.0.1\noneNodeCluster: true\nkeyFile: key\nservices: ";
 
   private Validator() {}
 
@@ -30,7 +29,7 @@ final class Validator {
         service.entrySet().stream()
             .map(entry -> entry.getKey() + ": " + entry.getValue())
             .collect(Collectors.joining(", "));
-    Fault fault = firstFault(String.format(Locale.ROOT, ONE_NODE, keys), "n");
+    Fault fault = firstFault(ONE_NODE + "[{" + keys + "}]", "n");
     return fault == null ? null : fault.problem();
   }
 

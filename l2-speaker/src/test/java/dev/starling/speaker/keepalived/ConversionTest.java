@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Fault;
+import dev.starling.speaker.config.ServiceOptions;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.keepalived.KeepalivedImport.Result;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +32,10 @@ class ConversionTest {
     return "vrrp_instance i {\n"
         + lines.replace("; ", "\n")
         + "\nvirtual_ipaddress { 192.0.2.9 }\n}\n";
+  }
+
+  private static ServiceOptions options(Result result) {
+    return Objects.requireNonNull(ImportCheck.filled(result).services().get("i"));
   }
 
   private static String report(Result result) {
@@ -86,7 +92,7 @@ class ConversionTest {
                 .map(p -> instance("priority " + p + "; track_script { " + entry + " }") + SCRIPT)
                 .toArray(String[]::new));
     boolean none = action == null || priorities.startsWith("255");
-    assertThat(ImportCheck.filled(result).services().get("i").checks()).hasSize(none ? 0 : 1);
+    assertThat(options(result).checks()).hasSize(none ? 0 : 1);
     assertThat(result.settings()).contains(none ? "#     exec: [/bin/s]" : "onFailure: " + action);
     if (note == null) {
       assertThat(report(result)).doesNotContain("weight");
@@ -175,7 +181,8 @@ class ConversionTest {
     "FAULT, a;b/any INSTANCE i FAULT 100",
     "STOP, any INSTANCE i STOP 100"
   })
-  void theCommandsRunWhatKeepalivedRan(String state, String output) throws Exception {
+  void theCommandsRunWhatKeepalivedRan(String state, String output)
+      throws IOException, InterruptedException {
     String file =
         """
         vrrp_instance i {
@@ -186,7 +193,7 @@ class ConversionTest {
           notify_fault "echo 'a;b'"
         }
         """;
-    var hooks = ImportCheck.filled(ImportCheck.hosts(file)).services().get("i").hooks();
+    var hooks = options(ImportCheck.hosts(file)).hooks();
     var program =
         Objects.requireNonNull(state.equals("MASTER") ? hooks.onClaim() : hooks.onRelease());
     ProcessBuilder builder = new ProcessBuilder(program.argv()).redirectErrorStream(true);
