@@ -212,7 +212,7 @@ final class ModuleRulesTest {
           .that()
           .resideOutsideOfPackages("dev.starling.arpndp.pcap..", "dev.starling.speaker.systemd")
           .and()
-          .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.AddressEvents.*")
+          .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.NetlinkSocket.*")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.pcap4j..", "com.sun.jna..");

@@ -57,6 +57,7 @@ class ParsersTest {
 
   private static final Map<String, String> FUZZED =
       Map.ofEntries(
+          Map.entry(ARP_NDP + "link.NetlinkReply", "NetlinkReplyFuzzTest"),
           Map.entry(ARP_NDP + "wire.ArpPacket", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.Ethernet", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.Icmpv6", "WireFuzzTest"),
@@ -111,6 +112,7 @@ class ParsersTest {
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
           Map.entry(ARP_NDP + "link.InterfaceFiles", "one number of the kernel's in each file"),
+          Map.entry(ARP_NDP + "link.Netlink", "one number of the kernel's in each sysctl"),
           Map.entry(ARP_NDP + "link.OpenFiles", "hands over to InterfaceFiles"),
           Map.entry(ARP_NDP + "link.SolicitedNodeGroups", "reads configured addresses"),
           Map.entry(ARP_NDP + "pcap.CaptureFilter", "reads configured addresses"),

@@ -7,6 +7,7 @@ import dev.starling.membership.Problem;
 import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
+import dev.starling.speaker.address.AddressWorker;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Event;
@@ -76,6 +77,7 @@ final class RunningSpeaker {
   private final Watchdog watchdog;
   private final MulticastGroups groups;
   private final LinkWorker links;
+  private final AddressWorker addresses;
   private final PlanSource plans;
   private final ProgressDeadline deadline;
   private final ProblemMonitor problems;
@@ -118,6 +120,7 @@ final class RunningSpeaker {
         new Ports.Host(
             System::nanoTime, new PcapOpener(), groups, Gateways::read, new HostInterfaces());
     links = new LinkWorker(thread -> new Ports(ports, queue, host, permit, thread), fatalErrors);
+    addresses = new AddressWorker(extended, queue::post);
     reporter = new NoteReporter(identity.executed(), this::warmUp);
     reporter.forwardTo(plans::onNote);
     notifications = new NotificationDispatcher(reporter);
@@ -141,7 +144,8 @@ final class RunningSpeaker {
   }
 
   private List<Supplier<List<Problem>>> problemSources() {
-    return List.of(deadline, () -> loop.diagnosis().problems(), membership::problems);
+    return List.of(
+        deadline, () -> loop.diagnosis().problems(), membership::problems, addresses::problems);
   }
 
   /**
@@ -181,7 +185,7 @@ final class RunningSpeaker {
     var refusals = new Refusals();
     var targets =
         new ConfigReloader.Targets(
-            membership, plans::reconfigure, refusals, heap::hint, fatalErrors);
+            membership, this::reconfigure, refusals, heap::hint, fatalErrors);
     ConfigReloader reloading =
         new ConfigReloader(source, first, stretching, targets, InstantSource.system());
     reloader = reloading;
@@ -207,13 +211,19 @@ final class RunningSpeaker {
     problems.start();
     SpeakerMetrics metrics =
         new SpeakerMetrics(statusProvider.numbers(), problems::current, statusProvider::subnets);
+    metrics.countAddressErrors(addresses::errors);
     reporter.count(metrics);
     refusals.count(metrics);
     http =
         HttpEndpoint.start(
             first.config().http(),
             statusProvider.http(metrics),
-            () -> new Findings(problems.current(), loop.diagnosis().links()));
+            () -> new Findings(problems.current(), loop.diagnosis().links(), addresses.report()));
+  }
+
+  private void reconfigure(ExtendedConfig changed) {
+    plans.reconfigure(changed);
+    addresses.configure(changed);
   }
 
   private void warmUp() {
@@ -262,6 +272,7 @@ final class RunningSpeaker {
             left::countDown,
             plans::ownersChanged,
             System::nanoTime);
+    executor.holdAddressesBy(addresses::hold);
     return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
   }
 
@@ -287,6 +298,7 @@ final class RunningSpeaker {
     if (!leaving.join(LEAVE_LIMIT)) {
       LOG.warn("the group did not let this speaker leave in time; it will be found missing");
     }
+    addresses.close();
     if (reloader != null) {
       reloader.close();
     }

@@ -88,6 +88,9 @@ final class CheckCommand implements Command {
     if (config != null) {
       warnings.addAll(hostWarnings(config));
     }
+    if (reading.config() != null) {
+      warnings.addAll(AddressWarnings.about(reading.config()));
+    }
     warnings.forEach(warning -> console.err().println(name + ": warning: " + warning));
     if (config == null || fault != null) {
       return ExitCode.USAGE;

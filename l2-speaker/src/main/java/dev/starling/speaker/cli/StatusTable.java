@@ -65,6 +65,10 @@ final class StatusTable {
       line("problem", problem.text("message"));
       line("  remedy", problem.text("remedy"));
     }
+    for (JsonTree warning : status.objects("warnings")) {
+      line("warning", warning.text("message"));
+      line("  remedy", warning.text("remedy"));
+    }
     line(
         "view",
         view.names().isEmpty()
@@ -223,7 +227,17 @@ final class StatusTable {
   }
 
   private void ips(JsonTree status) {
-    Table table = new Table("IP", "SERVICE", "OWNER", "STATE", "FOR", "CANDIDATES", "EXCLUDED");
+    boolean managed = status.objects("ips").stream().anyMatch(StatusTable::isManaged);
+    Table table =
+        new Table(
+            "IP",
+            "SERVICE",
+            "OWNER",
+            "STATE",
+            "FOR",
+            "CANDIDATES",
+            "EXCLUDED",
+            managed ? "ADDRESS" : "");
     for (JsonTree ip : status.objects("ips")) {
       String state =
           ip.flag("answering")
@@ -244,9 +258,20 @@ final class StatusTable {
           state,
           age(ip.number("sinceMillis")),
           String.join(" ", ip.texts("candidates")),
-          String.join(" ", reasons));
+          String.join(" ", reasons),
+          managed ? address(ip) : "");
     }
     section(table);
+  }
+
+  private static boolean isManaged(JsonTree ip) {
+    return !List.of("", "none").contains(ip.text("address"));
+  }
+
+  private static String address(JsonTree ip) {
+    List<String> links = ip.texts("addressOn");
+    return ip.text("address")
+        + (links.isEmpty() ? ", not here" : ", on " + String.join(" ", links));
   }
 
   private void failovers(JsonTree status) {

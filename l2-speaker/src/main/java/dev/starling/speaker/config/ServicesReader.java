@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the list of services. */
 final class ServicesReader {
+  /** The kernel walks its list of addresses for each renewal. */
+  private static final int MANAGED_MAX = 1_000;
+
   /** Interfaces named by all services together; one more is that of the bind address. */
   private static final int LINKS_MAX = 63;
 
@@ -37,6 +40,7 @@ final class ServicesReader {
   private final SortedMap<String, ServiceOptions> options = new TreeMap<>();
   private final ChecksReader checks;
   private int ipCount;
+  private int managedCount;
 
   /**
    * A reader.
@@ -76,7 +80,7 @@ final class ServicesReader {
     List<ServiceIp> ips = ips(section);
     SortedSet<String> interfaces = interfaces(section);
     SortedSet<String> nodes = nodes(section);
-    options.put(name == null ? "" : name, options(section, nodes));
+    options.put(name == null ? "" : name, options(section, ips, nodes));
     return new Service(name == null ? "" : name, ips, interfaces, nodes, policy(section));
   }
 
@@ -85,18 +89,19 @@ final class ServicesReader {
     return options;
   }
 
-  private ServiceOptions options(Section section, @Nullable SortedSet<String> nodes) {
+  private ServiceOptions options(
+      Section section, List<ServiceIp> ips, @Nullable SortedSet<String> nodes) {
     Setting setting = PlacementSettings.SERVICE_TOGETHER;
     YamlNode together = section.value(setting);
     return new ServiceOptions(
         together != null && Boolean.TRUE.equals(values.flag(together, section.pathOf(setting))),
         new PreferenceReader(faults, knownNodes).ofService(section, nodes),
-        address(section),
+        address(section, ips),
         checks.read(section),
         new CommandReader(faults).hooks(section));
   }
 
-  private AddressMode address(Section section) {
+  private AddressMode address(Section section, List<ServiceIp> ips) {
     YamlNode node = section.value(Settings.SERVICE_ADDRESS);
     String path = section.pathOf(Settings.SERVICE_ADDRESS);
     String wanted = Settings.SERVICE_ADDRESS.kind().words();
@@ -106,6 +111,9 @@ final class ServicesReader {
     }
     for (AddressMode mode : AddressMode.values()) {
       if (mode.word().equalsIgnoreCase(word)) {
+        if (mode != AddressMode.NONE) {
+          checkManaged(node, path, ips);
+        }
         return mode;
       }
     }
@@ -114,6 +122,20 @@ final class ServicesReader {
     String remedy = "give " + wanted + (isIp ? "; the service's IPs belong under ips" : "");
     faults.add(node, path, node.what() + " is unknown", remedy);
     return AddressMode.NONE;
+  }
+
+  private void checkManaged(YamlNode node, String path, List<ServiceIp> ips) {
+    for (ServiceIp ip : ips) {
+      if (ip.isIpv6() && ip.address().isLinkLocalAddress()) {
+        String problem = Faults.shown(ip.text()) + " is link-local, and does not work on lo";
+        faults.add(node, path, problem, "move that IP to a service with address: none");
+      }
+    }
+    if (managedCount <= MANAGED_MAX && managedCount + ips.size() > MANAGED_MAX) {
+      String problem = "the speaker keeps at most " + MANAGED_MAX + " IPs on lo";
+      faults.add(node, path, problem, "give address: none, and add a local route for the range");
+    }
+    managedCount += ips.size();
   }
 
   private @Nullable String name(Section section) {

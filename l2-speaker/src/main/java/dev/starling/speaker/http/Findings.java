@@ -1,6 +1,7 @@
 package dev.starling.speaker.http;
 
 import dev.starling.membership.Problem;
+import dev.starling.speaker.address.AddressReport;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,12 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param links the result for each link that is checked
  */
 @Internal
-public record Findings(List<Problem> problems, Map<String, LinkEvidence> links) {
+public record Findings(
+    List<Problem> problems, Map<String, LinkEvidence> links, AddressReport addresses) {
   static final Findings NONE = new Findings(List.of(), Map.of());
+
+  /** Creates findings without the host's addresses. */
+  public Findings(List<Problem> problems, Map<String, LinkEvidence> links) {
+    this(problems, links, AddressReport.NONE);
+  }
 }

@@ -3,6 +3,7 @@ package dev.starling.speaker.http;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.membership.Problem;
+import dev.starling.speaker.address.AddressReport;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
@@ -50,11 +51,14 @@ public final class StatusJson {
       json.writeBooleanField("majority", speaker.majority());
       json.writeNumberField("expected", speaker.expected());
       json.writeBooleanField("witnessed", speaker.witnessed());
-      problems(json, findings.problems());
+      problems(json, "problems", findings.problems());
+      if (!findings.addresses().warnings().isEmpty()) {
+        problems(json, "warnings", findings.addresses().warnings());
+      }
       permit(json, speaker.permit());
       view(json, speaker.view());
       links(json, speaker, findings.links());
-      ips(json, speaker);
+      ips(json, speaker, findings.addresses());
       failovers(json, speaker);
       json.writeFieldName("membership");
       JsonValues.write(json, report.membership());
@@ -69,8 +73,9 @@ public final class StatusJson {
     }
   }
 
-  private static void problems(JsonGenerator json, List<Problem> problems) throws IOException {
-    json.writeArrayFieldStart("problems");
+  private static void problems(JsonGenerator json, String name, List<Problem> problems)
+      throws IOException {
+    json.writeArrayFieldStart(name);
     for (Problem problem : problems) {
       json.writeStartObject();
       json.writeStringField("cause", problem.cause());
@@ -139,7 +144,8 @@ public final class StatusJson {
     json.writeEndArray();
   }
 
-  private static void ips(JsonGenerator json, SpeakerStatus speaker) throws IOException {
+  private static void ips(JsonGenerator json, SpeakerStatus speaker, AddressReport addresses)
+      throws IOException {
     json.writeArrayFieldStart("ips");
     for (SpeakerStatus.IpStatus ip : speaker.ips()) {
       json.writeStartObject();
@@ -154,6 +160,11 @@ public final class StatusJson {
       value(json, "excluded", ip.excluded());
       value(json, "links", ip.links());
       json.writeNumberField("sinceMillis", ip.sinceMillis());
+      String mode = addresses.modes().get(ip.service());
+      if (mode != null) {
+        json.writeStringField("address", mode);
+        value(json, "addressOn", addresses.links().getOrDefault(ip.ip(), List.of()));
+      }
       json.writeEndObject();
     }
     json.writeEndArray();

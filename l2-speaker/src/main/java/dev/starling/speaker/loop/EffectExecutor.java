@@ -21,6 +21,7 @@ public final class EffectExecutor {
   private final Runnable leave;
   private final Consumer<Owners> owners;
   private final LongSupplier clock;
+  private Consumer<Effect.HoldAddresses> holdAddresses = _ -> {};
   private @Nullable Owners last;
   private boolean announced;
   private long announcedNanos;
@@ -49,12 +50,18 @@ public final class EffectExecutor {
     this.clock = clock;
   }
 
+  /** Sets what hands a request to the address thread. Call it before the loop starts. */
+  public void holdAddressesBy(Consumer<Effect.HoldAddresses> handOver) {
+    holdAddresses = handOver;
+  }
+
   /** Performs the effects of the step at {@code nowNanos}. */
   void execute(List<Effect> effects, long nowNanos) {
     for (Effect effect : effects) {
       switch (effect) {
         case Effect.Publish publish -> ports.publish(publish.answers());
         case Effect.ConfigureLinks request -> configureLinks.accept(request);
+        case Effect.HoldAddresses request -> holdAddresses.accept(request);
         case Effect.Announce announce -> announce(announce);
         case Effect.Broadcast(PeerMessage message) ->
             membership.broadcast(PeerMessage.encode(message));

@@ -74,7 +74,12 @@ public final class EventQueue {
     Event.PlanChanged later = Objects.requireNonNull(next);
     boolean asked = later.asked() || (waiting != null && waiting.asked());
     return new Event.PlanChanged(
-        later.plan(), later.linkPolicy(), asked, later.fromFile(), later.placement());
+        later.plan(),
+        later.linkPolicy(),
+        asked,
+        later.fromFile(),
+        later.placement(),
+        later.addresses());
   }
 
   /** Adds an event that may be lost; says whether it was taken. */
@@ -125,6 +130,8 @@ public final class EventQueue {
       case Event.HealthChanged _ -> "HealthChanged";
       case Event.LinksConfigured _ -> "LinksConfigured";
       case Event.AddressesReserved _ -> "AddressesReserved";
+      case Event.AddressesHeld _ -> "AddressesHeld";
+      case Event.AddressesRefused _ -> "AddressesRefused";
       case Event.ViewInstalled _ -> "ViewInstalled";
       case Event.Suspected _ -> "Suspected";
       case Event.Unsuspected _ -> "Unsuspected";

@@ -135,6 +135,12 @@ public final class Metrics {
           Metric.Type.COUNTER,
           List.of(),
           "Messages of other speakers that could not be read.");
+  static final Metric ADDRESS_ERRORS =
+      new Metric(
+          "starling_address_errors_total",
+          Metric.Type.COUNTER,
+          List.of(),
+          "Failed attempts to read or change the addresses on `lo` and the ARP sysctls.");
   static final Metric KEY_HOLDERS =
       new Metric(
           "starling_key_holders",
@@ -254,6 +260,7 @@ public final class Metrics {
           CONFLICTS,
           DATAGRAMS_DROPPED,
           BAD_MESSAGES,
+          ADDRESS_ERRORS,
           KEY_HOLDERS,
           CONFIG_RELOADS,
           CONFIG_REFUSED,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class SpeakerMetrics {
   private final LinkHistory links = new LinkHistory();
   private final FlightQueue flights = new FlightQueue();
   private @Nullable Exposition exposition;
+  private volatile LongSupplier addressErrors = () -> 0;
 
   /** Reads from {@code sources} at each scrape. */
   public SpeakerMetrics(MetricSources sources) {
@@ -61,6 +63,12 @@ public final class SpeakerMetrics {
     counters.add(Metrics.RELEASES, 0);
     counters.add(Metrics.PERMIT_LOST, 0);
     counters.add(Metrics.BAD_MESSAGES, 0);
+  }
+
+  /** Reads the number of failed netlink operations from {@code source} at each scrape. */
+  @Internal
+  public void countAddressErrors(LongSupplier source) {
+    addressErrors = source;
   }
 
   /** Counts a note. */
@@ -111,6 +119,7 @@ public final class SpeakerMetrics {
     sources.lost().get().forEach((kind, count) -> sample.set(Metrics.LOST, count, kind));
     problems.get().forEach(each -> sample.set(Metrics.PROBLEMS, 1, each.cause(), each.peer()));
     sources.keyHolders().get().forEach((id, count) -> sample.set(Metrics.KEY_HOLDERS, count, id));
+    sample.set(Metrics.ADDRESS_ERRORS, addressErrors.getAsLong());
     sample.set(Metrics.QUEUE_DEPTH, sources.queueDepth().getAsLong());
     sample.set(Metrics.STRAINED, sources.strained().getAsBoolean() ? 1 : 0);
     sample.set(Metrics.CONFIG_REFUSED, sources.refused().getAsBoolean() ? 1 : 0);

@@ -9,12 +9,14 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -73,7 +75,19 @@ public final class FilePlanSource implements PlanSource {
             /* reservesHostAddresses= */ false);
     var plan = new Plan(expected, services, config.drain() ? "drain: true" : "");
     return new Event.PlanChanged(
-        plan, policy, /* asked= */ true, /* fromFile= */ true, placement(extended));
+        plan,
+        policy,
+        /* asked= */ true,
+        /* fromFile= */ true,
+        placement(extended),
+        addresses(extended));
+  }
+
+  private static Map<String, AddressMode> addresses(ExtendedConfig config) {
+    Map<String, AddressMode> modes = new TreeMap<>();
+    config.services().forEach((name, options) -> modes.put(name, options.address()));
+    modes.values().removeIf(AddressMode.NONE::equals);
+    return modes;
   }
 
   private static PlacementRules placement(ExtendedConfig config) {

@@ -25,6 +25,22 @@ public sealed interface Effect {
   @Internal
   record ConfigureLinks(Plan plan, LinkPolicy policy) implements Effect {}
 
+  /**
+   * Add or renew the wanted addresses on {@code lo}, post {@link Event.AddressesHeld}, and remove
+   * the speaker's other addresses. Replaces the last request. The collections must not be modified.
+   *
+   * @param services the service of each IP that this host may have to hold
+   * @param fading the addresses that stay if they are there, but are neither added nor renewed
+   */
+  @Internal
+  record HoldAddresses(
+      long number,
+      SortedMap<ServiceIp, String> services,
+      SortedSet<ServiceIp> wanted,
+      SortedSet<ServiceIp> fading,
+      int lifetimeSeconds)
+      implements Effect {}
+
   /** Send these announcements on {@code link}, in this order, while the permit is held. */
   record Announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items) implements Effect {
     /** Copies the list. */

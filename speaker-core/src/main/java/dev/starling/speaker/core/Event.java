@@ -5,10 +5,13 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
+import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -35,11 +38,27 @@ public sealed interface Event {
    * @param asked whether an operator changed a file, so that the plan is logged in any case
    * @param fromFile whether the services come from this node's own file, which may differ from
    *     those of its peers
+   * @param addresses the setting {@code address} by service; those with {@code none} are missing
    */
   @Internal
   record PlanChanged(
-      Plan plan, LinkPolicy linkPolicy, boolean asked, boolean fromFile, PlacementRules placement)
+      Plan plan,
+      LinkPolicy linkPolicy,
+      boolean asked,
+      boolean fromFile,
+      PlacementRules placement,
+      Map<String, AddressMode> addresses)
       implements Event {
+    /** A plan whose addresses the speaker does not manage. */
+    public PlanChanged(
+        Plan plan,
+        LinkPolicy linkPolicy,
+        boolean asked,
+        boolean fromFile,
+        PlacementRules placement) {
+      this(plan, linkPolicy, asked, fromFile, placement, Map.of());
+    }
+
     /** A plan without placement settings. */
     public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked, boolean fromFile) {
       this(plan, linkPolicy, asked, fromFile, PlacementRules.NONE);
@@ -61,6 +80,19 @@ public sealed interface Event {
   /** The links are configured for the last {@link Effect.ConfigureLinks}. */
   @Internal
   record LinksConfigured() implements Event {}
+
+  /** The host has added what it can of the {@link Effect.HoldAddresses} with this number. */
+  @Internal
+  record AddressesHeld(long number) implements Event {}
+
+  /** The services whose addresses this host cannot hold; replaces the last set. */
+  @Internal
+  record AddressesRefused(Set<String> services) implements Event {
+    /** Copies the set. */
+    public AddressesRefused {
+      services = Set.copyOf(services);
+    }
+  }
 
   /** The addresses that this node must not claim, each with the reason; replaces the last set. */
   @Internal

@@ -5,6 +5,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.address.HostAddresses;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
 import dev.starling.speaker.core.cluster.DrainState;
 import dev.starling.speaker.core.cluster.IsolationDetector;
@@ -80,6 +81,7 @@ public final class Speaker {
   private final LinkChecks linkChecks;
   private final ServiceLists serviceLists;
   private final Placement placement;
+  private final HostAddresses addresses;
   private final StateClock clock;
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
@@ -105,6 +107,7 @@ public final class Speaker {
     memberTable = new MemberTable(self, node);
     exchange = new DescriptionExchange(self, memberTable, own);
     placement = new Placement(node, memberTable, exchange);
+    addresses = new HostAddresses(node, patience.leaseNanos(), placement.health());
     settling = new Settling(patience.settleNanos());
     l2 = new L2Advertiser(node, memberTable, links, listening, seed);
     advertisers = List.of(l2);
@@ -121,6 +124,7 @@ public final class Speaker {
     StepEffects out = new StepEffects();
     handle(event, nowNanos, out);
     placement.handle(event, nowNanos);
+    addresses.handle(event, nowNanos);
     if (linkChecks.handle(event)) {
       // The capture reports a witness once in 100 ms, and may have spent that on this reply.
       isolation.witnessHeard(listening.at(nowNanos));
@@ -129,7 +133,7 @@ public final class Speaker {
       advertiser.handle(event, nowNanos, out);
     }
     advance(nowNanos, out);
-    return out.all();
+    return addresses.finish(out.all(), nowNanos);
   }
 
   /** The last steps and their effects took so long, in which no answer could be taken in. */
@@ -140,9 +144,9 @@ public final class Speaker {
   /** When to step with {@link Event.TimePassed} at the latest; {@link Long#MAX_VALUE} for never. */
   public long nextDeadlineNanos() {
     if (plan == null || memberTable.view() == null || drainState.hasLeft()) {
-      return Instants.NEVER;
+      return addresses.deadlineNanos();
     }
-    long next = settling.deadlineNanos();
+    long next = Instants.earlier(settling.deadlineNanos(), addresses.deadlineNanos());
     next = Instants.earlier(next, own.deadlineNanos());
     next = Instants.earlier(next, holdDown.deadlineNanos());
     next = Instants.earlier(next, listening.when(isolation.deadlineNanos()));
@@ -235,6 +239,8 @@ public final class Speaker {
           Event.LinksConfigured _,
           Event.HealthChanged _,
           Event.AddressesReserved _,
+          Event.AddressesHeld _,
+          Event.AddressesRefused _,
           Event.LinkAddressed _,
           Event.ProbeAnswered _,
           Event.TimePassed _ -> {}
@@ -460,6 +466,7 @@ public final class Speaker {
             facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos), placement.delayed());
     ownership.place(placement.standings());
     Assignment assignment = ownership.reconcile(group, nowNanos, out);
+    l2.withhold(addresses.elected(assignment));
     for (Advertiser advertiser : advertisers) {
       advertiser.reconcile(assignment, nowNanos, out);
     }

@@ -37,6 +37,7 @@ final class Cluster {
   final Faults faults;
   final Wires wires;
   final SimLinks links;
+  final SimAddresses addresses;
   final ServiceNetwork network;
   final List<SimNode> nodes = new ArrayList<>();
   final List<ServiceIp> ips;
@@ -71,6 +72,7 @@ final class Cluster {
     faults = new Faults(size);
     wires = new Wires(this, random.split());
     links = new SimLinks(this, seed);
+    addresses = new SimAddresses(this, seed);
     network = new ServiceNetwork(this, size, seed);
     fromFiles = new SplittableRandom(seed + 1).nextBoolean();
     groups = new Groups(this);
@@ -254,6 +256,7 @@ final class Cluster {
           }
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
+        case Effect.HoldAddresses request -> addresses.hold(node, request);
         case Effect.Announce announce -> {
           SortedSet<ServiceIp> answered =
               node.answers.getOrDefault(announce.link(), new TreeSet<>());
@@ -263,6 +266,7 @@ final class Cluster {
           }
           List<ServiceIp> announced = announce.items().stream().map(item -> item.key()).toList();
           links.requireConfigured(node, announced);
+          addresses.requireHeld(node, announced);
           segment.announce(node, announced);
           timeline.in(MS / 10, () -> whenAwake(node, () -> step(node, new Event.Announced())));
         }

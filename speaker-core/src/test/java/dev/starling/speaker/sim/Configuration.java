@@ -5,6 +5,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.placement.PlacementRules;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -22,6 +23,9 @@ final class Configuration {
   private final Cluster cluster;
   private final Map<Integer, Set<ServiceIp>> omitted = new HashMap<>();
   private @Nullable SortedSet<String> allowed;
+
+  /** The setting {@code address}, by service. */
+  Map<String, AddressMode> addresses = Map.of();
 
   /** The placement settings that a node reads. */
   Function<SimNode, PlacementRules> placement = _ -> PlacementRules.NONE;
@@ -66,7 +70,7 @@ final class Configuration {
             speakers,
             true);
     return new Event.PlanChanged(
-        plan(node, drain), policy, false, cluster.fromFiles, placement.apply(node));
+        plan(node, drain), policy, false, cluster.fromFiles, placement.apply(node), addresses);
   }
 
   private Plan plan(SimNode node, boolean drain) {

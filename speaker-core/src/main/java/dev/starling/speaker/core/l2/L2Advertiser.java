@@ -22,6 +22,7 @@ import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -56,6 +57,7 @@ public final class L2Advertiser implements Advertiser {
   private Input input = new Input(Collections.emptySortedMap(), false, false, 0);
   private Assignment assignment = Assignment.NONE;
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
+  private Set<ServiceIp> withheld = Set.of();
   private long revision;
   private boolean permitHeld = true;
   private boolean draining;
@@ -89,11 +91,17 @@ public final class L2Advertiser implements Advertiser {
     return probe.held();
   }
 
+  /** Neither answers for nor announces these owned IPs, which wait for their addresses. */
+  public void withhold(Set<ServiceIp> ips) {
+    answersAreStale |= !ips.equals(withheld);
+    withheld = ips;
+  }
+
   @Override
   public void handle(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.Configured(Plan next, _) -> replacePlan(next);
-      case Event.PlanChanged(Plan next, LinkPolicy policy, _, _, _) -> {
+      case Event.PlanChanged(Plan next, LinkPolicy policy, _, _, _, _) -> {
         replacePlan(next);
         deference.plan(next, policy);
         configuration.request(next, policy, out);
@@ -298,8 +306,9 @@ public final class L2Advertiser implements Advertiser {
     }
     if (answersAreStale) {
       answersAreStale = false;
-      announcer.answer(
-          Announcer.byLink(input.usableLinks(), ownedLinks(configuration::linksOf)), nowNanos);
+      SortedMap<ServiceIp, SortedSet<String>> ready = ownedLinks(configuration::linksOf);
+      withheld.forEach(ready::remove);
+      announcer.answer(Announcer.byLink(input.usableLinks(), ready), nowNanos);
     }
     var answers = moves.publish(announcer.answers(), input.usableLinks(), nowNanos);
     if (answers != null) {

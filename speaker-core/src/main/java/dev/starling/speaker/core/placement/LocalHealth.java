@@ -3,6 +3,9 @@ package dev.starling.speaker.core.placement;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.time.Instants;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,11 @@ public final class LocalHealth {
   private static final State UNCHECKED = new State(ServiceHealth.HEALTHY, Instants.NEVER, true);
 
   private SortedMap<String, State> states = new TreeMap<>();
+  private Set<String> refused = Set.of();
+
+  /** When the host became able again to hold the addresses of a service. */
+  private final Map<String, Long> acceptedNanos = new HashMap<>();
+
   private @Nullable Plan plan;
   private long revision;
   private long waitEndNanos = Instants.NEVER;
@@ -41,6 +49,11 @@ public final class LocalHealth {
           states.put(service, new State(health, recovered, true));
           revision++;
         }
+      }
+      case Event.AddressesRefused(Set<String> services) -> {
+        refused.forEach(service -> acceptedNanos.put(service, nowNanos));
+        refused = services;
+        revision++;
       }
       default -> {}
     }
@@ -71,6 +84,7 @@ public final class LocalHealth {
                     state == null ? new State(rule.untested(), Instants.NEVER, false) : state);
               }
             });
+    acceptedNanos.keySet().removeIf(name -> !hasService(next, name));
     states = kept;
     plan = next;
     revision++;
@@ -82,7 +96,12 @@ public final class LocalHealth {
 
   /** Returns the health of a service; one without checks is healthy. */
   public ServiceHealth of(String service) {
-    return states.getOrDefault(service, UNCHECKED).health;
+    return states.getOrDefault(service, UNCHECKED).health.worst(ofAddresses(service));
+  }
+
+  /** A node that cannot hold the addresses would drop the packets, so it is the last resort. */
+  ServiceHealth ofAddresses(String service) {
+    return refused.contains(service) ? ServiceHealth.DEMOTED : ServiceHealth.HEALTHY;
   }
 
   /** Returns a counter that grows whenever the health of a service may have changed. */
@@ -91,7 +110,9 @@ public final class LocalHealth {
   }
 
   long recoveredNanos(String service) {
-    return states.getOrDefault(service, UNCHECKED).recoveredNanos;
+    long checked = states.getOrDefault(service, UNCHECKED).recoveredNanos;
+    long accepted = acceptedNanos.getOrDefault(service, checked);
+    return checked == Instants.NEVER ? accepted : Instants.later(checked, accepted);
   }
 
   /**
@@ -100,7 +121,7 @@ public final class LocalHealth {
    */
   ServiceHealth declared(String service) {
     State state = states.getOrDefault(service, UNCHECKED);
-    return state.tested || waitEndNanos == Instants.NEVER ? state.health : ServiceHealth.HEALTHY;
+    return state.tested || waitEndNanos == Instants.NEVER ? of(service) : ofAddresses(service);
   }
 
   /** Returns when the wait for the first results ends, or {@link Instants#NEVER} after it. */

@@ -42,7 +42,8 @@ final class LocalStanding {
     leaders = new TreeMap<>();
     for (ServicePlan service : changed.plan().services()) {
       ServiceRule rule = ruleOf(service);
-      if (changed.fromFile() && !rule.equals(ServiceRule.NONE)) {
+      if (changed.fromFile()
+          && (!rule.equals(ServiceRule.NONE) || changed.addresses().containsKey(service.name()))) {
         ownServices.add(service);
       }
       Duration failback = rule.preference().orElse(rules.defaults()).failback();
@@ -95,13 +96,19 @@ final class LocalStanding {
   Standing derive(
       Predicate<ServiceIp> owned, Predicate<ServiceIp> heldByPeer, int bytesMax, long nowNanos) {
     stableNanos = Instants.NEVER;
-    List<Standing.Entry> entries = ownServices.stream().map(each -> entry(each, nowNanos)).toList();
+    List<Standing.Entry> entries =
+        ownServices.stream().filter(this::needsEntry).map(each -> entry(each, nowNanos)).toList();
     SortedSet<ServiceIp> held = holds.update(leaders, owned, heldByPeer, nowNanos);
     Bid fallback = bid(ServiceHealth.HEALTHY, rules.defaults(), fitNanos, nowNanos);
     Standing standing = Standing.of(fallback, stableMillis(nowNanos), entries, held, bytesMax);
     int ips = entries.stream().mapToInt(entry -> entry.ips().size()).sum();
     cutShort = standing.entries().size() < ips || standing.held().size() < held.size();
     return standing;
+  }
+
+  private boolean needsEntry(ServicePlan service) {
+    return !ruleOf(service).equals(ServiceRule.NONE)
+        || health.ofAddresses(service.name()) != ServiceHealth.HEALTHY;
   }
 
   private Standing.Entry entry(ServicePlan service, long nowNanos) {

@@ -1,0 +1,61 @@
+package dev.starling.arpndp.link;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/** The host's addresses and ARP settings. Reading needs no capability; changes need NET_ADMIN. */
+@Internal
+public interface HostNetwork {
+  /** The index of {@code lo} in every network namespace. */
+  int LOOPBACK = 1;
+
+  /** The sysctls {@code arp_ignore} and {@code arp_announce} of a link, or of {@code all}. */
+  record Arp(int ignore, int announce) {}
+
+  /**
+   * A link.
+   *
+   * @param resolves whether the kernel uses ARP and NDP on it
+   */
+  record Device(int index, String name, boolean resolves, Arp arp) {}
+
+  /**
+   * An address on the link with the index {@code device}.
+   *
+   * @param hostScope whether it has {@code scope host}
+   * @param leased whether it has the form that {@link #add} gives it
+   * @param validSeconds the remaining lifetime
+   */
+  record Address(
+      InetAddress ip, int device, boolean hostScope, boolean leased, long validSeconds) {}
+
+  List<Device> devices() throws IOException;
+
+  List<Address> addresses() throws IOException;
+
+  /** Returns the values of {@code net.ipv4.conf.all}. */
+  Arp arpOfAll() throws IOException;
+
+  /** Whether {@code lo} takes IPv6 addresses. */
+  boolean hasIpv6();
+
+  /** Whether the kernel delivers packets for {@code ip} to this host. */
+  boolean isLocal(InetAddress ip) throws IOException;
+
+  /** Whether this process may change addresses. Changes nothing. */
+  boolean mayChange() throws IOException;
+
+  /** Sets the sysctls of a link, unless it has vanished. */
+  void setArp(int device, Arp arp) throws IOException;
+
+  /** Adds an address to {@code lo} for some seconds, unless it is there. */
+  void add(InetAddress ip, int seconds) throws IOException;
+
+  /** Replaces the lifetime of an address on {@code lo}. */
+  void renew(InetAddress ip, int seconds) throws IOException;
+
+  /** Removes an address from {@code lo}, if it is there. */
+  void remove(InetAddress ip) throws IOException;
+}

@@ -1,0 +1,126 @@
+package dev.starling.arpndp.link;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * The network of the calling thread's namespace, through rtnetlink. It writes nothing to {@code
+ * /proc/sys}, which is read-only in a Pod and in the systemd unit. For one thread.
+ */
+@Internal
+public final class Netlink implements HostNetwork {
+  private static final Path SYSCTLS = Path.of("/proc/sys/net");
+  private static final int DUMP_ATTEMPTS = 3;
+  private static final int DATAGRAMS_MAX = 4_096;
+  private static final InetAddress PROBE = InetAddress.ofLiteral("192.0.2.1");
+
+  private final ByteBuffer buffer = ByteBuffer.allocateDirect(64 * 1024);
+
+  @Override
+  public List<Device> devices() throws IOException {
+    return dump(NetlinkRequests.links()).devices;
+  }
+
+  @Override
+  public List<Address> addresses() throws IOException {
+    return dump(NetlinkRequests.addresses()).addresses;
+  }
+
+  /** Netlink does not report the values of {@code all}. */
+  @Override
+  public Arp arpOfAll() throws IOException {
+    return new Arp(sysctl("ipv4/conf/all/arp_ignore"), sysctl("ipv4/conf/all/arp_announce"));
+  }
+
+  @Override
+  public boolean hasIpv6() {
+    try {
+      return sysctl("ipv6/conf/lo/disable_ipv6") == 0;
+    } catch (IOException e) {
+      // Where all sysctls are hidden, the attempt to add an address tells.
+      return !Files.isDirectory(SYSCTLS);
+    }
+  }
+
+  private static int sysctl(String name) throws IOException {
+    Path file = SYSCTLS.resolve(name);
+    // A sysctl reports the size 0, and ends after the first read, however short that is.
+    try (var reader = Files.newBufferedReader(file)) {
+      return Integer.parseInt(String.valueOf(reader.readLine()));
+    } catch (IOException | NumberFormatException e) {
+      throw new IOException("cannot read " + file, e);
+    }
+  }
+
+  @Override
+  public boolean isLocal(InetAddress ip) throws IOException {
+    // An unreachable address is an error, and not local.
+    return exchange(NetlinkRequests.route(ip)).localRoute;
+  }
+
+  /** The kernel checks the capability before it finds that no link has the index 0. */
+  @Override
+  public boolean mayChange() throws IOException {
+    return exchange(NetlinkRequests.add(PROBE, 0, 1, false)).errno != NetlinkException.EPERM;
+  }
+
+  @Override
+  public void setArp(int device, Arp arp) throws IOException {
+    change(NetlinkRequests.setArp(device, arp), NetlinkException.ENODEV);
+  }
+
+  @Override
+  public void add(InetAddress ip, int seconds) throws IOException {
+    change(NetlinkRequests.add(ip, LOOPBACK, seconds, false), NetlinkException.EEXIST);
+  }
+
+  @Override
+  public void renew(InetAddress ip, int seconds) throws IOException {
+    change(NetlinkRequests.add(ip, LOOPBACK, seconds, true), 0);
+  }
+
+  @Override
+  public void remove(InetAddress ip) throws IOException {
+    change(NetlinkRequests.remove(ip), NetlinkException.EADDRNOTAVAIL);
+  }
+
+  private NetlinkReply dump(byte[] request) throws NetlinkException {
+    NetlinkReply reply = change(request, 0);
+    for (int attempt = 1; attempt < DUMP_ATTEMPTS && reply.interrupted; attempt++) {
+      reply = change(request, 0);
+    }
+    return reply;
+  }
+
+  private NetlinkReply change(byte[] request, int harmlessErrno) throws NetlinkException {
+    NetlinkReply reply = exchange(request);
+    if (reply.errno != 0 && reply.errno != harmlessErrno) {
+      throw NetlinkSocket.failure(reply.errno);
+    }
+    return reply;
+  }
+
+  /**
+   * The kernel writes its reply during the system calls, so there is nothing to wait for. A socket
+   * for each request cannot hold the rest of an earlier reply.
+   */
+  private NetlinkReply exchange(byte[] request) throws NetlinkException {
+    NetlinkReply reply = new NetlinkReply();
+    try (NetlinkSocket socket = new NetlinkSocket(0)) {
+      socket.send(request);
+      for (int datagrams = 0; !reply.complete; datagrams++) {
+        int length = socket.receive(buffer);
+        if (length < 0 || length > buffer.capacity() || datagrams == DATAGRAMS_MAX) {
+          throw new NetlinkException(0, "incomplete netlink reply");
+        }
+        reply.read(buffer.limit(length));
+      }
+    }
+    return reply;
+  }
+}

@@ -1,0 +1,114 @@
+package dev.starling.arpndp.link;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/** Encodes rtnetlink requests; the names are those of rtnetlink(7). */
+final class NetlinkRequests {
+  static final int AF_INET = 2;
+  static final int AF_INET6 = 10;
+  static final int IFLA_AF_SPEC = 26;
+  static final int IFLA_INET_CONF = 1;
+  static final int IPV4_DEVCONF_ARP_ANNOUNCE = 18;
+  static final int IPV4_DEVCONF_ARP_IGNORE = 19;
+  static final int IFA_ADDRESS = 1;
+  static final int IFA_LOCAL = 2;
+  static final int IFA_CACHEINFO = 6;
+  static final int IFA_FLAGS = 8;
+  static final int IFA_F_NOPREFIXROUTE = 0x200;
+  static final int RT_SCOPE_HOST = 254;
+  static final int RTM_NEWADDR = 20;
+
+  private static final int RTM_GETLINK = 18;
+  private static final int RTM_SETLINK = 19;
+  private static final int RTM_DELADDR = 21;
+  private static final int RTM_GETADDR = 22;
+  private static final int RTM_GETROUTE = 26;
+  private static final int NLM_F_REQUEST = 0x1;
+  private static final int NLM_F_ACK = 0x4;
+  private static final int NLM_F_REPLACE = 0x100;
+  private static final int NLM_F_EXCL = 0x200;
+  private static final int NLM_F_DUMP = 0x300;
+  private static final int NLM_F_CREATE = 0x400;
+  private static final int NLA_F_NESTED = 0x8000;
+  private static final int IFLA_EXT_MASK = 29;
+  private static final int RTEXT_FILTER_SKIP_STATS = 0x8;
+  private static final int IFA_F_NODAD = 0x2;
+  private static final int RTA_DST = 1;
+
+  private NetlinkRequests() {}
+
+  static byte[] links() {
+    ByteBuffer out = begin(RTM_GETLINK, NLM_F_DUMP).put(new byte[16]);
+    attribute(out, IFLA_EXT_MASK, 4).putInt(RTEXT_FILTER_SKIP_STATS);
+    return end(out);
+  }
+
+  static byte[] addresses() {
+    return end(begin(RTM_GETADDR, NLM_F_DUMP).put(new byte[8]));
+  }
+
+  static byte[] route(InetAddress ip) {
+    byte[] bytes = ip.getAddress();
+    ByteBuffer out = begin(RTM_GETROUTE, NLM_F_ACK);
+    out.put(family(ip)).put((byte) (8 * bytes.length)).put(new byte[10]);
+    attribute(out, RTA_DST, bytes.length).put(bytes);
+    return end(out);
+  }
+
+  static byte[] setArp(int device, HostNetwork.Arp arp) {
+    ByteBuffer out = begin(RTM_SETLINK, NLM_F_ACK).putInt(0).putInt(device).putLong(0);
+    attribute(out, IFLA_AF_SPEC | NLA_F_NESTED, 24);
+    attribute(out, AF_INET | NLA_F_NESTED, 20);
+    attribute(out, IFLA_INET_CONF | NLA_F_NESTED, 16);
+    attribute(out, IPV4_DEVCONF_ARP_IGNORE, 4).putInt(arp.ignore());
+    attribute(out, IPV4_DEVCONF_ARP_ANNOUNCE, 4).putInt(arp.announce());
+    return end(out);
+  }
+
+  static byte[] add(InetAddress ip, int device, int seconds, boolean replace) {
+    int flags = NLM_F_ACK | NLM_F_CREATE | (replace ? NLM_F_REPLACE : NLM_F_EXCL);
+    ByteBuffer out = address(begin(RTM_NEWADDR, flags), ip, device);
+    int noDad = ip instanceof Inet6Address ? IFA_F_NODAD : 0;
+    attribute(out, IFA_FLAGS, 4).putInt(IFA_F_NOPREFIXROUTE | noDad);
+    // A preferred lifetime of 0 deprecates the address, so IPv6 avoids it as a source.
+    attribute(out, IFA_CACHEINFO, 16).putInt(0).putInt(seconds).putLong(0);
+    return end(out);
+  }
+
+  static byte[] remove(InetAddress ip) {
+    return end(address(begin(RTM_DELADDR, NLM_F_ACK), ip, HostNetwork.LOOPBACK));
+  }
+
+  /** IPv4 never selects an address with host scope as a source; IPv6 ignores the field. */
+  private static ByteBuffer address(ByteBuffer out, InetAddress ip, int device) {
+    byte[] bytes = ip.getAddress();
+    out.put(family(ip)).put((byte) (8 * bytes.length)).put((byte) 0).put((byte) RT_SCOPE_HOST);
+    out.putInt(device);
+    attribute(out, IFA_LOCAL, bytes.length).put(bytes);
+    return attribute(out, IFA_ADDRESS, bytes.length).put(bytes);
+  }
+
+  private static byte family(InetAddress ip) {
+    return (byte) (ip instanceof Inet6Address ? AF_INET6 : AF_INET);
+  }
+
+  private static ByteBuffer begin(int type, int flags) {
+    ByteBuffer out = ByteBuffer.allocate(128).order(ByteOrder.nativeOrder());
+    return out.putInt(0)
+        .putShort((short) type)
+        .putShort((short) (flags | NLM_F_REQUEST))
+        .putLong(0);
+  }
+
+  private static ByteBuffer attribute(ByteBuffer out, int type, int payloadBytes) {
+    return out.putShort((short) (4 + payloadBytes)).putShort((short) type);
+  }
+
+  private static byte[] end(ByteBuffer out) {
+    return Arrays.copyOf(out.putInt(0, out.position()).array(), out.position());
+  }
+}

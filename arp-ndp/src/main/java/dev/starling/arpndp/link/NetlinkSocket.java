@@ -1,0 +1,85 @@
+package dev.starling.arpndp.link;
+
+import com.sun.jna.Native;
+import com.sun.jna.NativeLong;
+import com.sun.jna.Platform;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/** A non-blocking rtnetlink socket in the network namespace of the thread that opens it. */
+final class NetlinkSocket implements AutoCloseable {
+  private static final int AF_NETLINK = 16;
+  private static final int SOCK_RAW_NONBLOCK_CLOEXEC = 3 | 0x800 | 0x80000;
+  private static final int NETLINK_ROUTE = 0;
+  private static final int SOCKADDR_NL_BYTES = 12;
+  private static final int MSG_TRUNC = 0x20;
+  private static final int EAGAIN = 11;
+
+  private final int socket;
+
+  /** JNA is loaded for pcap4j anyway; the JDK's own linker would cost some megabytes. */
+  private static final class Libc {
+    static {
+      Native.register(Libc.class, Platform.C_LIBRARY_NAME);
+    }
+
+    static native int socket(int domain, int type, int protocol);
+
+    static native int bind(int socket, byte[] address, int length);
+
+    static native NativeLong send(int socket, byte[] buffer, NativeLong length, int flags);
+
+    static native NativeLong recv(int socket, ByteBuffer buffer, NativeLong length, int flags);
+
+    static native int close(int socket);
+
+    static native String strerror(int errno);
+  }
+
+  /** Opens a socket that also receives the notifications of {@code groups}, a bit mask. */
+  NetlinkSocket(int groups) throws NetlinkException {
+    try {
+      socket = Libc.socket(AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, NETLINK_ROUTE);
+    } catch (LinkageError e) {
+      throw new NetlinkException(0, "JNA cannot be loaded: " + e);
+    }
+    if (socket < 0) {
+      throw failure(Native.getLastError());
+    }
+    ByteBuffer address = ByteBuffer.allocate(SOCKADDR_NL_BYTES).order(ByteOrder.nativeOrder());
+    address.putShort(0, (short) AF_NETLINK).putInt(8, groups);
+    if (Libc.bind(socket, address.array(), SOCKADDR_NL_BYTES) != 0) {
+      NetlinkException failure = failure(Native.getLastError());
+      Libc.close(socket);
+      throw failure;
+    }
+  }
+
+  static NetlinkException failure(int errno) {
+    return new NetlinkException(errno, Libc.strerror(errno));
+  }
+
+  void send(byte[] message) throws NetlinkException {
+    if (Libc.send(socket, message, new NativeLong(message.length), 0).longValue() < 0) {
+      throw failure(Native.getLastError());
+    }
+  }
+
+  /**
+   * Reads one datagram into a direct buffer. Returns its full length, which may exceed the buffer,
+   * or -1 if none waits.
+   */
+  int receive(ByteBuffer buffer) throws NetlinkException {
+    buffer.clear();
+    int length = Libc.recv(socket, buffer, new NativeLong(buffer.capacity()), MSG_TRUNC).intValue();
+    if (length < 0 && Native.getLastError() != EAGAIN) {
+      throw failure(Native.getLastError());
+    }
+    return length;
+  }
+
+  @Override
+  public void close() {
+    Libc.close(socket);
+  }
+}

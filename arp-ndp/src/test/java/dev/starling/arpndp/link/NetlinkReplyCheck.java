@@ -1,0 +1,34 @@
+package dev.starling.arpndp.link;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** What holds for any datagram: it is refused as malformed, or every result comes from it. */
+final class NetlinkReplyCheck {
+  private NetlinkReplyCheck() {}
+
+  /** Returns the reply, or null if it is refused. */
+  static @Nullable NetlinkReply check(byte[] bytes) {
+    NetlinkReply reply = new NetlinkReply();
+    try {
+      reply.read(ByteBuffer.wrap(bytes));
+    } catch (NetlinkException e) {
+      assertThat(e).hasMessage("malformed netlink reply");
+      return null;
+    }
+    String text = new String(bytes, ISO_8859_1);
+    assertThat(32 * (reply.devices.size() + reply.addresses.size()))
+        .isLessThanOrEqualTo(bytes.length);
+    for (HostNetwork.Address address : reply.addresses) {
+      assertThat(text).contains(new String(address.ip().getAddress(), ISO_8859_1));
+      // The speaker removes what counts as leased.
+      assertThat(!address.leased() || (address.device() == 1 && address.validSeconds() <= 300))
+          .isTrue();
+    }
+    assertThat(reply.complete || reply.errno == 0).isTrue();
+    return reply;
+  }
+}

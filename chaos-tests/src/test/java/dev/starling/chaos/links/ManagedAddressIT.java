@@ -1,0 +1,216 @@
+package dev.starling.chaos.links;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.Steadiness.Expected;
+import dev.starling.chaos.Watch;
+import dev.starling.chaos.attack.Ledger;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.nodes.SpeakerSettings;
+import dev.starling.chaos.observe.EchoServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Three hosts without any preparation, whose speakers manage the addresses. */
+class ManagedAddressIT extends ServedCase {
+  private static final int NODES = 3;
+  private static final Duration SOON = Duration.ofSeconds(3);
+
+  /** The lifetime of 5 s, which the kernel rounds up. */
+  private static final Duration EXPIRY = Duration.ofSeconds(8);
+
+  @Override
+  protected LabSetup setup() {
+    return LabSetup.of(NODES, Needs.lab()).withObserver().with(all -> withMode(all, "owner"));
+  }
+
+  private static SpeakerSettings withMode(SpeakerSettings settings, String mode) {
+    return settings
+        .withoutServices()
+        .withService("web", Plan.of(NODES).serviceIps(), "address: " + mode);
+  }
+
+  /** A lab starts with the manual set-up, from which an operator migrates. */
+  @BeforeAll
+  void removeTheManualSetUp() {
+    assertThat(awaitProblem(heir, "address_permanent")).contains(lab.plan().ipv4(), "on lo");
+    for (String node : nodes) {
+      assertThat(addresses(node)).hasSize(2).allMatch(line -> line.contains("valid_lft forever"));
+      lab.network().node(node).ip("address flush dev lo scope global\n");
+      sysctl(node, "arp_ignore", 0);
+      sysctl(node, "arp_announce", 0);
+    }
+    awaitOnly(owner);
+    Patience.await(
+        "the problem ends", SOON, () -> problem(heir, "address_permanent").isEmpty(), () -> "");
+    Patience.pause(1_200);
+    Steadiness.await(lab);
+  }
+
+  @Test
+  void plannedMovesLoseNothingAndEveryStandbyReachesTheOwner() {
+    others(owner).forEach(node -> assertReaches(node, owner));
+    Watch watch = Watch.start(lab);
+    drain(owner, true);
+    awaitOnly(heir);
+    assertReaches(owner, heir);
+    Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
+    drain(owner, false);
+    awaitOnly(owner);
+    assertReaches(heir, owner);
+    Steadiness.await(lab);
+
+    speaker(owner).end(Posix.SIGTERM);
+    speaker(owner).awaitEnd(EXIT_LIMIT);
+    assertThat(addresses(owner)).isEmpty();
+    awaitServedBy(heir);
+    watch.nothingLost();
+  }
+
+  @Test
+  void theAddressesOfAKilledAndOfAStoppedSpeakerExpireAndItsKernelStaysSilent() {
+    kill(owner);
+    awaitServedBy(heir);
+    Watch watch = Watch.start(lab);
+    assertThat(addresses(owner)).hasSize(2);
+    Patience.pause(500);
+    watch.onlyFrom(heir);
+
+    speaker(heir).signal(Posix.SIGSTOP);
+    try {
+      String last = others(owner, heir).getFirst();
+      awaitServedBy(last);
+      awaitOnly(last, EXPIRY);
+      assertReaches(owner, last);
+      assertReaches(heir, last);
+    } finally {
+      speaker(heir).signal(Posix.SIGCONT);
+    }
+  }
+
+  @Test
+  void aNodeWithoutTheCapabilityOrWithUnsafeSysctlsSaysSoAndYields() throws IOException {
+    Path launcher = lab.files().scratch(owner).resolve("without-net-admin");
+    Files.writeString(
+        launcher,
+        "#!/bin/sh\nexec setpriv --bounding-set -net_admin '%s' \"$@\"\n"
+            .formatted(setup().launcher()));
+    Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+    sysctl(owner, "arp_ignore", 4);
+    try {
+      assertThat(awaitProblem(owner, "address_unsafe")).contains("all.arp_ignore is 4");
+      awaitServedBy(heir);
+    } finally {
+      speaker(owner).end(Posix.SIGTERM);
+      speaker(owner).awaitEnd(EXIT_LIMIT);
+      sysctl(owner, "arp_ignore", 0);
+    }
+    speaker(owner).startAgain(launcher);
+    try {
+      Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
+      assertThat(awaitProblem(owner, "address_denied")).contains("CAP_NET_ADMIN");
+      awaitOnly(heir);
+      String file = lab.files().configuration(owner).toString();
+      assertThat(run(owner, "sh", "-c", "\"$0\" check \"$1\" 2>&1", launcher.toString(), file))
+          .contains("warning: address:", "lacks CAP_NET_ADMIN");
+    } finally {
+      speaker(owner).end(Posix.SIGTERM);
+      speaker(owner).awaitEnd(EXIT_LIMIT);
+      speaker(owner).startAgain(setup().launcher());
+    }
+  }
+
+  @Test
+  void aChangeOfTheModeAppliesAtOnce() {
+    setMode(heir, "healthy");
+    awaitCount(heir, 2, SOON);
+    assertReaches(heir, heir);
+    assertThat(Ledger.page(lab, heir, "/status"))
+        .contains("\"address\":\"healthy\",\"addressOn\":[\"lo\"]");
+
+    setMode(heir, "none");
+    awaitCount(heir, 0, SOON);
+    Patience.await(
+        "a warning",
+        SOON,
+        () -> Ledger.page(lab, heir, "/status").contains("address_missing"),
+        () -> Ledger.page(lab, heir, "/status"));
+    assertThat(Ledger.page(lab, heir, "/metrics"))
+        .doesNotContain("address_missing")
+        .contains("starling_address_errors_total 0");
+    setMode(heir, "owner");
+  }
+
+  private void setMode(String node, String mode) {
+    lab.files().configure(node, withMode(lab.files().settings(node), mode));
+    speaker(node).signal(Posix.SIGHUP);
+  }
+
+  /** One attempt, which is too short for a repeated SYN or ARP request. */
+  private void assertReaches(String from, String server) {
+    for (String ip : lab.plan().serviceIps()) {
+      String name =
+          lab.network()
+              .node(from)
+              .call(
+                  () -> {
+                    try (Socket socket = new Socket()) {
+                      socket.connect(new InetSocketAddress(ip, EchoServer.PORT), 900);
+                      socket.setSoTimeout(900);
+                      return new String(
+                          socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                    }
+                  });
+      assertThat(name).as("the node that %s reaches at %s", from, ip).isEqualTo(server);
+    }
+  }
+
+  private void awaitOnly(String node) {
+    awaitOnly(node, SOON);
+  }
+
+  private void awaitOnly(String node, Duration limit) {
+    awaitCount(node, 2, limit);
+    others(node).forEach(other -> awaitCount(other, 0, limit));
+  }
+
+  private void awaitCount(String node, int count, Duration limit) {
+    Patience.await(
+        node + " has " + count + " service IPs",
+        limit,
+        () -> addresses(node).size() == count,
+        () -> addresses(node) + "\n" + speaker(node).log().lastLines());
+  }
+
+  private List<String> addresses(String node) {
+    return run(node, "ip", "-oneline", "address")
+        .lines()
+        .filter(
+            line -> lab.plan().serviceIps().stream().anyMatch(ip -> line.contains(" " + ip + "/")))
+        .toList();
+  }
+
+  private void sysctl(String node, String name, int value) {
+    Path file = Path.of("/proc/sys/net/ipv4/conf/all", name);
+    lab.network().node(node).call(() -> Files.writeString(file, Integer.toString(value)));
+  }
+
+  private String run(String node, String... words) {
+    return Command.run(lab.network().node(node).command(List.of(words)));
+  }
+}

@@ -1,0 +1,97 @@
+package dev.starling.speaker.address;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Words the findings about addresses, and merges those that differ only in the IP. */
+final class AddressFindings {
+  private static final int NAMED_MAX = 3;
+  private static final String SYSCTLS =
+      "Set net.ipv4.conf.all.arp_ignore=1 and net.ipv4.conf.all.arp_announce=2, and no larger"
+          + " value on a link.";
+
+  /** The message has the IPs between {@code before} and {@code after}. */
+  record Kind(String cause, String before, String after, String remedy) {}
+
+  static final Kind DENIED =
+      new Kind(
+          "address_denied",
+          "The speaker cannot put ",
+          " on lo, because it lacks CAP_NET_ADMIN.",
+          "Give the speaker that capability and restart it, or set address: none.");
+  static final Kind NO_IPV6 =
+      new Kind(
+          "address_failed",
+          "The speaker cannot put ",
+          " on lo, because IPv6 is disabled there.",
+          "Enable IPv6, at least with net.ipv6.conf.lo.disable_ipv6=0.");
+  static final Kind MISSING =
+      new Kind(
+          "address_missing",
+          "No link of this host has ",
+          ", so the kernel drops its packets unless nftables or IPVS takes them.",
+          "Set address: owner for the service, or put the IP on lo. Ignore this if the host"
+              + " redirects the packets.");
+
+  private final Map<Kind, SortedSet<ServiceIp>> found = new LinkedHashMap<>();
+
+  static Kind failed(String error) {
+    return new Kind(
+        "address_failed",
+        "The speaker cannot manage ",
+        " on lo: " + error + ".",
+        "Check that the speaker may use netlink and read /proc/sys/net, and that the host's"
+            + " security policy lets it change addresses.");
+  }
+
+  static Kind unsafe(String setting) {
+    return new Kind(
+        "address_unsafe",
+        "The speaker keeps ",
+        " off lo, because " + setting + " and the kernel would use ARP for it.",
+        SYSCTLS);
+  }
+
+  static Kind permanent(String link) {
+    return new Kind(
+        "address_permanent",
+        "The host's own configuration has ",
+        " on " + link + ". The speaker leaves it there, so this host always reaches itself.",
+        "Remove the address from the host and its network configuration, or set address: none.");
+  }
+
+  static Kind onCard(String link) {
+    return new Kind(
+        "address_on_card",
+        link + " has ",
+        ", so the kernel answers for it even while another node owns it.",
+        "Stop the program that adds it, such as keepalived, or remove it from " + link + ".");
+  }
+
+  static Kind answered(String setting) {
+    return new Kind(
+        "address_answered",
+        "The kernel uses ARP for ",
+        " even while another node owns it, because " + setting + ".",
+        SYSCTLS);
+  }
+
+  void add(Kind kind, ServiceIp ip) {
+    found.computeIfAbsent(kind, _ -> new TreeSet<>()).add(ip);
+  }
+
+  List<Problem> problems() {
+    return found.entrySet().stream().map(each -> problem(each.getKey(), each.getValue())).toList();
+  }
+
+  private static Problem problem(Kind kind, SortedSet<ServiceIp> ips) {
+    String named = String.join(", ", ips.stream().limit(NAMED_MAX).map(ServiceIp::text).toList());
+    String more = ips.size() > NAMED_MAX ? " and " + (ips.size() - NAMED_MAX) + " more" : "";
+    return new Problem(kind.cause, "", kind.before + named + more + kind.after, kind.remedy);
+  }
+}

@@ -1,0 +1,160 @@
+package dev.starling.speaker.address;
+
+import dev.starling.arpndp.link.AddressEvents;
+import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.core.Effect.HoldAddresses;
+import dev.starling.speaker.core.Event;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs {@link AddressKeeper} and {@link AddressAudit} on the address thread. */
+public final class AddressWorker {
+  private static final Logger LOG = LoggerFactory.getLogger(AddressWorker.class);
+
+  /** Bounds how long a new link has unsafe sysctls, and a deleted address is missing. */
+  private static final long POLL_NANOS = 50_000_000L;
+
+  /** A changed sysctl causes no notification. */
+  private static final long VERIFY_NANOS = 1_000_000_000L;
+
+  /** The first audit waits, so that it does not slow the start. */
+  private static final long FIRST_AUDIT_NANOS = 2_000_000_000L;
+
+  private static final long AUDIT_NANOS = 10_000_000_000L;
+  private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
+
+  private record Request(HoldAddresses wish, long madeNanos) {}
+
+  private final HostNetwork host = new Netlink();
+  private final AtomicReference<@Nullable Request> pending = new AtomicReference<>();
+  private final AddressKeeper keeper;
+  private final Thread thread;
+  private @Nullable AddressEvents changes;
+  private long verifiedNanos;
+  private volatile long auditNanos = System.nanoTime() + FIRST_AUDIT_NANOS;
+  private volatile ExtendedConfig config;
+  private volatile AddressReport audited = AddressReport.NONE;
+  private volatile boolean closed;
+
+  /** Starts the thread. An uncaught exception there ends the speaker. */
+  public AddressWorker(ExtendedConfig config, Consumer<Event> events) {
+    this.config = config;
+    keeper = new AddressKeeper(host, events, System::nanoTime);
+    thread = Thread.ofPlatform().daemon().name("addresses").unstarted(this::run);
+    thread.start();
+  }
+
+  /** Hands a request over. It replaces one that still waits. */
+  public void hold(HoldAddresses wish) {
+    pending.set(new Request(wish, System.nanoTime()));
+    LockSupport.unpark(thread);
+  }
+
+  /** Audits the host for changed settings. */
+  public void configure(ExtendedConfig changed) {
+    config = changed;
+    auditNanos = System.nanoTime() + VERIFY_NANOS;
+    LockSupport.unpark(thread);
+  }
+
+  private void run() {
+    while (!closed) {
+      keep();
+      if (auditNanos - System.nanoTime() <= 0) {
+        auditNanos = System.nanoTime() + AUDIT_NANOS;
+        audit(config);
+      }
+      // Another park in this thread may have used up the wake-up.
+      if (pending.get() == null && !closed) {
+        LockSupport.parkNanos(
+            this, keeper.isActive() ? POLL_NANOS : auditNanos - System.nanoTime());
+      }
+    }
+    keeper.close();
+    if (changes != null) {
+      changes.close();
+    }
+  }
+
+  private void keep() {
+    Request request = pending.getAndSet(null);
+    if (request == null && !keeper.isActive()) {
+      return;
+    }
+    if (changes == null) {
+      changes = AddressEvents.withLinks();
+    }
+    boolean changed = changes.poll();
+    long now = System.nanoTime();
+    if (request != null) {
+      verifiedNanos = now;
+      keeper.hold(request.wish, request.madeNanos);
+    } else if (changed || now - verifiedNanos >= VERIFY_NANOS) {
+      verifiedNanos = now;
+      keeper.verify();
+    }
+  }
+
+  private void audit(ExtendedConfig current) {
+    AddressReport next = AddressReport.NONE;
+    try {
+      if (!AddressAudit.services(current, false).isEmpty()) {
+        AddressAudit audit = AddressAudit.ofUnmanaged(host, current);
+        next = new AddressReport(Map.of(), audit.links(), audit.problems());
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot read the host's addresses: {}", e.getMessage());
+    }
+    for (Problem warning : next.warnings()) {
+      if (!audited.warnings().contains(warning)) {
+        LOG.atWarn()
+            .addKeyValue("event", "address-warning")
+            .addKeyValue("cause", warning.cause())
+            .addKeyValue("remedy", warning.remedy())
+            .log("{} Remedy: {}", warning.message(), warning.remedy());
+      }
+    }
+    audited = next;
+  }
+
+  /** Returns the problems of the managed addresses. */
+  public List<Problem> problems() {
+    return keeper.problems();
+  }
+
+  /** Returns how many netlink operations have failed. */
+  public long errors() {
+    return keeper.errors();
+  }
+
+  public AddressReport report() {
+    ExtendedConfig current = config;
+    AddressReport unmanaged = audited;
+    Map<String, String> modes = new HashMap<>();
+    current.services().forEach((name, options) -> modes.put(name, options.address().word()));
+    Map<String, List<String>> links = new HashMap<>(unmanaged.links());
+    links.putAll(keeper.links());
+    return new AddressReport(modes, links, unmanaged.warnings());
+  }
+
+  /** Removes the speaker's addresses. If netlink hangs, they expire. */
+  public void close() throws InterruptedException {
+    closed = true;
+    LockSupport.unpark(thread);
+    if (!thread.join(CLOSE_LIMIT)) {
+      LOG.warn("the addresses were not removed from lo in time; they will expire");
+    }
+  }
+}

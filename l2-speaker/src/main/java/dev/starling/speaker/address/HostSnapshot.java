@@ -1,0 +1,53 @@
+package dev.starling.speaker.address;
+
+import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.HostNetwork.Address;
+import dev.starling.arpndp.link.HostNetwork.Device;
+import dev.starling.election.ServiceIp;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The host's links, by index, and addresses at one moment. */
+record HostSnapshot(SortedMap<Integer, Device> devices, Map<ServiceIp, List<Address>> addresses) {
+  static HostSnapshot read(HostNetwork host) throws IOException {
+    SortedMap<Integer, Device> devices = new TreeMap<>();
+    host.devices().forEach(device -> devices.put(device.index(), device));
+    return new HostSnapshot(
+        devices,
+        host.addresses().stream()
+            .filter(address -> devices.containsKey(address.device()))
+            .collect(
+                Collectors.groupingBy(
+                    address -> new ServiceIp(address.ip()), HashMap::new, Collectors.toList())));
+  }
+
+  List<Address> of(ServiceIp ip) {
+    return addresses.getOrDefault(ip, List.of());
+  }
+
+  /** Returns the address that a speaker has added, or null. */
+  @Nullable Address lease(ServiceIp ip) {
+    return of(ip).stream().filter(Address::leased).findFirst().orElse(null);
+  }
+
+  /** Returns the links on which the IP is, but for a speaker's own address. */
+  List<Device> foreign(ServiceIp ip) {
+    return of(ip).stream().filter(address -> !address.leased()).map(this::device).toList();
+  }
+
+  /** Returns the names of all links that have the IP. */
+  List<String> links(ServiceIp ip) {
+    return of(ip).stream().map(address -> device(address).name()).distinct().toList();
+  }
+
+  private Device device(Address address) {
+    return Objects.requireNonNull(devices.get(address.device()));
+  }
+}

@@ -1,0 +1,110 @@
+package dev.starling.speaker.core.address;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Holds back a claim until the kernel has the address, which would otherwise drop the first
+ * packets. Messages wait with the claim, because a draining owner takes an acknowledgement to mean
+ * that its successor answers.
+ */
+final class ClaimGate {
+  /** Netlink takes under a millisecond, unless another process holds the kernel's lock. */
+  private static final long WAIT_NANOS = 50_000_000L;
+
+  private static final int MESSAGES_MAX = 1_024;
+
+  /** The number of the request since which each address is wanted. */
+  private final Map<ServiceIp, Long> wantedSince = new HashMap<>();
+
+  private final List<Effect> delayed = new ArrayList<>();
+  private Set<ServiceIp> waiting = Set.of();
+  private long requests;
+  private long confirmed;
+  private long untilNanos = Instants.NEVER;
+
+  /** Returns an immutable set, which is the same object until it changes. */
+  Set<ServiceIp> waiting() {
+    return waiting;
+  }
+
+  void claim(Set<ServiceIp> ips) {
+    Set<ServiceIp> next = new HashSet<>(waiting);
+    next.addAll(ips);
+    waitFor(next);
+  }
+
+  void retain(Set<ServiceIp> owned) {
+    Set<ServiceIp> next = new HashSet<>(waiting);
+    next.retainAll(owned);
+    waitFor(next);
+  }
+
+  /** Records a request for these addresses, and returns its number. */
+  long request(Set<ServiceIp> wanted) {
+    requests++;
+    wantedSince.keySet().retainAll(wanted);
+    wanted.forEach(ip -> wantedSince.putIfAbsent(ip, requests));
+    return requests;
+  }
+
+  /** Starts the deadline. Without a permit no address is requested, and nothing is announced. */
+  void startWaiting(long nowNanos) {
+    if (untilNanos == Instants.NEVER && waiting.stream().anyMatch(wantedSince::containsKey)) {
+      untilNanos = nowNanos + WAIT_NANOS;
+    }
+  }
+
+  void confirmed(long request) {
+    confirmed = Math.max(confirmed, request);
+    waitFor(new HashSet<>(waiting));
+  }
+
+  void expire(long nowNanos) {
+    if (Instants.hasCome(untilNanos, nowNanos)) {
+      Set<ServiceIp> next = new HashSet<>(waiting);
+      next.removeAll(wantedSince.keySet());
+      untilNanos = Instants.NEVER;
+      waitFor(next);
+    }
+  }
+
+  private void waitFor(Set<ServiceIp> next) {
+    next.removeIf(ip -> wantedSince.getOrDefault(ip, Long.MAX_VALUE) <= confirmed);
+    waiting = next.equals(waiting) ? waiting : Set.copyOf(next);
+    untilNanos = waiting.isEmpty() ? Instants.NEVER : untilNanos;
+  }
+
+  /** Removes the messages while a claim waits, and returns them in their order afterwards. */
+  List<Effect> filter(List<Effect> effects) {
+    if (untilNanos == Instants.NEVER && delayed.isEmpty()) {
+      return effects;
+    }
+    List<Effect> now = new ArrayList<>();
+    List<Effect> leave = new ArrayList<>();
+    for (Effect effect : effects) {
+      switch (effect) {
+        case Effect.Send _, Effect.Broadcast _ -> delayed.add(effect);
+        case Effect.Leave _ -> leave.add(effect);
+        default -> now.add(effect);
+      }
+    }
+    if (untilNanos == Instants.NEVER || !leave.isEmpty() || delayed.size() > MESSAGES_MAX) {
+      now.addAll(delayed);
+      delayed.clear();
+    }
+    now.addAll(leave);
+    return now;
+  }
+
+  long deadlineNanos() {
+    return untilNanos;
+  }
+}

@@ -1,0 +1,173 @@
+package dev.starling.speaker.core.address;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.placement.LocalHealth;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the addresses that belong on {@code lo} from the plan, the election, the health and the
+ * permit. The kernel removes an address that is not renewed, and only a step renews it.
+ */
+public final class HostAddresses {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+  private static final long RENEW_NANOS = SECOND_NANOS;
+  private static final int LIFETIME_MIN_SECONDS = 5;
+
+  /** Observers wait for up to four timeouts before they evict a slow owner (decision 24). */
+  private static final int SLOW_LEASES = 4;
+
+  private record Managed(String service, AddressMode mode, boolean candidate) {}
+
+  private final String node;
+  private final int lifetimeSeconds;
+  private final LocalHealth health;
+  private final ClaimGate gate = new ClaimGate();
+  private final ReleaseGrace grace = new ReleaseGrace();
+  private final SortedMap<ServiceIp, Managed> managed = new TreeMap<>();
+
+  private Assignment assignment = Assignment.NONE;
+  private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
+  private Effect.@Nullable HoldAddresses last;
+  private boolean permitHeld = true;
+  private boolean stale;
+  private long renewNanos = Instants.NEVER;
+
+  public HostAddresses(String node, long leaseNanos, LocalHealth health) {
+    this.node = node;
+    this.health = health;
+    long slowSeconds = Math.ceilDiv(SLOW_LEASES * leaseNanos + RENEW_NANOS, SECOND_NANOS);
+    lifetimeSeconds = (int) Math.max(LIFETIME_MIN_SECONDS, slowSeconds + 1);
+  }
+
+  /** Records an event, before the election of its step. */
+  public void handle(Event event, long nowNanos) {
+    switch (event) {
+      case Event.PlanChanged changed -> plan(changed);
+      case Event.HealthChanged _, Event.AddressesRefused _ -> stale = true;
+      case Event.PermitChanged(boolean held) -> {
+        permitHeld = held;
+        stale = true;
+      }
+      case Event.AddressesHeld(long request) -> gate.confirmed(request);
+      case Event.ForeignClaim claim when claim.states() -> grace.claimed(claim.ip(), nowNanos);
+      default -> {}
+    }
+    gate.expire(nowNanos);
+  }
+
+  private void plan(Event.PlanChanged changed) {
+    managed.clear();
+    stale = true;
+    for (ServicePlan service : changed.plan().services()) {
+      AddressMode mode = changed.addresses().getOrDefault(service.name(), AddressMode.NONE);
+      if (mode != AddressMode.NONE) {
+        var entry = new Managed(service.name(), mode, !service.linksOf(node).isEmpty());
+        service.ips().forEach(ip -> managed.put(ip, entry));
+      }
+    }
+  }
+
+  /** Records an election, and returns the owned IPs that must wait for their addresses. */
+  public Set<ServiceIp> elected(Assignment next) {
+    if (next.election() != assignment.election()) {
+      SortedSet<ServiceIp> owned = new TreeSet<>(managed.keySet());
+      owned.removeIf(ip -> !next.owned().containsKey(ip));
+      gate.retain(owned);
+      owned.removeIf(ip -> assignment.owned().containsKey(ip) || isAnswered(ip));
+      gate.claim(owned);
+      assignment = next;
+      stale = true;
+    }
+    return gate.waiting();
+  }
+
+  /** Completes the effects of a step: adds the request, and delays messages behind a claim. */
+  public List<Effect> finish(List<Effect> effects, long nowNanos) {
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Publish publish) {
+        answers = publish.answers();
+        stale = true;
+      }
+    }
+    if (managed.isEmpty() && last == null) {
+      return effects;
+    }
+    Effect.HoldAddresses request =
+        stale || Instants.hasCome(updateNanos(), nowNanos) ? update(nowNanos) : null;
+    List<Effect> all = new ArrayList<>(gate.filter(effects));
+    if (request != null) {
+      all.addFirst(request);
+    }
+    return all;
+  }
+
+  private Effect.@Nullable HoldAddresses update(long nowNanos) {
+    stale = false;
+    SortedSet<ServiceIp> served = new TreeSet<>(managed.keySet());
+    served.removeIf(ip -> !assignment.owned().containsKey(ip) && !isAnswered(ip));
+    grace.update(served, managed.keySet(), nowNanos);
+    SortedMap<ServiceIp, String> services = new TreeMap<>();
+    SortedSet<ServiceIp> wanted = new TreeSet<>();
+    SortedSet<ServiceIp> fading = new TreeSet<>();
+    managed.forEach(
+        (ip, each) -> {
+          if ((served.contains(ip) && permitHeld) || isWantedByHealth(each)) {
+            wanted.add(ip);
+          } else if (grace.covers(ip)) {
+            fading.add(ip);
+          }
+          if (each.candidate || grace.covers(ip)) {
+            services.put(ip, each.service);
+          }
+        });
+    Effect.HoldAddresses before = last;
+    boolean unchanged =
+        before == null
+            ? services.isEmpty()
+            : before.services().equals(services)
+                && before.wanted().equals(wanted)
+                && before.fading().equals(fading);
+    Effect.HoldAddresses request = null;
+    if (!unchanged || Instants.hasCome(renewNanos, nowNanos)) {
+      request =
+          new Effect.HoldAddresses(gate.request(wanted), services, wanted, fading, lifetimeSeconds);
+      last = services.isEmpty() ? null : request;
+      renewNanos = wanted.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
+    }
+    gate.startWaiting(nowNanos);
+    return request;
+  }
+
+  private boolean isWantedByHealth(Managed entry) {
+    return entry.mode == AddressMode.HEALTHY
+        && entry.candidate
+        && health.of(entry.service) == ServiceHealth.HEALTHY;
+  }
+
+  private boolean isAnswered(ServiceIp ip) {
+    return answers.values().stream().anyMatch(ips -> ips.contains(ip));
+  }
+
+  private long updateNanos() {
+    return Instants.earlier(renewNanos, grace.deadlineNanos());
+  }
+
+  /** Returns when a step is needed without an event, or {@link Instants#NEVER}. */
+  public long deadlineNanos() {
+    return Instants.earlier(updateNanos(), gate.deadlineNanos());
+  }
+}

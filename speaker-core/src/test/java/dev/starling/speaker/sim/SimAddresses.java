@@ -1,0 +1,72 @@
+package dev.starling.speaker.sim;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+
+/**
+ * The address thread and the kernel of each node. Addresses outlive a speaker until they expire.
+ */
+final class SimAddresses {
+  private final Cluster cluster;
+  private final SplittableRandom random;
+  private final Map<Integer, Map<ServiceIp, Long>> expiryNanos = new HashMap<>();
+  private final Map<SimNode, Effect.HoldAddresses> latest = new HashMap<>();
+
+  /** The nodes whose netlink hangs. */
+  final Set<Integer> hanging = new HashSet<>();
+
+  /** The nodes that lack the capability. */
+  final Set<Integer> denied = new HashSet<>();
+
+  /** Whether an announcement without the address fails the history. */
+  boolean strict;
+
+  SimAddresses(Cluster cluster, long seed) {
+    this.cluster = cluster;
+    random = new SplittableRandom(seed + 2);
+  }
+
+  void hold(SimNode node, Effect.HoldAddresses request) {
+    latest.put(node, request);
+    cluster.timeline.in(
+        1 + random.nextLong(5_000_000), () -> cluster.whenAwake(node, () -> apply(node)));
+  }
+
+  private void apply(SimNode node) {
+    Effect.HoldAddresses request = latest.remove(node);
+    if (request == null || hanging.contains(node.index)) {
+      return;
+    }
+    Map<ServiceIp, Long> held = expiryNanos.computeIfAbsent(node.index, _ -> new HashMap<>());
+    held.keySet().retainAll(request.fading());
+    boolean able = !denied.contains(node.index);
+    long expiry = cluster.nowNanos() + request.lifetimeSeconds() * 1_000_000_000L;
+    if (able) {
+      request.wanted().forEach(ip -> held.put(ip, expiry));
+    }
+    cluster.step(node, new Event.AddressesHeld(request.number()));
+    cluster.step(
+        node,
+        new Event.AddressesRefused(
+            request.services().values().stream().filter(_ -> !able).collect(Collectors.toSet())));
+  }
+
+  boolean has(int node, ServiceIp ip) {
+    Long expiry = expiryNanos.getOrDefault(node, Map.of()).get(ip);
+    return expiry != null && expiry - cluster.nowNanos() > 0;
+  }
+
+  void requireHeld(SimNode node, List<ServiceIp> announced) {
+    if (strict && !announced.stream().allMatch(ip -> has(node.index, ip))) {
+      throw new AssertionError(node.name + " announces an IP whose address it lacks: " + announced);
+    }
+  }
+}
