@@ -224,3 +224,18 @@ spec:
           annotations:
             summary: '{{ $labels.node }} refuses its configuration'
             description: The last good one stays in force, but with a bad one the speaker will not start again. The log says what is wrong.
+        - alert: StarlingCheckFailing
+          expr: starling_check_passing == 0
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: Check {{ $labels.check }} of {{ $labels.service }} fails on {{ $labels.node }}
+            description: The node owns the service's IPs only as a last resort, or never. `starling status` shows the last error.
+        - alert: StarlingCommandFailed
+          expr: starling_command_failed == 1
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $labels.command }} of {{ $labels.service }} has failed on {{ $labels.node }}'
+            description: The application may have the wrong role. The command is not repeated; `starling status` shows its error.

@@ -421,3 +421,28 @@ tests:
           - exp_labels: {severity: warning, node: n1}
             exp_annotations: {summary: 'n1 refuses its configuration'}
       - {alertname: StarlingConfigRefused, eval_time: 11m, exp_alerts: []}
+
+  - name: a health check fails briefly, and then for long
+    interval: 1m
+    input_series:
+      - {series: 'starling_check_passing{node="n1", service="web", check="front"}', values: 1 0 1 1 0x5 1x5}
+    alert_rule_test:
+      - {alertname: StarlingCheckFailing, eval_time: 1m, exp_alerts: []}
+      - alertname: StarlingCheckFailing
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, service: web, check: front}
+            exp_annotations: {summary: 'Check front of web fails on n1'}
+      - {alertname: StarlingCheckFailing, eval_time: 12m, exp_alerts: []}
+
+  - name: a command fails
+    interval: 1m
+    input_series:
+      - {series: 'starling_command_failed{node="n1", service="web", command="onClaim"}', values: 0x4 1x4 0x10}
+    alert_rule_test:
+      - alertname: StarlingCommandFailed
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, service: web, command: onClaim}
+            exp_annotations: {summary: 'onClaim of web has failed on n1'}
+      - {alertname: StarlingCommandFailed, eval_time: 11m, exp_alerts: []}

@@ -11,9 +11,11 @@ import dev.starling.speaker.address.AddressWorker;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.cluster.KeyConvergence;
 import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.health.HealthMonitor;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.jvm.HeapKeeper;
@@ -46,6 +48,7 @@ import dev.starling.speaker.status.StatusProvider;
 import dev.starling.speaker.systemd.StatusLine;
 import dev.starling.speaker.systemd.SystemdNotifier;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,6 +82,7 @@ final class RunningSpeaker {
   private final LinkWorker links;
   private final AddressWorker addresses;
   private final PlanSource plans;
+  private final Applications applications;
   private final ProgressDeadline deadline;
   private final ProblemMonitor problems;
   private final SystemdNotifier systemd;
@@ -97,6 +101,7 @@ final class RunningSpeaker {
   /** Joins the group and opens the links, in the background. */
   private RunningSpeaker(
       ExtendedConfig extended,
+      HealthMonitor health,
       Keyring keys,
       Identity identity,
       FatalErrorHandler fatalErrors,
@@ -115,6 +120,7 @@ final class RunningSpeaker {
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
     plans = PlanSource.of(extended, targets, restart, fatalErrors);
     plans.start();
+    applications = new Applications(extended, health, queue::post, permit);
     groups = new MulticastGroups(fatalErrors);
     var host =
         new Ports.Host(
@@ -164,10 +170,17 @@ final class RunningSpeaker {
     if (config.kubernetes() != null) {
       WarmUps.handshake();
     }
+    // The checks run while the key is derived, so that their first results delay no claim.
+    HealthMonitor health = HealthMonitor.start(source.inForce(), Path.of(source.name()));
     KeyStretching stretching = new KeyStretching(config.cluster());
     RunningSpeaker speaker =
         new RunningSpeaker(
-            source.inForce(), stretching.ring(first.keys()), identity, fatalErrors, restart);
+            source.inForce(),
+            health,
+            stretching.ring(first.keys()),
+            identity,
+            fatalErrors,
+            restart);
     if (config.realtime()) {
       speaker.realTime = RealTime.begin();
     }
@@ -210,7 +223,11 @@ final class RunningSpeaker {
             System::nanoTime);
     problems.start();
     SpeakerMetrics metrics =
-        new SpeakerMetrics(statusProvider.numbers(), problems::current, statusProvider::subnets);
+        new SpeakerMetrics(
+            statusProvider.numbers(),
+            problems::current,
+            statusProvider::subnets,
+            applications::status);
     metrics.countAddressErrors(addresses::errors);
     reporter.count(metrics);
     refusals.count(metrics);
@@ -218,12 +235,23 @@ final class RunningSpeaker {
         HttpEndpoint.start(
             first.config().http(),
             statusProvider.http(metrics),
-            () -> new Findings(problems.current(), loop.diagnosis().links(), addresses.report()));
+            () ->
+                new Findings(
+                    problems.current(),
+                    loop.diagnosis().links(),
+                    addresses.report(),
+                    applications.status()));
   }
 
   private void reconfigure(ExtendedConfig changed) {
     plans.reconfigure(changed);
     addresses.configure(changed);
+    applications.reconfigure(changed);
+  }
+
+  private void ownersChanged(Owners owners) {
+    plans.ownersChanged(owners);
+    applications.ownersChanged(owners);
   }
 
   private void warmUp() {
@@ -270,7 +298,7 @@ final class RunningSpeaker {
             membership,
             notifications,
             left::countDown,
-            plans::ownersChanged,
+            this::ownersChanged,
             System::nanoTime);
     executor.holdAddressesBy(addresses::hold);
     return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
@@ -284,9 +312,15 @@ final class RunningSpeaker {
     }
   }
 
+  /** Returns how much longer {@link #end} may take because of commands. */
+  Duration commandsLimit() {
+    return applications.stopLimit();
+  }
+
   /** Hands over, falls silent, leaves the group and closes everything, within four seconds. */
   void end() throws InterruptedException {
     problems.close();
+    applications.beginStop();
     queue.post(new Event.DrainRequested());
     systemd.stopping();
     boolean drained = left.await(DRAIN_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
@@ -310,6 +344,7 @@ final class RunningSpeaker {
     links.close();
     groups.close();
     ports.all().forEach(Port::close);
+    applications.finishStop();
     notifications.close();
     if (http != null) {
       http.close();

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The start is ordered for speed: the join begins as soon as the key is derived, links open
  * during the join, and metrics and HTTP come last. SIGTERM or SIGINT drains the speaker, silences
- * it, leaves the group and closes the rest, within five seconds whatever hangs.
+ * it, leaves the group and closes the rest, within five seconds whatever hangs. Commands add at
+ * most ten.
  */
 public final class SpeakerApplication implements SpeakerProcess {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerApplication.class);
@@ -111,7 +112,7 @@ public final class SpeakerApplication implements SpeakerProcess {
             this::endForRestart);
     speaker = running;
     toEnd.await();
-    Thread.ofPlatform().daemon().name("end-limit").start(SpeakerApplication::haltLater);
+    Thread.ofPlatform().daemon().name("end-limit").start(this::haltLater);
     running.end();
     Logging.flush();
     return exitCode;
@@ -142,15 +143,20 @@ public final class SpeakerApplication implements SpeakerProcess {
   private void endAndWait() {
     toEnd.countDown();
     try {
-      var _ = ended.await(END_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = ended.await(endLimit().toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static void haltLater() {
+  private Duration endLimit() {
+    RunningSpeaker running = speaker;
+    return running == null ? END_LIMIT : END_LIMIT.plus(running.commandsLimit());
+  }
+
+  private void haltLater() {
     try {
-      Thread.sleep(END_LIMIT);
+      Thread.sleep(endLimit());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

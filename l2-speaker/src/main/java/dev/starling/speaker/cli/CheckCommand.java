@@ -2,8 +2,10 @@ package dev.starling.speaker.cli;
 
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.exec.ProgramAudit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,11 +90,18 @@ final class CheckCommand implements Command {
     if (config != null) {
       warnings.addAll(hostWarnings(config));
     }
-    if (reading.config() != null) {
-      warnings.addAll(AddressWarnings.about(reading.config()));
+    ExtendedConfig extended = reading.config();
+    String unsafe = extended == null ? null : ProgramAudit.fault(Path.of(name), extended);
+    if (unsafe != null) {
+      console.err().println(name + ": " + unsafe);
+    }
+    if (extended != null) {
+      warnings.addAll(ProgramAudit.warnings(extended));
+      warnings.addAll(CheckWarnings.about(Path.of(name), extended));
+      warnings.addAll(AddressWarnings.about(extended));
     }
     warnings.forEach(warning -> console.err().println(name + ": warning: " + warning));
-    if (config == null || fault != null) {
+    if (config == null || fault != null || unsafe != null) {
       return ExitCode.USAGE;
     }
     console.out().println(name + ": good: " + summary(config));

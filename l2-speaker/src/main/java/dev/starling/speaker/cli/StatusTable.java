@@ -31,6 +31,8 @@ final class StatusTable {
     peers(status.object("membership"));
     links(status);
     ips(status);
+    checks(status);
+    commands(status);
     failovers(status);
     config(status.object("config"));
     String scheduling = status.text("scheduling");
@@ -176,6 +178,35 @@ final class StatusTable {
           peer.flag("member") ? "yes" : "no",
           peer.text("newestKeyId"),
           heard ? age(peer.number("lastHeardMillis")) + " ago" : "never");
+    }
+    section(table);
+  }
+
+  private void checks(JsonTree status) {
+    Table table = new Table("SERVICE", "CHECK", "STATE", "FOR", "ON FAILURE", "LAST ERROR");
+    for (JsonTree check : status.objects("checks")) {
+      String error = check.text("lastError");
+      table.row(
+          check.text("service"),
+          check.text("name"),
+          check.text("state"),
+          age(check.number("ageMillis")),
+          check.text("onFailure"),
+          error.isEmpty() ? "" : age(check.number("lastErrorAgoMillis")) + " ago: " + error);
+    }
+    section(table);
+  }
+
+  private void commands(JsonTree status) {
+    Table table = new Table("SERVICE", "COMMAND", "STATE", "FOR", "REASON", "ERROR");
+    for (JsonTree command : status.objects("commands")) {
+      table.row(
+          command.text("service"),
+          command.text("command"),
+          command.text("state"),
+          age(command.number("ageMillis")),
+          command.text("reason"),
+          command.text("error"));
     }
     section(table);
   }

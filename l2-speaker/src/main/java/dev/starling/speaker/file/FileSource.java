@@ -11,6 +11,7 @@ import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.exec.ProgramAudit;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -34,6 +35,7 @@ public final class FileSource {
   private ConfigFile.Reading reading =
       new ConfigFile.Reading(new ConfigResult.Bad(List.of()), null, false, null);
   private @Nullable String unreadable;
+  private @Nullable String unsafe;
   private @Nullable WatchedFile keyFile;
   private KeyFile latestKeys = new KeyFile(List.of(), List.of());
   private @Nullable String keyUnreadable;
@@ -117,9 +119,14 @@ public final class FileSource {
     if (changed != null) {
       read(changed);
     }
+    // A chmod changes no content, so a file that was refused for its permissions is tested again.
+    boolean audited = changed != null || asked || unsafe != null;
+    if (audited) {
+      ExtendedConfig latest = reading.config();
+      unsafe = latest == null ? null : ProgramAudit.fault(configFile.path(), latest);
+    }
     boolean keysChanged = lookAtKeys(asked);
-    Outcome outcome =
-        changed != null || keysChanged || asked ? judge(asked) : new Outcome.Unchanged();
+    Outcome outcome = audited || keysChanged ? judge(asked) : new Outcome.Unchanged();
     if (outcome instanceof Outcome.Unchanged
         && config != null
         && keyFaults().isEmpty()
@@ -207,6 +214,9 @@ public final class FileSource {
   private List<String> settingsFaults() {
     if (unreadable != null) {
       return List.of(unreadable);
+    }
+    if (unsafe != null) {
+      return List.of(name + ": " + unsafe);
     }
     return switch (reading.result()) {
       case ConfigResult.Bad(List<Fault> bad) -> bad.stream().map(f -> f.text(name)).toList();

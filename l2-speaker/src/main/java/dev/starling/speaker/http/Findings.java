@@ -3,6 +3,7 @@ package dev.starling.speaker.http;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.address.AddressReport;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.hooks.ApplicationStatus;
 import java.util.List;
 import java.util.Map;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -14,11 +15,14 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  */
 @Internal
 public record Findings(
-    List<Problem> problems, Map<String, LinkEvidence> links, AddressReport addresses) {
+    List<Problem> problems,
+    Map<String, LinkEvidence> links,
+    AddressReport addresses,
+    ApplicationStatus applications) {
   static final Findings NONE = new Findings(List.of(), Map.of());
 
-  /** Creates findings without the host's addresses. */
+  /** Creates findings without the host's addresses, health checks and commands. */
   public Findings(List<Problem> problems, Map<String, LinkEvidence> links) {
-    this(problems, links, AddressReport.NONE);
+    this(problems, links, AddressReport.NONE, ApplicationStatus.NONE);
   }
 }

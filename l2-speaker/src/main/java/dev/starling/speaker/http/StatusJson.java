@@ -7,6 +7,7 @@ import dev.starling.speaker.address.AddressReport;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.hooks.ApplicationStatus;
 import dev.starling.speaker.log.FlightStory;
 import dev.starling.speaker.log.JsonValues;
 import java.io.IOException;
@@ -59,6 +60,7 @@ public final class StatusJson {
       view(json, speaker.view());
       links(json, speaker, findings.links());
       ips(json, speaker, findings.addresses());
+      applications(json, findings.applications());
       failovers(json, speaker);
       json.writeFieldName("membership");
       JsonValues.write(json, report.membership());
@@ -85,6 +87,17 @@ public final class StatusJson {
       json.writeEndObject();
     }
     json.writeEndArray();
+  }
+
+  private static void applications(JsonGenerator json, ApplicationStatus status)
+      throws IOException {
+    long now = System.nanoTime();
+    if (!status.checks().isEmpty()) {
+      value(json, "checks", status.checks().stream().map(each -> each.fields(now)).toList());
+    }
+    if (!status.commands().isEmpty()) {
+      value(json, "commands", status.commands().stream().map(each -> each.fields(now)).toList());
+    }
   }
 
   private static void permit(JsonGenerator json, SpeakerStatus.PermitStatus permit)

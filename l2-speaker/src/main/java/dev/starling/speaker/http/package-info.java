@@ -20,6 +20,11 @@
  *              reaches (witness, peer or none; null if not checked), dead}]
  * ips          [{ip, service, policy, owner (or null), owned, answering, silence (or null),
  *              candidates [], excluded {node: reason}, links [], sinceMillis}]
+ * checks       only with health checks: [{service, name, state (untested, passing or failing),
+ *              ageMillis, onFailure, passes, failures, tookMillis, lastError (or empty),
+ *              lastErrorAgoMillis (or -1)}]
+ * commands     only with commands: [{service, command (onClaim or onRelease), state (not-run,
+ *              running, succeeded or failed), ageMillis, reason, successes, failures, error}]
  * failovers    [{cause, from, to, epoch, ips [], ipCount, agoMillis (or null), totalMillis (or
  *              null), phases [{name, millis}]}], newest last
  * membership   what the membership tells: keys by id, datagrams by reason, capabilities [{name,

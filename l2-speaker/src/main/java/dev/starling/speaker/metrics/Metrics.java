@@ -214,6 +214,36 @@ public final class Metrics {
           Metric.Type.GAUGE,
           List.of("reason"),
           "Services and parts of objects that are not announced as the cluster asks, by reason.");
+  static final Metric CHECK_PASSING =
+      new Metric(
+          "starling_check_passing",
+          Metric.Type.GAUGE,
+          List.of("service", "check"),
+          "1 while a health check passes; 0 while it fails or has no result.");
+  static final Metric CHECK_RUNS =
+      new Metric(
+          "starling_check_runs_total",
+          Metric.Type.COUNTER,
+          List.of("service", "check", "result"),
+          "Runs of a health check: passed or failed.");
+  static final Metric CHECK_DURATION =
+      new Metric(
+          "starling_check_duration_seconds",
+          Metric.Type.GAUGE,
+          List.of("service", "check"),
+          "How long the last run of a health check took.");
+  static final Metric COMMAND_FAILED =
+      new Metric(
+          "starling_command_failed",
+          Metric.Type.GAUGE,
+          List.of("service", "command"),
+          "1 if the last run of onClaim or onRelease failed.");
+  static final Metric COMMAND_RUNS =
+      new Metric(
+          "starling_command_runs_total",
+          Metric.Type.COUNTER,
+          List.of("service", "command", "result"),
+          "Runs of onClaim or onRelease: succeeded or failed.");
   static final Metric LOST =
       new Metric(
           "starling_lost_total",
@@ -251,6 +281,11 @@ public final class Metrics {
           FAILOVER_MAX,
           FAILOVER_PHASE,
           FAILOVER_PHASE_MAX,
+          CHECK_PASSING,
+          CHECK_RUNS,
+          CHECK_DURATION,
+          COMMAND_FAILED,
+          COMMAND_RUNS,
           LINK_USABLE,
           LINK_NEEDED,
           LINK_CHANGES,

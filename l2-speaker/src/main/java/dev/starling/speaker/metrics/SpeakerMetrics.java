@@ -7,6 +7,11 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.health.Verdict;
+import dev.starling.speaker.health.CheckState;
+import dev.starling.speaker.health.CheckStatus;
+import dev.starling.speaker.hooks.ApplicationStatus;
+import dev.starling.speaker.hooks.HookStatus;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +34,7 @@ public final class SpeakerMetrics {
   private final MetricSources sources;
   private final Supplier<List<Problem>> problems;
   private final Supplier<Map<String, List<Subnet>>> subnets;
+  private final Supplier<ApplicationStatus> applications;
   private final EventCounters counters = new EventCounters();
   private final LinkHistory links = new LinkHistory();
   private final FlightQueue flights = new FlightQueue();
@@ -37,7 +43,7 @@ public final class SpeakerMetrics {
 
   /** Reads from {@code sources} at each scrape. */
   public SpeakerMetrics(MetricSources sources) {
-    this(sources, List::of, Map::of);
+    this(sources, List::of, Map::of, () -> ApplicationStatus.NONE);
   }
 
   /** {@code subnets} returns the subnets in which the node has an address, by link. */
@@ -45,7 +51,9 @@ public final class SpeakerMetrics {
   public SpeakerMetrics(
       MetricSources sources,
       Supplier<List<Problem>> problems,
-      Supplier<Map<String, List<Subnet>>> subnets) {
+      Supplier<Map<String, List<Subnet>>> subnets,
+      Supplier<ApplicationStatus> applications) {
+    this.applications = applications;
     this.sources = sources;
     this.problems = problems;
     this.subnets = subnets;
@@ -111,6 +119,7 @@ public final class SpeakerMetrics {
     ips(sample, status, needed);
     links(sample, status, needed);
     frames(sample);
+    applications(sample, applications.get());
     sources
         .datagramsDropped()
         .get()
@@ -200,6 +209,24 @@ public final class SpeakerMetrics {
     sample.set(Metrics.SERVICE_IPS, status.ips().size());
     for (Silence silence : Silence.values()) {
       sample.set(Metrics.UNOWNED_IPS, unowned.getOrDefault(silence, 0L), word(silence));
+    }
+  }
+
+  private static void applications(Sample sample, ApplicationStatus status) {
+    for (CheckStatus check : status.checks()) {
+      String service = check.service();
+      CheckState state = check.state();
+      boolean passing = state.verdict().state() == Verdict.State.PASSING;
+      sample.set(Metrics.CHECK_PASSING, passing ? 1 : 0, service, check.name());
+      sample.set(Metrics.CHECK_RUNS, state.passes(), service, check.name(), "passed");
+      sample.set(Metrics.CHECK_RUNS, state.failures(), service, check.name(), "failed");
+      sample.set(Metrics.CHECK_DURATION, state.tookNanos() / 1e9, service, check.name());
+    }
+    for (HookStatus hook : status.commands()) {
+      String service = hook.service();
+      sample.set(Metrics.COMMAND_FAILED, hook.hasFailed() ? 1 : 0, service, hook.command());
+      sample.set(Metrics.COMMAND_RUNS, hook.successes(), service, hook.command(), "succeeded");
+      sample.set(Metrics.COMMAND_RUNS, hook.failures(), service, hook.command(), "failed");
     }
   }
 

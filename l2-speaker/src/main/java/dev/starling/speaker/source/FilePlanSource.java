@@ -5,6 +5,7 @@ import dev.starling.membership.Peer;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.ServiceOptions;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
@@ -96,12 +97,18 @@ public final class FilePlanSource implements PlanSource {
       ServiceOptions options = config.of(service);
       // The first IP leads, so that an IP which is appended later moves nothing.
       ServiceIp leader = options.together() ? service.ips().getFirst() : null;
-      var rule = new ServiceRule(options.preference(), leader, ServiceHealth.HEALTHY);
+      var rule = new ServiceRule(options.preference(), leader, untested(options));
       if (!rule.equals(ServiceRule.NONE)) {
         rules.put(service.name(), rule);
       }
     }
     return new PlacementRules(config.defaults(), rules);
+  }
+
+  private static ServiceHealth untested(ServiceOptions options) {
+    return options.checks().stream()
+        .map(Check::onFailure)
+        .reduce(ServiceHealth.HEALTHY, ServiceHealth::worst);
   }
 
   private static ServicePlan service(SpeakerConfig.Service service) {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.Samples;
+import dev.starling.speaker.address.AddressReport;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
+import dev.starling.speaker.hooks.ApplicationSamples;
 import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.StatusJson;
@@ -133,6 +135,18 @@ class StatusTableTest {
         .contains("\"problems\":[{\"cause\":\"peer_silent\",\"peer\":\"n2\",");
     assertThat(table(json.toByteArray()).lines().skip(2).limit(2))
         .containsExactly("problem    n2 is silent.", "  remedy   Start it.");
+  }
+
+  @Test
+  void checksAndCommandsShowTheirStateAndError() throws IOException {
+    ByteArrayOutputStream json = new ByteArrayOutputStream();
+    StatusJson.write(
+        report(),
+        new Findings(List.of(), Map.of(), AddressReport.NONE, ApplicationSamples.failing()),
+        json);
+    assertThat(table(json.toByteArray()))
+        .containsPattern("web +tcp localhost:80 +failing .* demote .* ago: connection refused")
+        .containsPattern("web +onClaim +failed .* failover +exit code 1");
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.SpeakerStatus.LinkStatus;
+import dev.starling.speaker.hooks.ApplicationStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,7 +38,8 @@ class LinkMetricsTest {
               () -> 0,
               () -> null),
           List::of,
-          () -> subnets);
+          () -> subnets,
+          () -> ApplicationStatus.NONE);
 
   @Test
   void aVanishedInterfaceLosesItsGaugesAndCounters() {

@@ -7,6 +7,8 @@ import dev.starling.speaker.PageTable;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.hooks.ApplicationSamples;
+import dev.starling.speaker.hooks.ApplicationStatus;
 import dev.starling.speaker.metrics.MetricSources.Count;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ class SpeakerMetricsTest {
   private boolean refused;
   private List<Problem> problems =
       List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
+  private ApplicationStatus applications = ApplicationStatus.NONE;
   private final SpeakerMetrics metrics =
       new SpeakerMetrics(
           new MetricSources(
@@ -50,10 +53,22 @@ class SpeakerMetricsTest {
               () -> 1_500_000,
               () -> cluster),
           () -> problems,
-          Map::of);
+          Map::of,
+          () -> applications);
+
+  @Test
+  void checksAndCommandsHaveTheirSeries() {
+    applications = ApplicationSamples.failing();
+    assertThat(metrics.scrape())
+        .contains("starling_check_passing{check=\"tcp localhost:80\",service=\"web\"} 0")
+        .contains(
+            "starling_check_runs_total{check=\"tcp localhost:80\",result=\"failed\",service=\"web\"} 2")
+        .contains("starling_command_failed{command=\"onClaim\",service=\"web\"} 1");
+  }
 
   @Test
   void theTableAndTheRegistryAgree() {
+    applications = ApplicationSamples.failing();
     Samples.NOTES.forEach(metrics::note);
     String scraped = metrics.scrape();
     SortedMap<String, String> types = new TreeMap<>();

@@ -1,0 +1,67 @@
+package dev.starling.speaker.app;
+
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.health.HealthMonitor;
+import dev.starling.speaker.hooks.ApplicationStatus;
+import dev.starling.speaker.hooks.HookRunner;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** The speaker's contact with the applications behind its services: checks and commands. */
+final class Applications {
+  private final HealthMonitor health;
+  private final HookRunner hooks;
+
+  /**
+   * Connects running checks to the core, which must have the plan.
+   *
+   * @param permit returns until when the speaker may answer
+   */
+  Applications(
+      ExtendedConfig config,
+      HealthMonitor health,
+      Consumer<Event.HealthChanged> core,
+      LongSupplier permit) {
+    this.health = health;
+    health.postTo(core);
+    hooks =
+        new HookRunner(
+            config.base().node(),
+            () -> permit.getAsLong() - System.nanoTime() > 0,
+            health::isHealthy);
+    hooks.configure(config);
+  }
+
+  /** Applies a changed settings file, after its plan is posted. */
+  void reconfigure(ExtendedConfig changed) {
+    health.configure(changed);
+    hooks.configure(changed);
+  }
+
+  void ownersChanged(Owners owners) {
+    hooks.ownersChanged(owners);
+  }
+
+  ApplicationStatus status() {
+    return new ApplicationStatus(health.status(), hooks.status());
+  }
+
+  /** Returns how long {@link #finishStop} may take. */
+  Duration stopLimit() {
+    return hooks.hasCommands() ? HookRunner.STOP_LIMIT : Duration.ZERO;
+  }
+
+  /** Ends the checks, before the drain. */
+  void beginStop() throws InterruptedException {
+    hooks.expectStop();
+    health.stop();
+  }
+
+  /** Runs the remaining {@code onRelease} commands, after the speaker has fallen silent. */
+  void finishStop() throws InterruptedException {
+    hooks.stop(stopLimit());
+  }
+}

@@ -1,0 +1,55 @@
+package dev.starling.speaker.cli;
+
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.ServiceOptions;
+import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.health.Probe;
+import dev.starling.speaker.core.address.AddressMode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Finds network health checks that are valid, but cannot work as they are meant to. */
+final class CheckWarnings {
+  private CheckWarnings() {}
+
+  static List<String> about(Path file, ExtendedConfig config) {
+    List<String> warnings = new ArrayList<>();
+    List<Service> services = config.base().services();
+    for (int i = 0; i < services.size(); i++) {
+      ServiceOptions options = config.of(services.get(i));
+      for (int k = 0; k < options.checks().size(); k++) {
+        String path = "services[" + i + "].checks[" + k + "]: ";
+        Probe probe = options.checks().get(k).test().probe();
+        if (options.address() != AddressMode.NONE && aimsAt(probe, services.get(i))) {
+          warnings.add(
+              path
+                  + "a node without the service IP on its own host checks the owner instead of"
+                  + " itself; check localhost or bind, or use exec");
+        }
+        if (probe instanceof Probe.Http http && http.tls() instanceof Probe.Tls tls) {
+          Stream.of(tls.caFile(), tls.certFile(), tls.keyFile())
+              .filter(Objects::nonNull)
+              .distinct()
+              .map(file::resolveSibling)
+              .filter(pem -> !Files.isReadable(pem))
+              .forEach(pem -> warnings.add(path + "the check fails until " + pem + " is readable"));
+        }
+      }
+    }
+    return warnings;
+  }
+
+  private static boolean aimsAt(Probe probe, Service service) {
+    String host =
+        switch (probe) {
+          case Probe.Tcp tcp -> tcp.endpoint().host();
+          case Probe.Http http -> http.endpoint().host();
+          case Probe.Exec _ -> "";
+        };
+    return service.ips().stream().anyMatch(ip -> ip.text().equals(host));
+  }
+}

@@ -1,0 +1,30 @@
+package dev.starling.speaker.core.health;
+
+/**
+ * The result of one run of a health check.
+ *
+ * @param error why the run failed; empty if it passed
+ */
+public record CheckResult(Kind kind, String error) {
+  /** A run that passed. */
+  public static final CheckResult PASSED = new CheckResult(Kind.PASSED, "");
+
+  /** What a result says about the application. */
+  public enum Kind {
+    PASSED,
+    /** A failure that load may cause, such as a timeout. */
+    FAILED,
+    /** A failure that load does not cause: a refused connection, or an exit code. */
+    DOWN
+  }
+
+  /** Returns a result of the kind {@link Kind#FAILED}. */
+  public static CheckResult failed(String error) {
+    return new CheckResult(Kind.FAILED, error);
+  }
+
+  /** Returns a result of the kind {@link Kind#DOWN}. */
+  public static CheckResult down(String error) {
+    return new CheckResult(Kind.DOWN, error);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.starling.speaker.core.health;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.health.Transitions.Change;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the transitions of one service, with their reasons, from the owners of its IPs. */
+public final class ServiceTracker {
+  /**
+   * What the speaker knows at one moment.
+   *
+   * @param members the nodes in the view
+   * @param silence why the node serves no IP, whatever the election says; null if it may serve
+   */
+  public record Situation(
+      Map<ServiceIp, String> owners, Set<String> members, @Nullable String silence) {}
+
+  private static final String START = "start";
+
+  private final String node;
+  private final Transitions transitions = new Transitions();
+  private final Map<ServiceIp, String> lastOwners = new HashMap<>();
+  private List<ServiceIp> ips = List.of();
+  private boolean together;
+  private long decidedNanos;
+
+  /** Creates the tracker of a service without IPs. */
+  public ServiceTracker(String node) {
+    this.node = node;
+  }
+
+  /** Returns the changes that wait for a command. */
+  public Transitions transitions() {
+    return transitions;
+  }
+
+  /**
+   * Sets the IPs of the service.
+   *
+   * @param decidedNanos when a new IP that still has no owner counts as released
+   */
+  public void configure(List<ServiceIp> next, boolean together, long decidedNanos) {
+    Set<ServiceIp> kept = Set.copyOf(next);
+    if (!Set.copyOf(ips).containsAll(kept)) {
+      this.decidedNanos = decidedNanos;
+    }
+    ips = List.copyOf(next);
+    this.together = together;
+    lastOwners.keySet().retainAll(kept);
+    transitions.retain(kept, "not-configured");
+  }
+
+  /** Records each IP whose state has changed. */
+  public void update(Situation now, boolean healthy, long nowNanos) {
+    String shared = together ? sharedOwner(now.owners()) : null;
+    for (ServiceIp ip : ips) {
+      String owner = together ? shared : now.owners().get(ip);
+      boolean first = transitions.owns(ip) == null;
+      if (now.silence() != null) {
+        transitions.record(ip, new Change(false, now.silence(), ""));
+      } else if (node.equals(owner)) {
+        transitions.record(ip, claim(lastOwners.get(ip), first, now.members()));
+      } else if (!first || owner != null || nowNanos - decidedNanos >= 0) {
+        String reason = first ? START : !healthy ? "unhealthy" : owner == null ? "silent" : "moved";
+        transitions.record(ip, new Change(false, reason, owner == null ? "" : owner));
+      }
+      if (owner != null) {
+        lastOwners.put(ip, owner);
+      }
+    }
+  }
+
+  /** A speaker without a quorum claims the IPs one by one, yet the service changes once. */
+  private @Nullable String sharedOwner(Map<ServiceIp, String> owners) {
+    String other = null;
+    for (ServiceIp ip : ips) {
+      String owner = owners.get(ip);
+      if (node.equals(owner)) {
+        return node;
+      }
+      other = other == null ? owner : other;
+    }
+    return other;
+  }
+
+  private Change claim(@Nullable String previous, boolean first, Set<String> members) {
+    if (first || previous == null) {
+      return new Change(true, START, "");
+    }
+    if (previous.equals(node)) {
+      return new Change(true, "resumed", "");
+    }
+    return new Change(true, members.contains(previous) ? "moved" : "failover", previous);
+  }
+}

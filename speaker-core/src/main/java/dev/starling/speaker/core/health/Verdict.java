@@ -1,0 +1,42 @@
+package dev.starling.speaker.core.health;
+
+/**
+ * The state of a health check after its results so far.
+ *
+ * @param streak the consecutive results that contradict {@code state}
+ */
+public record Verdict(State state, int streak) {
+  /** The verdict before the first result. */
+  public static final Verdict UNTESTED = new Verdict(State.UNTESTED, 0);
+
+  /** Whether a check counts as passing. */
+  public enum State {
+    UNTESTED("untested"),
+    PASSING("passing"),
+    FAILING("failing");
+
+    private final String word;
+
+    State(String word) {
+      this.word = word;
+    }
+
+    /** Returns the word in the status and the log. */
+    public String word() {
+      return word;
+    }
+  }
+
+  /** Returns the verdict after one more result. The first result counts at once. */
+  public Verdict after(CheckResult result, Thresholds thresholds) {
+    State suggested = result.kind() == CheckResult.Kind.PASSED ? State.PASSING : State.FAILING;
+    int needed =
+        switch (result.kind()) {
+          case PASSED -> thresholds.rise();
+          case FAILED -> thresholds.fall();
+          case DOWN -> thresholds.fallWhenDown();
+        };
+    boolean settles = state == State.UNTESTED || state == suggested || streak + 1 >= needed;
+    return settles ? new Verdict(suggested, 0) : new Verdict(state, streak + 1);
+  }
+}

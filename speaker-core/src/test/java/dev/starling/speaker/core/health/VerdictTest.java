@@ -1,0 +1,61 @@
+package dev.starling.speaker.core.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.core.placement.ServiceHealth;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class VerdictTest {
+  /** Results: p passed, t timed out, r refused. States: + passing, - failing. */
+  @ParameterizedTest
+  @CsvSource({
+    "5, 3, 1, p, +",
+    "2, 3, 1, t, -",
+    "2, 3, 1, pr, +-",
+    "2, 3, 1, pttpttt, ++++++-",
+    "2, 3, 1, rprpp, ----+",
+    "2, 3, 3, prtr, +++-",
+    "1, 1, 1, ptp, +-+"
+  })
+  void consecutiveResultsChangeTheState(
+      int rise, int fall, int fallWhenDown, String results, String states) {
+    Verdict verdict = Verdict.UNTESTED;
+    StringBuilder seen = new StringBuilder();
+    for (int i = 0; i < results.length(); i++) {
+      CheckResult result =
+          switch (results.charAt(i)) {
+            case 'p' -> CheckResult.PASSED;
+            case 't' -> CheckResult.failed("timeout");
+            default -> CheckResult.down("refused");
+          };
+      verdict = verdict.after(result, new Thresholds(rise, fall, fallWhenDown));
+      seen.append(verdict.state() == Verdict.State.PASSING ? '+' : '-');
+    }
+    assertThat(seen).hasToString(states);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PASSING, UNTESTED, , ",
+    "FAILING, UNTESTED, , ",
+    "UNTESTED, FAILING, , EXCLUDED",
+    "PASSING, PASSING, EXCLUDED, HEALTHY",
+    "UNTESTED, UNTESTED, HEALTHY, HEALTHY",
+    "PASSING, UNTESTED, EXCLUDED, EXCLUDED",
+    "UNTESTED, PASSING, EXCLUDED, DEMOTED",
+    "FAILING, UNTESTED, HEALTHY, DEMOTED"
+  })
+  void anUntestedCheckChangesNoHealth(
+      Verdict.State demoting,
+      Verdict.State excluding,
+      @Nullable ServiceHealth before,
+      @Nullable ServiceHealth after) {
+    HealthRange range =
+        HealthRange.HEALTHY
+            .with(demoting, ServiceHealth.DEMOTED)
+            .with(excluding, ServiceHealth.EXCLUDED);
+    assertThat(range.resolve(before)).isEqualTo(after);
+  }
+}
