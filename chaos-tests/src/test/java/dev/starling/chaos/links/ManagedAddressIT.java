@@ -23,7 +23,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three hosts without any preparation, whose speakers manage the addresses. */
@@ -154,6 +156,32 @@ class ManagedAddressIT extends ServedCase {
         .doesNotContain("address_missing")
         .contains("starling_address_errors_total 0");
     setMode(heir, "owner");
+  }
+
+  @Test
+  void aDeletedAddressReturnsAndANewLinkIsSecured() {
+    lab.network()
+        .node(owner)
+        .ip(
+            "address del %s/32 dev lo\naddress del %s/128 dev lo\n"
+                .formatted(lab.plan().ipv4(), lab.plan().ipv6()));
+    awaitOnly(owner);
+
+    lab.network().node(heir).ip("link add late0 type veth peer name late1\n");
+    String folder = "/proc/sys/net/ipv4/conf/late0/";
+    Supplier<String> values =
+        () -> run(heir, "cat", folder + "arp_ignore", folder + "arp_announce");
+    Patience.await("safe sysctls", SOON, () -> values.get().strip().equals("1\n2"), values);
+    lab.network().node(heir).ip("link del late0\n");
+  }
+
+  @Test
+  @Tag("long")
+  void measureFailovers() {
+    measure(
+        "kill -9 with address: owner",
+        () -> speaker(owner).end(Posix.SIGKILL),
+        () -> startIfEnded(owner));
   }
 
   private void setMode(String node, String mode) {

@@ -40,6 +40,12 @@ final class AddressKeeper {
   /** A node that is demoted for a failure stops trying, and must not look repaired at once. */
   private static final long FAILURE_NANOS = 30_000_000_000L;
 
+  /** A single failed read must not move an IP. The addresses outlast this time. */
+  private static final long UNREADABLE_NANOS = 2_000_000_000L;
+
+  /** A failed renewal counts once the address is about to expire. */
+  private static final int LAST_CHANCE_SECONDS = 2;
+
   private static final long ROUTE_WAIT_NANOS = 20_000_000L;
   private static final long ROUTE_POLL_NANOS = 100_000L;
   private static final long SYSCTL_LOG_NANOS = 60_000_000_000L;
@@ -53,6 +59,7 @@ final class AddressKeeper {
   private final Map<ServiceIp, Failure> failures = new HashMap<>();
 
   private @Nullable HoldAddresses request;
+  private long readNanos;
   private SortedSet<String> refused = new TreeSet<>();
   private long requestNanos;
   private long renewedNanos;
@@ -66,6 +73,7 @@ final class AddressKeeper {
     this.host = host;
     this.events = events;
     this.clock = clock;
+    readNanos = clock.getAsLong() - UNREADABLE_NANOS;
     renewedNanos = clock.getAsLong() - RENEW_MIN_NANOS;
     sysctlLoggedNanos = clock.getAsLong() - SYSCTL_LOG_NANOS;
   }
@@ -103,6 +111,7 @@ final class AddressKeeper {
     try {
       HostSnapshot now = HostSnapshot.read(host);
       findObstacles(wish, now, obstacles);
+      readNanos = clock.getAsLong();
       boolean fresh = clock.getAsLong() - requestNanos < FRESH_NANOS;
       boolean changed = fresh && addMissing(wish, now, obstacles);
       confirm(wish);
@@ -113,9 +122,12 @@ final class AddressKeeper {
       describe(wish, changed ? HostSnapshot.read(host) : now, findings);
     } catch (IOException e) {
       errors.increment();
+      confirm(wish);
+      if (clock.getAsLong() - readNanos < UNREADABLE_NANOS) {
+        return;
+      }
       Kind kind = AddressFindings.failed(String.valueOf(e.getMessage()));
       wish.services().keySet().forEach(ip -> obstacles.put(ip, kind));
-      confirm(wish);
     }
     failures.keySet().retainAll(wish.services().keySet());
     failures.values().removeIf(failure -> clock.getAsLong() - failure.nanos >= FAILURE_NANOS);
@@ -141,27 +153,28 @@ final class AddressKeeper {
   }
 
   /** The kernel answers for an address on {@code lo} on every link, not only a service's. */
-  private @Nullable Kind secureArp(HostSnapshot now) {
-    try {
-      ArpRules rules = new ArpRules(host.arpOfAll());
-      String leak = rules.leakAfterRaising(now.devices().values());
-      if (leak != null) {
-        return AddressFindings.unsafe(leak);
-      }
-      List<String> changed = new ArrayList<>();
-      for (Device device : now.devices().values()) {
-        Arp arp = rules.raised(device);
-        if (device.resolves() && !arp.equals(device.arp())) {
-          host.setArp(device.index(), arp);
-          changed.add(device.name());
-        }
-      }
-      logSysctls(changed);
-      return null;
-    } catch (IOException e) {
-      errors.increment();
-      return AddressFindings.unsafe("the ARP sysctls cannot be set (" + e.getMessage() + ")");
+  private @Nullable Kind secureArp(HostSnapshot now) throws IOException {
+    ArpRules rules = new ArpRules(host.arpOfAll());
+    String leak = rules.leakAfterRaising(now.devices().values());
+    if (leak != null) {
+      return AddressFindings.unsafe(leak);
     }
+    List<String> changed = new ArrayList<>();
+    for (Device device : now.devices().values()) {
+      Arp arp = rules.raised(device);
+      if (device.resolves() && !arp.equals(device.arp())) {
+        try {
+          host.setArp(device.index(), arp);
+        } catch (IOException e) {
+          errors.increment();
+          return AddressFindings.unsafe(
+              "the sysctls of " + device.name() + " cannot be set (" + e.getMessage() + ")");
+        }
+        changed.add(device.name());
+      }
+    }
+    logSysctls(changed);
+    return null;
   }
 
   /* A container host gains links all the time. */
@@ -195,6 +208,7 @@ final class AddressKeeper {
         LockSupport.parkNanos(ROUTE_POLL_NANOS);
       }
     }
+    // Before the log lines, for which the claim need not wait.
     confirm(wish);
     for (ServiceIp ip : added) {
       log("address-added", held.add(ip) ? "added {} to lo" : "restored {} on lo", ip);
@@ -236,7 +250,10 @@ final class AddressKeeper {
       if (lease != null
           && !obstacles.containsKey(ip)
           && (due || lease.validSeconds() < wish.lifetimeSeconds())) {
-        attempt(ip, () -> host.renew(ip.address(), wish.lifetimeSeconds()));
+        boolean renewed = attempt(ip, () -> host.renew(ip.address(), wish.lifetimeSeconds()));
+        if (!renewed && lease.validSeconds() > LAST_CHANCE_SECONDS) {
+          failures.remove(ip);
+        }
       }
     }
   }

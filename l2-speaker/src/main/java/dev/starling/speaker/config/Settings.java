@@ -115,7 +115,7 @@ public final class Settings {
   static final Setting SERVICE_ADDRESS =
       optional("services[].address", Kind.ADDRESS_MODE, "none", 0, 0, true)
           .saying(
-              "Where the speaker keeps the IPs on `lo`: nowhere, on the `owner`, or also on every"
+              "Where the speaker [keeps the IPs on `lo`](addresses.md): nowhere, on the `owner`, or also on every"
                   + " node that is `healthy`. The last two need CAP_NET_ADMIN.");
   static final Setting WITNESS =
       new Setting(

@@ -12,6 +12,7 @@
  * state        {name, ageMillis, why}
  * majority, expected, witnessed
  * problems     [{cause, peer (or empty), message, remedy}]
+ * warnings     like problems, but without an alert; only if there are any
  * permit       {held, remainingMillis (null: without end)}
  * view         null or {epoch, ageMillis, members [{node, member, self, known, settled, draining,
  *              usableLinks []}]}
@@ -19,7 +20,8 @@
  *              is one to ask), obstacle (why it is not captured though it is up, or empty),
  *              reaches (witness, peer or none; null if not checked), dead}]
  * ips          [{ip, service, policy, owner (or null), owned, answering, silence (or null),
- *              candidates [], excluded {node: reason}, links [], sinceMillis}]
+ *              candidates [], excluded {node: reason}, links [], sinceMillis, and on hosts
+ *              address (the setting), addressOn [] (this host's links that have the IP)}]
  * checks       only with health checks: [{service, name, state (untested, passing or failing),
  *              ageMillis, onFailure, passes, failures, tookMillis, lastError (or empty),
  *              lastErrorAgoMillis (or -1)}]

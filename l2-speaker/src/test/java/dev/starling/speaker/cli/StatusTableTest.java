@@ -9,6 +9,7 @@ import dev.starling.speaker.address.AddressReport;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
 import dev.starling.speaker.hooks.ApplicationSamples;
+import dev.starling.speaker.hooks.ApplicationStatus;
 import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.StatusJson;
@@ -147,6 +148,24 @@ class StatusTableTest {
     assertThat(table(json.toByteArray()))
         .containsPattern("web +tcp localhost:80 +failing .* demote .* ago: connection refused")
         .containsPattern("web +onClaim +failed .* failover +exit code 1");
+  }
+
+  @Test
+  void managedAddressesHaveAColumnAndWarningsALine() throws IOException {
+    ByteArrayOutputStream json = new ByteArrayOutputStream();
+    var warning = new Problem("address_missing", "", "No link has it.", "Add it.");
+    var addresses =
+        new AddressReport(
+            Map.of("web", "owner", "mail", "healthy"),
+            Map.of("10.0.0.80", List.of("lo")),
+            List.of(warning));
+    StatusJson.write(
+        report(), new Findings(List.of(), Map.of(), addresses, ApplicationStatus.NONE), json);
+    assertThat(table(json.toByteArray()))
+        .contains("warning    No link has it.\n  remedy   Add it.\n")
+        .containsPattern("(?m)^IP .* ADDRESS$")
+        .containsPattern("(?m)^10.0.0.80 .* owner, on lo$")
+        .containsPattern("(?m)^10.0.0.81 .* healthy, not here$");
   }
 
   @Test

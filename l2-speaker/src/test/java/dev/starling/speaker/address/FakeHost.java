@@ -1,0 +1,112 @@
+package dev.starling.speaker.address;
+
+import dev.starling.arpndp.link.HostNetwork;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** A host with {@code lo}, a card and a dummy link, which records every change. */
+final class FakeHost implements HostNetwork {
+  static final int CARD = 2;
+  static final int DUMMY = 3;
+
+  final List<Device> devices =
+      new ArrayList<>(
+          List.of(
+              new Device(LOOPBACK, "lo", false, new Arp(0, 0)),
+              new Device(CARD, "eth0", true, new Arp(0, 0)),
+              new Device(DUMMY, "dummy0", false, new Arp(0, 0))));
+  final List<Address> addresses = new ArrayList<>();
+  final Set<InetAddress> localRoutes = new HashSet<>();
+  final List<String> changes = new ArrayList<>();
+
+  /** The operations that fail. */
+  final Set<String> failing = new HashSet<>();
+
+  Arp all = new Arp(0, 0);
+  boolean ipv6 = true;
+  boolean capable = true;
+
+  void configure(String ip, int device) {
+    addresses.add(new Address(InetAddress.ofLiteral(ip), device, false, false, 0xffff_ffffL));
+  }
+
+  void lease(String ip, int seconds) {
+    addresses.removeIf(each -> each.leased() && each.ip().equals(InetAddress.ofLiteral(ip)));
+    addresses.add(new Address(InetAddress.ofLiteral(ip), LOOPBACK, true, true, seconds));
+  }
+
+  void cardHas(Arp arp) {
+    devices.set(1, new Device(CARD, "eth0", true, arp));
+  }
+
+  private void perform(String operation, String subject) throws IOException {
+    failIfTold(operation);
+    changes.add(operation + " " + subject);
+  }
+
+  private void failIfTold(String operation) throws IOException {
+    if (failing.contains(operation)) {
+      throw new IOException("No buffer space available");
+    }
+  }
+
+  @Override
+  public List<Device> devices() throws IOException {
+    failIfTold("read");
+    return List.copyOf(devices);
+  }
+
+  @Override
+  public List<Address> addresses() {
+    return List.copyOf(addresses);
+  }
+
+  @Override
+  public Arp arpOfAll() {
+    return all;
+  }
+
+  @Override
+  public boolean hasIpv6() {
+    return ipv6;
+  }
+
+  @Override
+  public boolean isLocal(InetAddress ip) {
+    return localRoutes.contains(ip) || addresses.stream().anyMatch(each -> each.ip().equals(ip));
+  }
+
+  @Override
+  public boolean mayChange() {
+    return capable;
+  }
+
+  @Override
+  public void setArp(int device, Arp arp) throws IOException {
+    perform("sysctl", device + " " + arp.ignore() + " " + arp.announce());
+    devices.replaceAll(
+        each -> each.index() == device ? new Device(device, each.name(), true, arp) : each);
+  }
+
+  @Override
+  public void add(InetAddress ip, int seconds) throws IOException {
+    perform("add", ip.getHostAddress());
+    lease(ip.getHostAddress(), seconds);
+  }
+
+  @Override
+  public void renew(InetAddress ip, int seconds) throws IOException {
+    perform("renew", ip.getHostAddress());
+    lease(ip.getHostAddress(), seconds);
+  }
+
+  @Override
+  public void remove(InetAddress ip) throws IOException {
+    perform("remove", ip.getHostAddress());
+    addresses.removeIf(each -> each.device() == LOOPBACK && each.ip().equals(ip));
+  }
+}

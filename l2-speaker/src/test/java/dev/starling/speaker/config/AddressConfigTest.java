@@ -1,0 +1,77 @@
+package dev.starling.speaker.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.loop.Configs;
+import dev.starling.speaker.source.FilePlanSource;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AddressConfigTest {
+  private static final String HEAD =
+      """
+      node: n1
+      keyFile: key
+      peers: [{name: n1, address: 192.0.2.1}, {name: n2, address: 192.0.2.2}]
+      services:
+      """;
+
+  @Test
+  void thePlanNamesTheManagedServices() {
+    String file =
+        HEAD
+            + """
+            - {name: a, ips: [10.0.0.1], address: owner}
+            - {name: b, ips: [10.0.0.2], address: Healthy}
+            - {name: c, ips: ["fe80::1"], address: none}
+            - {name: d, ips: [10.0.0.4]}
+            """;
+    assertThat(FilePlanSource.plan(Configs.extended(file)).addresses())
+        .isEqualTo(Map.of("a", AddressMode.OWNER, "b", AddressMode.HEALTHY));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          10.0.0.1  | true     | is unknown; give none, owner or healthy
+          10.0.0.1  | 10.0.0.1 | the service's IPs belong under ips
+          10.0.0.1  | [owner]  | none, owner or healthy
+          "fe80::1" | owner    | is link-local, and does not work on lo
+          """)
+  void aMistakeIsNamed(String ip, String value, String fault) {
+    assertThat(faults("- {name: a, ips: [%s], address: %s}".formatted(ip, value)))
+        .singleElement()
+        .asString()
+        .contains("services[0].address", fault);
+  }
+
+  @Test
+  void atMostAThousandIpsAreManaged() {
+    String thousand =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> "10.1." + i / 250 + "." + (1 + i % 250))
+            .collect(Collectors.joining(", ", "- {name: a, address: owner, ips: [", "]}\n"));
+    assertThat(faults(thousand + "- {name: b, ips: [10.0.0.1]}")).isEmpty();
+    assertThat(faults(thousand + "- {name: b, ips: [10.0.0.1], address: healthy}"))
+        .singleElement()
+        .asString()
+        .contains("at most 1000 IPs");
+  }
+
+  private static List<String> faults(String services) {
+    ConfigResult result =
+        ConfigFile.read((HEAD + services).getBytes(UTF_8), Surroundings.named("n1")).result();
+    return result instanceof ConfigResult.Bad(List<Fault> faults)
+        ? faults.stream().map(fault -> fault.text("file")).toList()
+        : List.of();
+  }
+}
