@@ -32,11 +32,13 @@ public final class ControlPlane implements AutoCloseable {
   private final Authority authority;
   private final Path kubeconfig;
   private final Kubectl kubectl;
+  private final Programs programs;
   private final Server etcd;
   private final Server apiServer;
   private final List<Server> controllers;
 
-  private ControlPlane(ControlPlaneSetup setup, KubeFolder folder) {
+  /** Makes the files, and starts nothing. */
+  ControlPlane(ControlPlaneSetup setup, KubeFolder folder) {
     this.setup = setup;
     this.folder = folder;
     int port = setup.namespace() == null ? Ports.free() : PORT_IN_NAMESPACE;
@@ -46,7 +48,7 @@ public final class ControlPlane implements AutoCloseable {
     folder.write("tokens.csv", adminToken + ",admin,admin,\"system:masters\"\n");
     this.kubeconfig = writeKubeconfig("admin", "token: " + adminToken);
     this.kubectl = new Kubectl(setup, folder, kubeconfig);
-    Programs programs = new Programs(setup, folder, authority, port);
+    this.programs = new Programs(setup, folder, authority, port);
     this.etcd = programs.etcd();
     this.apiServer = programs.apiServer();
     this.controllers =
@@ -193,6 +195,11 @@ public final class ControlPlane implements AutoCloseable {
     return folder;
   }
 
+  /** Makes further programs. */
+  Programs programs() {
+    return programs;
+  }
+
   /** Who signs the certificates of nodes. */
   Authority authority() {
     return authority;
@@ -227,7 +234,7 @@ public final class ControlPlane implements AutoCloseable {
             .formatted(url, authority.certificate(), user.indent(6).stripTrailing()));
   }
 
-  private void awaitControllers() {
+  void awaitControllers() {
     if (controllers.isEmpty()) {
       return;
     }

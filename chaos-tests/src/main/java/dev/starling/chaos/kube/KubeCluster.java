@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public final class KubeCluster implements AutoCloseable {
   /** The number of the control plane's machine on the lab's network. */
-  private static final int CONTROL = 240;
+  static final int CONTROL = 240;
 
   private final KubeFolder folder;
   private final Plan plan;
@@ -30,7 +30,7 @@ public final class KubeCluster implements AutoCloseable {
     this.folder = folder;
     this.plan = Plan.of(setup.nodes());
     // Written before they are made: the sweeper then knows them whatever happens.
-    folder.write("namespaces", names(setup.prefix()));
+    folder.write("namespaces", names(plan, setup.prefix()));
     this.network = Network.build(setup.prefix(), plan);
     Namespace control = network.attach("control", CONTROL);
     this.plane =
@@ -40,18 +40,8 @@ public final class KubeCluster implements AutoCloseable {
     images.add(Images.pause(setup.plane().tools(), folder.path()));
     SortedMap<String, KubeNode> all = new TreeMap<>();
     for (String node : plan.nodes()) {
-      route(node);
-      all.put(
-          node,
-          new KubeNode(
-              plane,
-              new NodeSetup(
-                  node,
-                  network.node(node),
-                  List.of(Plan.ipv4Of(node), Plan.ipv6Of(node)),
-                  List.of(podRangeIpv4(node), podRangeIpv6(node)),
-                  true,
-                  images)));
+      route(network, plan, node);
+      all.put(node, new KubeNode(plane, nodeSetup(network, node, true, images)));
     }
     this.nodes = Collections.unmodifiableSortedMap(all);
   }
@@ -118,14 +108,24 @@ public final class KubeCluster implements AutoCloseable {
     folder.close();
   }
 
-  private String names(String prefix) {
+  static NodeSetup nodeSetup(Network network, String node, boolean proxy, List<Path> images) {
+    return new NodeSetup(
+        node,
+        network.node(node),
+        List.of(Plan.ipv4Of(node), Plan.ipv6Of(node)),
+        List.of(podRangeIpv4(node), podRangeIpv6(node)),
+        proxy,
+        images);
+  }
+
+  static String names(Plan plan, String prefix) {
     return Stream.concat(plan.nodes().stream(), Stream.of("switch", "client", "control"))
         .map(machine -> prefix + "-" + machine + "\n")
         .reduce("", String::concat);
   }
 
   /** The lab's nodes have the service IPs on their loopbacks; here that is for kube-proxy. */
-  private void route(String node) {
+  static void route(Network network, Plan plan, String node) {
     StringBuilder lines = new StringBuilder();
     lines.append("addr del %s/32 dev lo%n".formatted(plan.ipv4()));
     lines.append("addr del %s/128 dev lo%n".formatted(plan.ipv6()));

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -97,6 +98,14 @@ public final class KubeNode {
     String socket = folder.resolve("containerd.sock").toString();
     Command.run(
         List.of("ctr", "-a", socket, "-n", "k8s.io", "images", "import", archive.toString()));
+  }
+
+  /** Words that run a program on this node, with its network, files and processes. */
+  List<String> command(List<String> words) {
+    List<String> all = new ArrayList<>(List.of("nsenter", "--target=" + server.childId()));
+    all.addAll(List.of("--mount", "--net", "--uts", "--pid"));
+    all.addAll(words);
+    return all;
   }
 
   private boolean isReady() {

@@ -62,12 +62,26 @@ final class Programs {
 
   /** With RBAC, node authorization and the usual admission. */
   Server apiServer() {
+    return server("kube-apiserver", apiServerFlags(etcdUrl, setup.address()));
+  }
+
+  /** A further one on a node, which reaches etcd at {@code etcdAddress}. */
+  Server apiServerOn(NodeSetup node, String etcdAddress) {
+    List<String> program = new ArrayList<>(List.of(setup.tools().path("kube-apiserver")));
+    String etcd = "http://" + etcdAddress + ":" + ETCD_PORT_IN_NAMESPACE;
+    program.addAll(apiServerFlags(etcd, node.addresses().getFirst()));
+    List<String> words = new ArrayList<>(Priority.newSession());
+    words.addAll(node.namespace().command(program));
+    return new Server("kube-apiserver-" + node.name(), words, folder);
+  }
+
+  private List<String> apiServerFlags(String etcd, String advertised) {
     List<String> flags =
         new ArrayList<>(
             List.of(
-                "--etcd-servers=" + etcdUrl,
+                "--etcd-servers=" + etcd,
                 "--bind-address=" + (setup.isLoopback() ? setup.address() : "0.0.0.0"),
-                "--advertise-address=" + setup.address(),
+                "--advertise-address=" + advertised,
                 "--secure-port=" + port,
                 "--tls-cert-file=" + authority.certificate(SERVER),
                 "--tls-private-key-file=" + authority.key(SERVER),
@@ -92,7 +106,7 @@ final class Programs {
       // Nobody makes default ServiceAccounts, and with this no Pod could be made without one.
       flags.add("--disable-admission-plugins=ServiceAccount");
     }
-    return server("kube-apiserver", flags);
+    return flags;
   }
 
   /** kube-controller-manager. */

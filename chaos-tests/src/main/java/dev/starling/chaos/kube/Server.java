@@ -134,14 +134,16 @@ public final class Server {
    * when all in it have.
    */
   long killChild() {
-    Process parent = running();
-    long child =
-        parent
-            .children()
-            .findFirst()
-            .orElseThrow(() -> new LabException(name + " has no child"))
-            .pid();
-    return end(parent, child, Posix.SIGKILL);
+    return end(running(), childId(), Posix.SIGKILL);
+  }
+
+  /** The process id of the one child of its process. */
+  long childId() {
+    return running()
+        .children()
+        .findFirst()
+        .orElseThrow(() -> new LabException(name + " has no child"))
+        .pid();
   }
 
   private long end(int signal) {

@@ -24,8 +24,7 @@ public final class StatusPage implements AutoCloseable {
 
   private static final int PAUSE_LIMIT_MILLIS = 5_000;
 
-  private final InetSocketAddress address =
-      new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT);
+  private final InetSocketAddress address;
   private final int periodMillis;
   private final Thread reader;
   private int pageBytes;
@@ -34,6 +33,12 @@ public final class StatusPage implements AutoCloseable {
 
   /** Starts reading, with {@code periodMillis} between two looks at a short page. */
   public StatusPage(Namespace namespace, int periodMillis) {
+    this(namespace, periodMillis, PORT);
+  }
+
+  /** The same for a speaker with another {@code http.port}. */
+  public StatusPage(Namespace namespace, int periodMillis, int port) {
+    this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     this.periodMillis = periodMillis;
     this.reader = namespace.start("status", this::readOn);
   }

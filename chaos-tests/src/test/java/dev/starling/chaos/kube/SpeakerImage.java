@@ -1,6 +1,7 @@
 package dev.starling.chaos.kube;
 
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.kube.lab.KubeLabSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,11 @@ public final class SpeakerImage {
   private static final int LAST_LINES = 15;
 
   private SpeakerImage() {}
+
+  /** The archive that {@link #assumeMade} makes. */
+  static Path archive() {
+    return KubeLabSetup.imageIn(Needs.home());
+  }
 
   /** Makes it, which takes a minute, if need be; where that fails the test is skipped. */
   public static void assumeMade() throws IOException, InterruptedException {

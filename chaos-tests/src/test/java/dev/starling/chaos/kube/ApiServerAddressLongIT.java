@@ -1,0 +1,132 @@
+package dev.starling.chaos.kube;
+
+import static dev.starling.chaos.kube.ControlNodes.IP;
+import static dev.starling.chaos.kube.ControlNodes.NODES;
+import static dev.starling.chaos.kube.ControlNodes.without;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.nodes.NodeStatus;
+import dev.starling.chaos.nodes.StatusPage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The static Pod beside the DaemonSet, and the time that kubectl loses in a failover. */
+@Tag("long")
+class ApiServerAddressLongIT {
+  private static final int ROUNDS = Integer.getInteger("rounds", 5);
+  private static final List<String> GET_NODES = List.of("get", "nodes");
+
+  private @Nullable ControlNodes started;
+
+  @RegisterExtension
+  final KubeEvidence evidence =
+      new KubeEvidence(() -> started == null ? null : started.withPodLogs());
+
+  @AfterEach
+  void close() {
+    if (started != null) {
+      started.close();
+    }
+  }
+
+  @Test
+  void theDaemonSetRunsBesideTheStaticPodsAsAnotherCluster() throws Exception {
+    ControlNodes lab = coldStart(ControlPlaneSetup.of(KubeNeeds.assumeNodes()).withControllers());
+    lab.plane().controllers().forEach(Server::start);
+    lab.plane().awaitControllers();
+    Kubectl kubectl = lab.plane().kubectl();
+    String namespace = "--namespace=starling-system";
+
+    kubectl.run("apply", "-f", Needs.home().resolve("manifests/starling.yaml").toString());
+    String key = "--from-literal=secretkey=" + "the-key-of-this-lab-".repeat(3);
+    kubectl.run("create", "secret", "generic", "memberlist", namespace, key);
+    kubectl.run("rollout", "status", "daemonset/starling-speaker", namespace, "--timeout=170s");
+
+    String node = NODES.getFirst();
+    try (StatusPage page = new StatusPage(lab.node(node).setup().namespace(), 200)) {
+      lab.await(
+          "the DaemonSet has a view of three",
+          () -> page.last().filter(status -> status.members().size() == 3).isPresent());
+      assertThat(page.last().orElseThrow().ips()).doesNotContainKey(IP);
+    }
+    assertThat(lab.status(node).map(NodeStatus::members).orElseThrow()).hasSize(3);
+    String victim = lab.awaitOwnerAmong(IP, NODES);
+    lab.apiServer(victim).kill();
+    lab.awaitOwnerAmong(IP, without(victim));
+    lab.awaitServed(kubectl, "/readyz");
+  }
+
+  /** Prints the times from the fault to the end of the first kubectl that succeeds. */
+  @Test
+  void measureFailovers() throws Exception {
+    ControlNodes lab = coldStart(ControlPlaneSetup.of(KubeNeeds.assumeNodes()));
+    List<Long> quiet = new ArrayList<>();
+    List<Long> killed = new ArrayList<>();
+    List<Long> cut = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      String victim = awaitSteadyOwner(lab);
+      quiet.add(millisUntilServed(lab, System.nanoTime()));
+      killed.add(millisUntilServed(lab, lab.apiServer(victim).kill()));
+      lab.awaitOwnerAmong(IP, without(victim));
+      lab.apiServer(victim).start();
+
+      victim = awaitSteadyOwner(lab);
+      long nanos = lab.cut(victim);
+      var served = CompletableFuture.supplyAsync(() -> millisUntilServed(lab, nanos));
+      lab.powerOff(victim);
+      cut.add(served.get());
+      lab.awaitOwnerAmong(IP, without(victim));
+      lab.boot(victim);
+      lab.apiServer(victim).start();
+    }
+    System.out.println("figures: kubectl get nodes without a fault, ms: " + quiet);
+    System.out.println("figures: killed API server to kubectl's success, ms: " + killed);
+    System.out.println("figures: power cut to kubectl's success, ms: " + cut);
+  }
+
+  private ControlNodes coldStart(ControlPlaneSetup setup) throws IOException, InterruptedException {
+    ControlNodes lab = ControlNodes.prepare(setup);
+    started = lab;
+    lab.plane().etcd().start();
+    NODES.forEach(lab::boot);
+    NODES.forEach(node -> lab.apiServer(node).start());
+    awaitSteadyOwner(lab);
+    return lab;
+  }
+
+  /** Waits out the failback too, so that the fault hits the owner. */
+  private static String awaitSteadyOwner(ControlNodes lab) {
+    lab.await(
+        "all are healthy members, and none lacks processor time",
+        () ->
+            lab.holders(IP).equals(NODES)
+                && NODES.stream()
+                    .allMatch(
+                        node ->
+                            lab.status(node)
+                                .filter(it -> it.members().size() == 3 && !it.strained())
+                                .isPresent()));
+    String owner = lab.awaitOwnerAmong(IP, List.of(ControlNodes.RANKED.getFirst()));
+    lab.awaitServed(lab.plane().kubectl(), "/readyz");
+    return owner;
+  }
+
+  private static long millisUntilServed(ControlNodes lab, long sinceNanos) {
+    Patience.await(
+        "kubectl works",
+        Duration.ofMinutes(1),
+        () -> lab.plane().kubectl().attempt(GET_NODES, "").isSuccess(),
+        () -> lab.owners(IP).toString());
+    return Duration.ofNanos(System.nanoTime() - sinceNanos).toMillis();
+  }
+}
