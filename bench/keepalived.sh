@@ -1,4 +1,5 @@
-# Sourced by the keepalived files, which set advert_int: keepalived 2.2 as Debian packages it.
+# Sourced by the keepalived files, which set advert_int and script_interval:
+# keepalived 2.2 as Debian packages it.
 . "$(dirname "$0")/../product.sh"
 
 needs() {
@@ -16,6 +17,16 @@ needs() {
 
 version() { keepalived --version 2>&1 | sed -n '1s/^Keepalived v\([0-9.]*\).*/keepalived \1/p'; }
 
+# The same test as Starling's tcp check. Without a weight, one failure makes the master resign at
+# once, which is keepalived's fastest reaction to a script.
+health_check() {
+  echo "vrrp_script app {"
+  echo "  script \"/bin/bash -c 'exec 3<>/dev/tcp/127.0.0.1/$BENCH_APP_PORT'\""
+  echo "  interval $script_interval"
+  echo "  user root"
+  echo "}"
+}
+
 # Everything that is not written here is at its default; so are the gratuitous ARPs (5 at once and 5
 # more after 5 s) and preemption. The priorities are near the top, where the skew that a backup waits
 # in addition is small (36/256 of an interval for the first of them), and as far apart as five
@@ -28,11 +39,13 @@ prepare() {
     echo "  router_id $BENCH_NODE"
     echo "  vrrp_version 3"
     echo "}"
+    [[ -z ${BENCH_APP_PORT:-} ]] || health_check
     echo "vrrp_instance web {"
     echo "  interface $BENCH_CARD"
     echo "  virtual_router_id 77"
     echo "  priority $((250 - 30 * (BENCH_RANK - 1)))"
     echo "  advert_int $advert_int"
+    [[ -z ${BENCH_APP_PORT:-} ]] || printf '  track_script {\n    app\n  }\n'
     echo "  virtual_ipaddress {"
     for ip in $BENCH_SERVICE_IPS; do echo "    $ip/32 dev $BENCH_CARD"; done
     echo "  }"

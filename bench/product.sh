@@ -15,6 +15,9 @@ ready() { :; }
 
 # A product that needs more than its nodes defines beside: what runs on a machine of its own.
 
+# A product that can check the application defines health_check, which its prepare calls if
+# BENCH_APP_PORT is set. Only such a product gets the fault app.
+
 # The process ids of everything that runs on the node: nothing but the product does.
 pids() { ip netns pids "$BENCH_NAMESPACE"; }
 
@@ -39,7 +42,10 @@ no_service_ips() {
 act() {
   case ${1:-} in
     needs | version | prepare | start | ready | pids | beside) "$1" ;;
-    extras) ! declare -F beside >/dev/null || echo beside ;;
+    extras)
+      ! declare -F beside >/dev/null || echo beside
+      ! declare -F health_check >/dev/null || echo checks
+      ;;
     *)
       echo "usage: $0 needs | version | prepare | start | ready | pids | beside | extras (see bench/README.md)" >&2
       return 2

@@ -2,6 +2,8 @@
 # keepalived that advertises every second: the default.
 set -euo pipefail
 advert_int=1
+# A usual interval, as in several sample files of keepalived.
+script_interval=2
 . "$(dirname "$0")/../keepalived.sh"
 
 act "$@"

@@ -15,6 +15,8 @@ version() {
   echo "Starling $(sed -n 's/^  <version>\(.*\)<.*/\1/p' "$BENCH_HOME/pom.xml")$settings"
 }
 
+health_check() { echo "    checks: [{tcp: $BENCH_APP_PORT}]"; }
+
 prepare() {
   local peer
   service_ips_on_loopback
@@ -33,6 +35,7 @@ prepare() {
     echo "  - name: web"
     echo "    ips: [${BENCH_SERVICE_IPS// /, }]"
     echo "    interfaces: [$BENCH_CARD]"
+    [[ -z ${BENCH_APP_PORT:-} ]] || health_check
     # A real node has a default gateway; here the client stands for it.
     echo "witness: [$BENCH_WITNESS]"
     [[ -z ${STARLING_SETTINGS:-} ]] || echo "$STARLING_SETTINGS"

@@ -31,7 +31,7 @@ final class Injector implements AutoCloseable {
         switch (fault) {
           case CUT -> lab.network().armPorts();
           case ONEWAY, SPLIT -> lab.network().armRules();
-          case KILL, FREEZE, DRAIN, RESTART, NONE -> null;
+          case KILL, FREEZE, DRAIN, RESTART, APP, NONE -> null;
         };
   }
 
@@ -45,6 +45,7 @@ final class Injector implements AutoCloseable {
       case CUT -> fire(Network.cut(victim));
       case ONEWAY -> fire(Network.mute(victim));
       case SPLIT -> fire(Network.island(minority(lab.plan())));
+      case APP -> lab.application(victim).kill();
       case NONE -> System.nanoTime();
     };
   }
@@ -62,6 +63,7 @@ final class Injector implements AutoCloseable {
           case FREEZE -> () -> speaker().signal(Posix.SIGCONT);
           case DRAIN -> () -> drain(false);
           case CUT, ONEWAY, SPLIT -> lab.network()::heal;
+          case APP -> lab.application(victim)::restart;
           case NONE -> System::nanoTime;
         };
     return mending.getAsLong();

@@ -13,13 +13,14 @@ import dev.starling.chaos.nodes.Speaker;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.nodes.StatusPage;
+import dev.starling.chaos.observe.Application;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Capture;
-import dev.starling.chaos.observe.EchoServer;
 import dev.starling.chaos.observe.Prober;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -49,6 +50,7 @@ public final class Lab implements AutoCloseable {
   private final List<Runnable> observers = new CopyOnWriteArrayList<>();
   private final SortedMap<String, Speaker> speakers = new ConcurrentSkipListMap<>();
   private final SortedMap<String, StatusPage> pages = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, Application> applications = new ConcurrentSkipListMap<>();
   private final Network network;
   private final SpeakerFiles files;
   private final Prober prober;
@@ -69,9 +71,9 @@ public final class Lab implements AutoCloseable {
         network.addNetworkBehind();
       }
       for (String node : plan.nodes()) {
-        for (String ip : plan.serviceIps()) {
-          observers.add(new EchoServer(network.node(node), node, ip)::close);
-        }
+        Application application = new Application(network.node(node), node, plan.serviceIps());
+        applications.put(node, application);
+        observers.add(application::close);
       }
       this.capture = new Capture(network.client(), plan.serviceIps());
       observers.add(capture::close);
@@ -145,6 +147,11 @@ public final class Lab implements AutoCloseable {
   /** The speakers' files. */
   public SpeakerFiles files() {
     return files;
+  }
+
+  /** Returns the application of a node. */
+  public Application application(String node) {
+    return Objects.requireNonNull(applications.get(node), node);
   }
 
   /** The client. */

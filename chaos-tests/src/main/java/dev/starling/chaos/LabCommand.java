@@ -4,6 +4,7 @@ import dev.starling.chaos.measure.Failover;
 import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.measure.Report;
 import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Prober;
 import dev.starling.chaos.show.Panel;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -56,7 +58,7 @@ public final class LabCommand implements Callable<Integer> {
       names = "--fault",
       paramLabel = "FAULT",
       description =
-          "What to do to the owner: kill, freeze, cut, oneway, drain, split, restart or none"
+          "What to do to the owner: kill, freeze, cut, oneway, drain, split, restart, app or none"
               + " (nothing happens: the control). Repeatable (default: one of each).")
   private List<Fault> faults = new ArrayList<>();
 
@@ -104,7 +106,8 @@ public final class LabCommand implements Callable<Integer> {
       return 2;
     }
     if (faults.isEmpty()) {
-      faults = List.of(Fault.values());
+      // Another speaker may be of a version without health checks.
+      faults = Stream.of(Fault.values()).filter(f -> f != Fault.APP || speaker == null).toList();
     }
     try (Screen screen = new Screen(out, terminal, System.getenv("NO_COLOR") == null)) {
       run(screen);
@@ -127,7 +130,11 @@ public final class LabCommand implements Callable<Integer> {
                 "Building a network on this machine: %d nodes and a client on one switch.%n",
                 nodes)
             .stripTrailing());
-    try (Lab lab = new Lab(LabSetup.of(nodes, home).withLauncher(program))) {
+    LabSetup setup =
+        LabSetup.of(nodes, home)
+            .withLauncher(program)
+            .with(all -> faults.contains(Fault.APP) ? all.withCheck(Plan.of(nodes)) : all);
+    try (Lab lab = new Lab(setup)) {
       Thread hook = new Thread(() -> interrupt(screen, lab), "interrupt");
       Runtime.getRuntime().addShutdownHook(hook);
       screen.panel(new Panel(screen, lab)::lines);

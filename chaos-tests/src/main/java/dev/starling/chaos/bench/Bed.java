@@ -5,16 +5,18 @@ import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.observe.Application;
 import dev.starling.chaos.observe.Capture;
-import dev.starling.chaos.observe.EchoServer;
 import dev.starling.chaos.observe.Prober;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -30,7 +32,7 @@ public final class Bed implements AutoCloseable {
   private final @Nullable Site beside;
   private final Installation installation;
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final List<Runnable> echoes = new CopyOnWriteArrayList<>();
+  private final SortedMap<String, Application> applications = new ConcurrentSkipListMap<>();
   private final List<Runnable> observers = new CopyOnWriteArrayList<>();
   private final Capture capture;
   private final Inquirer inquirer;
@@ -41,8 +43,9 @@ public final class Bed implements AutoCloseable {
    *
    * @param prefix what the names of the namespaces begin with
    * @param folder for the product's files; is made
+   * @param checked whether the product runs a health check of the application
    */
-  public Bed(Product product, Path home, Plan plan, String prefix, Path folder) {
+  public Bed(Product product, Path home, Plan plan, String prefix, Path folder, boolean checked) {
     this.plan = plan;
     this.network = Network.build(prefix, plan);
     this.beside =
@@ -53,17 +56,20 @@ public final class Bed implements AutoCloseable {
                 plan,
                 Site.BESIDE,
                 network.attach(Site.BESIDE, Site.BESIDE_NUMBER),
-                folder)
+                folder,
+                checked)
             : null;
     this.installation =
         new Installation(
             plan.nodes().stream()
-                .map(node -> new Site(product, home, plan, node, network.node(node), folder))
+                .map(
+                    node ->
+                        new Site(product, home, plan, node, network.node(node), folder, checked))
                 .toList(),
             beside);
     // While the service IP is on every node's loopback, so that they can be bound to it.
     for (String node : plan.nodes()) {
-      echoes.add(new EchoServer(network.node(node), node, plan.ipv4())::close);
+      applications.put(node, new Application(network.node(node), node, List.of(plan.ipv4())));
     }
     this.capture = new Capture(network.client(), List.of(plan.ipv4()));
     this.prober = new Prober(network.client(), List.of(plan.ipv4()));
@@ -92,6 +98,10 @@ public final class Bed implements AutoCloseable {
   /** The network. */
   public Network network() {
     return network;
+  }
+
+  Application application(String node) {
+    return Objects.requireNonNull(applications.get(node), node);
   }
 
   /** The product on the nodes. */
@@ -135,7 +145,7 @@ public final class Bed implements AutoCloseable {
     }
     installation.retire();
     hush();
-    echoes.forEach(Runnable::run);
+    applications.values().forEach(Application::close);
     capture.close();
     for (String machine : machines()) {
       String name = network.node(machine).name();

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Bench implements AutoCloseable {
   private static final int MAX_DELAY_MILLIS = 1_000;
+  private static final int MAX_CHECK_MILLIS = 2_000;
   private static final int IDLE_SECONDS = 30;
   private static final int FAILURES_LIMIT = 10;
 
@@ -95,7 +96,11 @@ public final class Bench implements AutoCloseable {
   public void round(int round, Set<BenchFault> faults) {
     for (int i = 0; i < products.size(); i++) {
       Product product = products.get((round - 1 + i) % products.size());
-      session(product, round, faults);
+      session(product, round, CYCLES, faults, false);
+      // A bed of its own keeps the cost of the health check out of all other figures.
+      if (faults.contains(BenchFault.APP) && product.hasChecks(home)) {
+        session(product, round, List.of(List.of(BenchFault.APP)), faults, true);
+      }
     }
   }
 
@@ -108,7 +113,7 @@ public final class Bench implements AutoCloseable {
     List<Bed> all = new ArrayList<>();
     try {
       for (Product product : products) {
-        all.add(start(product));
+        all.add(start(product, false));
       }
       all.forEach(Bed::hush);
       say.accept(
@@ -162,16 +167,21 @@ public final class Bench implements AutoCloseable {
     }
   }
 
-  private void session(Product product, int round, Set<BenchFault> faults) {
+  private void session(
+      Product product,
+      int round,
+      List<List<BenchFault>> cycles,
+      Set<BenchFault> faults,
+      boolean checked) {
     @Nullable Bed bed = null;
     try {
-      for (List<BenchFault> cycle : CYCLES) {
+      for (List<BenchFault> cycle : cycles) {
         if (cycle.stream().noneMatch(faults::contains)) {
           continue;
         }
         try {
           if (bed == null) {
-            bed = start(product);
+            bed = start(product, checked);
           }
           cycle(bed, product, round, cycle, faults);
         } catch (LabException e) {
@@ -207,16 +217,17 @@ public final class Bench implements AutoCloseable {
    * life of any: so that no fault always strikes just after one. A return strikes nobody.
    */
   private static long delayMillis(int round, BenchFault fault) {
+    int longest = fault == BenchFault.APP ? MAX_CHECK_MILLIS : MAX_DELAY_MILLIS;
     return fault == BenchFault.RETURN
         ? 0
-        : new SplittableRandom(1_000L * round + fault.word().hashCode()).nextInt(MAX_DELAY_MILLIS);
+        : new SplittableRandom(1_000L * round + fault.word().hashCode()).nextInt(longest);
   }
 
-  private Bed start(Product product) {
+  private Bed start(Product product, boolean checked) {
     checkOpen();
     int number = bedsMade.incrementAndGet();
     Path folder = remains.folder().resolve("bed" + number);
-    Bed bed = new Bed(product, home, plan, prefix + "-" + number, folder);
+    Bed bed = new Bed(product, home, plan, prefix + "-" + number, folder, checked);
     beds.add(bed);
     try {
       // Stopped meanwhile: nobody else knows of this bed.

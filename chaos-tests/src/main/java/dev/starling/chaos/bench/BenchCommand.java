@@ -1,5 +1,6 @@
 package dev.starling.chaos.bench;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.show.TextFile;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--fault",
       paramLabel = "NAME",
       description =
-          "kill, poweroff, cut, freeze, oneway, sigterm or return. Repeatable (default: each).")
+          "kill, poweroff, cut, freeze, oneway, sigterm, return or app. Repeatable (default: each).")
   private List<BenchFault> faults = new ArrayList<>();
 
   @Option(
@@ -81,6 +82,12 @@ public final class BenchCommand implements Callable<Integer> {
       description = "Write the figures to this file, after each round those that there are.")
   private @Nullable Path json;
 
+  @Option(
+      names = "--merge",
+      description =
+          "Measure only the faults, and keep all other figures of the --json file, also in --svg.")
+  private boolean merge;
+
   @Option(names = "--svg", paramLabel = "FILE", description = "Draw the figures into this file.")
   private @Nullable Path svg;
 
@@ -92,6 +99,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   private final Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
   private volatile boolean interrupted;
+  private volatile @Nullable EarlierResults earlier;
 
   /** Runs the command; the exit code is the process's. */
   public static void main(String[] arguments) {
@@ -113,7 +121,12 @@ public final class BenchCommand implements Callable<Integer> {
           "--rest-minutes and --load-minutes are from 0 to 60; see bin/bench --help");
       return 2;
     }
+    if (merge && json == null) {
+      System.err.println("--merge needs --json with the earlier figures; see bin/bench --help");
+      return 2;
+    }
     try {
+      earlier = merge && json != null ? EarlierResults.read(json, nodes) : null;
       List<Product> products =
           names.isEmpty()
               ? Product.usual(home)
@@ -144,7 +157,9 @@ public final class BenchCommand implements Callable<Integer> {
           save(bench.results());
           tellTime(round, (System.nanoTime() - start) / 1e9);
         }
-        bench.quietThenFullLoad(restMinutes, loadMinutes);
+        if (!merge) {
+          bench.quietThenFullLoad(restMinutes, loadMinutes);
+        }
       } finally {
         remove(hook);
         if (!interrupted) {
@@ -197,11 +212,14 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private void save(Results results) {
+    EarlierResults kept = earlier;
+    ObjectNode latest = ResultsJson.tree(results);
+    ObjectNode all = kept == null ? latest : kept.with(latest);
     if (json != null) {
-      TextFile.write(json, ResultsJson.of(results));
+      TextFile.write(json, TextFile.json(all));
     }
     if (svg != null) {
-      TextFile.write(svg, ResultsSvg.of(results));
+      TextFile.write(svg, ResultsSvg.of(all));
     }
   }
 

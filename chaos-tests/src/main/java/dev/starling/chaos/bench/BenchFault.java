@@ -17,7 +17,9 @@ public enum BenchFault {
   /** SIGTERM to the product's main process: a planned end. */
   SIGTERM("planned end (SIGTERM)"),
   /** The old owner, ended by SIGTERM, is started again and takes its service IP back. */
-  RETURN("the old owner returns");
+  RETURN("the old owner returns"),
+  /** The application dies. Only for this fault does the product run a health check. */
+  APP("the application is killed");
 
   private final String title;
 

@@ -25,7 +25,7 @@ final class Blow implements AutoCloseable {
         switch (fault) {
           case POWEROFF, CUT -> bed.network().armPorts();
           case ONEWAY -> bed.network().armRules();
-          case KILL, FREEZE, SIGTERM, RETURN -> null;
+          case KILL, FREEZE, SIGTERM, RETURN, APP -> null;
         };
   }
 
@@ -42,6 +42,7 @@ final class Blow implements AutoCloseable {
         signalAll(Posix.SIGKILL);
         yield nanos;
       }
+      case APP -> bed.application(victim).kill();
       case SIGTERM -> bed.installation().signalMain(victim, Posix.SIGTERM);
       case RETURN -> {
         bed.installation().awaitEnd(victim, processIds);
@@ -66,6 +67,7 @@ final class Blow implements AutoCloseable {
       }
       case CUT, ONEWAY -> bed.network().heal();
       case FREEZE -> signalAll(Posix.SIGCONT);
+      case APP -> bed.application(victim).restart();
       case SIGTERM, RETURN -> System.nanoTime();
     };
   }

@@ -95,6 +95,11 @@ public record Product(String name, Path script) {
     return Command.run(words(home, "extras")).contains("beside");
   }
 
+  /** Whether it can run a health check of the application. */
+  boolean hasChecks(Path home) {
+    return Command.run(words(home, "extras")).contains("checks");
+  }
+
   private List<String> words(Path home, String action) {
     return List.of("env", "BENCH_HOME=" + home, "bash", script.toString(), action);
   }

@@ -20,6 +20,10 @@ final class ResultsJson {
 
   /** The text, with a newline at its end. */
   static String of(Results results) {
+    return TextFile.json(tree(results));
+  }
+
+  static ObjectNode tree(Results results) {
     ObjectNode root = MAPPER.createObjectNode();
     root.put("machine", results.machine())
         .put("nodes", results.nodes())
@@ -43,7 +47,7 @@ final class ResultsJson {
     results.strains().forEach(strain -> put(load.addObject(), strain));
     ArrayNode failures = root.putArray("failures");
     results.failures().forEach(failures::add);
-    return TextFile.json(root);
+    return root;
   }
 
   private static void put(ObjectNode object, Cell cell) {

@@ -1,8 +1,11 @@
 package dev.starling.chaos.bench;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.measure.Distribution;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,22 +60,23 @@ final class ResultsSvg {
 
   private static final int COLOURS = 4;
 
-  private final Results results;
-  private final List<Cell> cells;
+  private final JsonNode results;
+  private final List<JsonNode> cells;
+  private final List<String> products;
+  private final List<BenchFault> faults;
   private final double firstDecade;
   private final double lastDecade;
   private final StringBuilder out = new StringBuilder();
 
-  private ResultsSvg(Results results) {
+  private ResultsSvg(JsonNode results) {
     this.results = results;
-    this.cells =
-        results.faults().stream()
-            .flatMap(f -> results.products().stream().map(p -> results.cell(p, f)))
-            .filter(cell -> cell.runs() > 0)
-            .toList();
+    this.cells = results.path("cells").valueStream().toList();
+    this.products = cells.stream().map(cell -> cell.path("product").asText()).distinct().toList();
+    this.faults =
+        Stream.of(BenchFault.values()).filter(fault -> !cellsOf(fault).isEmpty()).toList();
     List<Double> values =
         cells.stream()
-            .map(Cell::firstFrameMillis)
+            .map(ResultsSvg::times)
             .flatMap(times -> times.sorted().stream())
             .map(value -> Math.max(value, 1.0))
             .sorted()
@@ -84,11 +88,30 @@ final class ResultsSvg {
 
   /** The picture. */
   static String of(Results results) {
+    return of(ResultsJson.tree(results));
+  }
+
+  /** The picture of results in their JSON form, which may have been merged. */
+  static String of(JsonNode results) {
     return new ResultsSvg(results).draw();
   }
 
+  private List<JsonNode> cellsOf(BenchFault fault) {
+    return cells.stream()
+        .filter(cell -> cell.path("fault").asText().equals(fault.word()))
+        .sorted(Comparator.comparing(cell -> products.indexOf(cell.path("product").asText())))
+        .toList();
+  }
+
+  private static Distribution times(JsonNode cell) {
+    JsonNode samples = cell.path("firstFrameSamples");
+    List<Double> times =
+        samples.valueStream().filter(JsonNode::isNumber).map(JsonNode::asDouble).toList();
+    return new Distribution(times, samples.size() - times.size());
+  }
+
   private String draw() {
-    int groups = results.faults().size();
+    int groups = faults.size();
     int bottom = TOP + groups * (ROW + GROUP_GAP) + cells.size() * ROW;
     out.append(
         String.format(
@@ -100,7 +123,7 @@ final class ResultsSvg {
             WIDTH,
             bottom + BOTTOM));
     out.append("<title id=\"title\">Failover of a service IP: ")
-        .append(escape(String.join(", ", results.products())))
+        .append(escape(String.join(", ", products)))
         .append("</title>\n<desc id=\"desc\">")
         .append(escape(description()))
         .append("</desc>\n")
@@ -128,13 +151,17 @@ final class ResultsSvg {
   }
 
   private String description() {
-    int runs = cells.stream().mapToInt(Cell::runs).max().orElse(0);
+    int runs = cells.stream().mapToInt(cell -> cell.path("runs").asInt()).max().orElse(0);
     return String.format(
         Locale.ROOT,
         "%d runs each, %d nodes, a client that asks 200 times a second; %s",
         runs,
-        results.nodes(),
-        results.machine());
+        results.path("nodes").asInt(),
+        results.path("machine").asText() + (isMixed() ? " (not all rows)" : ""));
+  }
+
+  private boolean isMixed() {
+    return cells.stream().anyMatch(cell -> cell.has("machine"));
   }
 
   private void axis(int bottom) {
@@ -159,23 +186,20 @@ final class ResultsSvg {
 
   private void rows() {
     int y = TOP;
-    for (BenchFault fault : results.faults()) {
+    for (BenchFault fault : faults) {
       y += ROW;
       text(LABELS, y, "group", fault.word() + ": " + fault.title());
-      for (String product : results.products()) {
-        Cell cell = results.cell(product, fault);
-        if (cell.runs() > 0) {
-          y += ROW;
-          row(cell, y, "p" + results.products().indexOf(product) % COLOURS);
-        }
+      for (JsonNode cell : cellsOf(fault)) {
+        y += ROW;
+        row(cell, y, "p" + products.indexOf(cell.path("product").asText()) % COLOURS);
       }
       y += GROUP_GAP;
     }
   }
 
-  private void row(Cell cell, int y, String colour) {
-    Distribution times = cell.firstFrameMillis();
-    text(LABELS + 12, y, colour, cell.product());
+  private void row(JsonNode cell, int y, String colour) {
+    Distribution times = times(cell);
+    text(LABELS + 12, y, colour, cell.path("product").asText());
     double middle = y - 4.5;
     Double median = times.percentile(50);
     Double worst = times.max();
@@ -202,8 +226,8 @@ final class ResultsSvg {
         String.format(
             Locale.ROOT,
             "%s (%s)",
-            count(cell.lostProbes().percentile(50)),
-            count(cell.lostProbes().max())));
+            count(cell.at("/lostProbes/p50")),
+            count(cell.at("/lostProbes/max"))));
   }
 
   private void tick(String colour, @Nullable Double millis, double middle, double half) {
@@ -255,8 +279,8 @@ final class ResultsSvg {
         : String.format(Locale.ROOT, "%.0f ms", millis);
   }
 
-  private static String count(@Nullable Double count) {
-    return count == null ? "none" : String.format(Locale.ROOT, "%.0f", count);
+  private static String count(JsonNode count) {
+    return count.isNumber() ? count.asText() : "none";
   }
 
   private static String escape(String text) {

@@ -5,6 +5,7 @@ import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.observe.Application;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +24,16 @@ import java.util.stream.Collectors;
  * @param node the node, or {@code beside}
  * @param namespace the node's namespace
  * @param shared a folder that all nodes of this product see; the node's own is in it
+ * @param checked whether the product is to run a health check of the application
  */
 public record Site(
-    Product product, Path home, Plan plan, String node, Namespace namespace, Path shared) {
+    Product product,
+    Path home,
+    Plan plan,
+    String node,
+    Namespace namespace,
+    Path shared,
+    boolean checked) {
 
   /** The name of the machine that a product may want beside its nodes. */
   static final String BESIDE = "beside";
@@ -110,6 +118,9 @@ public record Site(
     all.put("BENCH_WITNESS", Plan.CLIENT_IPV4);
     all.put("BENCH_FOLDER", folder().toString());
     all.put("BENCH_SHARED", shared.toString());
+    if (checked) {
+      all.put("BENCH_APP_PORT", String.valueOf(Application.PORT));
+    }
     return all;
   }
 

@@ -18,6 +18,8 @@ public enum Fault {
   SPLIT("the switch splits: owner and a minority here, the others and the client there"),
   /** SIGTERM, and a new start. */
   RESTART("the owner's speaker is restarted (SIGTERM, then a new one): a planned move"),
+  /** The application dies; host and speaker go on. */
+  APP("the owner's application is killed; a TCP health check at its defaults watches it"),
   /** Nothing at all. */
   NONE("nothing happens: the control");
 

@@ -2,6 +2,7 @@ package dev.starling.chaos.nodes;
 
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.observe.Application;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -43,6 +44,12 @@ public record SpeakerSettings(
         services + "  - {name: %s, ips: [%s], %s}%n".formatted(name, quoted, more),
         addressOf,
         others);
+  }
+
+  /** The same with the standard service, and a health check of the {@link Application}. */
+  public SpeakerSettings withCheck(Plan plan) {
+    String more = "interfaces: [%s], checks: [{tcp: %d}]".formatted(Network.CARD, Application.PORT);
+    return withoutServices().withService("web", plan.serviceIps(), more);
   }
 
   /** The same without any service. */

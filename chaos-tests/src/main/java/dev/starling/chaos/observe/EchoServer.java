@@ -17,6 +17,7 @@ public final class EchoServer implements AutoCloseable {
 
   private final DatagramChannel channel;
   private final byte[] name;
+  private volatile boolean muted;
 
   /** Serves {@code ip}, which is an address of the namespace, as {@code node}. */
   public EchoServer(Namespace namespace, String node, String ip) {
@@ -25,6 +26,10 @@ public final class EchoServer implements AutoCloseable {
     InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral(ip), PORT);
     channel = namespace.call(() -> DatagramChannel.open().bind(address));
     Thread.ofPlatform().name(namespace.name() + "-echo").daemon().start(this::serve);
+  }
+
+  void mute(boolean mute) {
+    muted = mute;
   }
 
   /** Stops serving. */
@@ -44,7 +49,9 @@ public final class EchoServer implements AutoCloseable {
         buffer.clear();
         SocketAddress client = channel.receive(buffer);
         buffer.put(name).flip();
-        channel.send(buffer, client);
+        if (!muted) {
+          channel.send(buffer, client);
+        }
       } catch (IOException e) {
         // Closed, or the way to the client is cut: the next probe tells.
       }

@@ -48,6 +48,7 @@ class BenchCommandTest {
         "--rest-minutes=-1",
         "--load-minutes=61",
         "--load-minutes=-1",
+        "--merge",
         "--colour"
       })
   void refusesWrongOptions(String option) {

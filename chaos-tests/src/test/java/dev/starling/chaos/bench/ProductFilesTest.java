@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the shell files do, with an {@code ip} that only takes note. */
@@ -26,6 +27,7 @@ class ProductFilesTest {
   private static final Plan PLAN = Plan.of(3);
 
   @TempDir private Path folder;
+  private boolean checked;
 
   static List<Product> products() {
     return Product.all(HOME);
@@ -104,6 +106,22 @@ class ProductFilesTest {
                 .formatted(folder));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "starling, starling.yaml, 'checks: [{tcp: 7780}]'",
+    "keepalived-100ms, keepalived.conf, track_script",
+    "keepalived-1s, keepalived.conf, /dev/tcp/127.0.0.1/7780"
+  })
+  void aProductChecksTheApplicationOnlyForThatFault(String name, String file, String text) {
+    Product product = Product.of(HOME, name);
+    assertThat(product.hasChecks(HOME)).isTrue();
+    run(product, site(product, "n1").environment(), "prepare");
+    assertThat(folder.resolve("n1").resolve(file)).content().doesNotContain(text);
+    checked = true;
+    run(product, site(product, "n1").environment(), "prepare");
+    assertThat(folder.resolve("n1").resolve(file)).content().contains(text);
+  }
+
   @Test
   void allNodesOfStarlingShareOneKey() throws IOException {
     Product starling = Product.of(HOME, "starling");
@@ -154,7 +172,7 @@ class ProductFilesTest {
   }
 
   private Site site(Product product, String node) {
-    return new Site(product, HOME, PLAN, node, new Namespace("none-" + node), folder);
+    return new Site(product, HOME, PLAN, node, new Namespace("none-" + node), folder, checked);
   }
 
   private void run(Product product, Map<String, String> environment, String action) {

@@ -71,7 +71,8 @@ class ResultsJsonTest {
   @Test
   void theWordsOfTheFaultsAreThoseOfTheIssue() {
     assertThat(Stream.of(BenchFault.values()).map(BenchFault::word))
-        .isEqualTo(List.of("kill", "poweroff", "cut", "freeze", "oneway", "sigterm", "return"));
+        .isEqualTo(
+            List.of("kill", "poweroff", "cut", "freeze", "oneway", "sigterm", "return", "app"));
   }
 
   private static JsonNode read(Results results) throws JsonProcessingException {

@@ -1,0 +1,66 @@
+package dev.starling.chaos.bench;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.starling.chaos.netns.LabException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The JSON file of an earlier bench, into which {@code --merge} puts new cells. */
+final class EarlierResults {
+  private final ObjectNode root;
+
+  private EarlierResults(ObjectNode root) {
+    this.root = root;
+  }
+
+  /** Reads a file, which must be of a bench with as many nodes. */
+  static EarlierResults read(Path file, int nodes) {
+    JsonNode tree;
+    try {
+      tree = new ObjectMapper().readTree(file.toFile());
+    } catch (IOException e) {
+      throw new LabException("cannot merge into %s: %s".formatted(file, e.getMessage()), e);
+    }
+    if (!(tree instanceof ObjectNode root) || root.path("nodes").asInt() != nodes) {
+      throw new LabException("%s has no results of %d nodes".formatted(file, nodes));
+    }
+    return new EarlierResults(root);
+  }
+
+  /**
+   * Returns the earlier results with the cells of {@code latest} added or replaced. A new cell
+   * names its machine and version where they differ from the file's.
+   */
+  ObjectNode with(ObjectNode latest) {
+    ObjectNode merged = root.deepCopy();
+    ObjectNode versions = merged.withObjectProperty("versions");
+    Map<String, JsonNode> cells = new LinkedHashMap<>();
+    root.path("cells").forEach(cell -> cells.put(key(cell), cell));
+    for (JsonNode each : latest.path("cells")) {
+      ObjectNode cell = each.deepCopy();
+      String product = cell.path("product").asText();
+      JsonNode version = latest.path("versions").path(product);
+      JsonNode before = versions.putIfAbsent(product, version);
+      if (before != null && !before.equals(version)) {
+        cell.set("version", version);
+      }
+      if (!latest.path("machine").equals(root.path("machine"))) {
+        cell.set("machine", latest.path("machine"));
+      }
+      cells.put(key(cell), cell);
+    }
+    merged.putArray("cells").addAll(cells.values());
+    ArrayNode failures = merged.withArrayProperty("failures");
+    latest.path("failures").forEach(failures::add);
+    return merged;
+  }
+
+  private static String key(JsonNode cell) {
+    return cell.path("product").asText() + " " + cell.path("fault").asText();
+  }
+}

@@ -1,0 +1,55 @@
+package dev.starling.chaos.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.starling.chaos.show.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EarlierResultsTest {
+  @TempDir Path folder;
+
+  @Test
+  void newCellsAreAddedOrReplacedAndEverythingElseStays() throws IOException {
+    Path file = Files.writeString(folder.resolve("b.json"), ResultsJson.of(SampleResults.some()));
+    JsonNode before = new ObjectMapper().readTree(file.toFile());
+    List<Sample> samples = List.of(sample(BenchFault.APP, 260.0), sample(BenchFault.RETURN, 5.0));
+    var versions = new TreeMap<>(Map.of("starling", "Starling 1"));
+    var latest =
+        new Results(
+            "other", 5, List.of("starling"), versions, samples, List.of(), List.of(), List.of());
+
+    ObjectNode merged = EarlierResults.read(file, 5).with(ResultsJson.tree(latest));
+
+    assertThat(merged.path("cells")).hasSize(4);
+    assertThat(merged.at("/cells/0")).isEqualTo(before.at("/cells/0"));
+    assertThat(merged.at("/cells/1/firstFrameMillis/max").asDouble()).isEqualTo(5.0);
+    assertThat(merged.at("/cells/3/machine").asText()).isEqualTo("other");
+    assertThat(merged.path("idle")).isEqualTo(before.path("idle"));
+    assertThat(ResultsSvg.of(merged)).contains("app: the application", "260 ms", "183 ms");
+    assertThatThrownBy(() -> EarlierResults.read(file, 3)).hasMessageContaining("of 3 nodes");
+  }
+
+  @Test
+  void mergingNothingReproducesThePublishedFiles() throws IOException {
+    Path json = Path.of("../docs/bench.json");
+    ObjectNode merged = EarlierResults.read(json, 5).with(ResultsJson.tree(SampleResults.none()));
+    assertThat(json).hasContent(TextFile.json(merged));
+    assertThat(Path.of("../docs/bench.svg")).hasContent(ResultsSvg.of(merged));
+  }
+
+  private static Sample sample(BenchFault fault, double millis) {
+    return new Sample(
+        "starling", fault, 1, millis, millis, null, Sample.Span.EMPTY, Sample.Span.EMPTY);
+  }
+}

@@ -1,0 +1,213 @@
+package dev.starling.chaos.links;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.Watch;
+import dev.starling.chaos.attack.Ledger;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.nodes.SpeakerSettings;
+import dev.starling.chaos.observe.Application;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Health checks and commands of a pair of real speakers, as a client and a script see them. */
+class ApplicationIT extends ServedCase {
+  private static final Duration LIMIT = Duration.ofSeconds(15);
+  private static final String CHECK = "checks: [{tcp: " + Application.PORT + "}]";
+
+  /** Gives the speaker what systemd would, and a command must not get. */
+  private static final String LAUNCHER =
+      """
+      #!/bin/sh
+      NOTIFY_SOCKET=%s/none exec setpriv --inh-caps +net_raw --ambient-caps +net_raw %s "$@"
+      """;
+
+  private static final String COMMAND =
+      """
+      #!/bin/sh
+      cd "$(dirname "$0")"
+      echo "$STARLING_STATE $STARLING_REASON $STARLING_PEER $STARLING_IPS" >>"$STARLING_NODE"
+      echo "$(grep CapAmb /proc/$$/status) $(chrt -p $$) socket=$NOTIFY_SOCKET." >inherited
+      if [ -e hang ]; then sleep 60; fi
+      """;
+
+  @TempDir static Path folder;
+
+  @Override
+  protected LabSetup setup() {
+    Path home = Needs.lab();
+    return LabSetup.of(2, home)
+        .withObserver()
+        .withLauncher(script("launcher", LAUNCHER.formatted(folder, home.resolve("bin/starling"))))
+        .with(all -> web(all, CHECK).with("realtime", "true"));
+  }
+
+  /** It runs before the wait for a steady lab, also after a failure. */
+  @AfterEach
+  void restore() {
+    nodes.forEach(node -> lab.application(node).restart());
+    reconfigure(CHECK);
+  }
+
+  @Test
+  void theIpsFollowTheApplicationAndStayWhenItIsDeadEverywhere() {
+    Watch dead = Watch.since(lab, lab.application(owner).kill());
+    awaitServedBy(heir);
+    dead.noViewChange().takenOverWithin(owner, MOVE_MILLIS);
+    assertThat(status(owner)).contains("\"state\":\"failing\"", "connection refused");
+    assertThat(Ledger.page(lab, owner, "/metrics")).containsPattern("check_passing.*web.*} 0");
+    assertThat(read(lab.files().log(owner))).contains("of service web fails");
+
+    lab.application(heir).kill();
+    awaitStatus(heir, "\"state\":\"failing\"");
+    awaitServedBy(owner);
+
+    reconfigure("checks: [{tcp: %d, onFailure: exclude}]".formatted(Application.PORT));
+    nodes.forEach(node -> awaitStatus(node, "\"owner\":null"));
+    Patience.pause(1_500);
+    Watch excluded = Watch.start(lab);
+    Patience.pause(500);
+    nodes.forEach(node -> assertThat(excluded.answeredBy(node)).isEmpty());
+
+    lab.application(heir).restart();
+    awaitServedBy(heir);
+  }
+
+  @Test
+  void aPreferredNodeThatRecoversWaitsForItsFailback() {
+    reconfigure(CHECK + ", together: true, failback: 3s, prefer: [" + heir + "]");
+    awaitServedBy(heir);
+    lab.application(heir).kill();
+    awaitServedBy(owner);
+
+    Watch recovered = Watch.since(lab, lab.application(heir).restart());
+    awaitServedBy(heir);
+    for (String ip : lab.plan().serviceIps()) {
+      assertThat(recovered.firstFrame(ip, owner).orElseThrow()).isGreaterThan(3_000);
+    }
+  }
+
+  @Test
+  void aSlowCheckThatAReloadAddsMovesNothing() {
+    Watch added = Watch.start(lab);
+    reconfigure(CHECK.replace("]", ", {exec: [sleep, '1'], onFailure: exclude}]"));
+    nodes.forEach(node -> awaitStatus(node, "\"exec sleep\",\"state\":\"passing\""));
+    added.nothingLost().onlyFrom(owner);
+  }
+
+  @Test
+  void commandsFollowEachTransitionAndDelayNone() throws IOException {
+    Path command = script("command", COMMAND);
+    reconfigure(
+        "%s, together: true, onClaim: [%s], onRelease: [%s], commandTimeout: 4s"
+            .formatted(CHECK, command, command));
+    awaitCommand(owner, "MASTER start ");
+    awaitCommand(heir, "BACKUP start " + owner);
+    await("inherited", () -> read(folder.resolve("inherited")), "socket=.");
+    assertThat(read(folder.resolve("inherited")))
+        .contains("CapAmb:\t0000000000000000", "SCHED_OTHER");
+
+    Path hang = Files.createFile(folder.resolve("hang"));
+    Watch dead = Watch.since(lab, lab.application(owner).kill());
+    awaitServedBy(heir);
+    dead.takenOverWithin(owner, MOVE_MILLIS);
+    awaitCommand(owner, "FAULT unhealthy " + heir);
+    awaitCommand(heir, "MASTER moved " + owner);
+    Patience.pause(200);
+    Files.delete(hang);
+    lab.application(owner).restart();
+    awaitServedBy(owner);
+    awaitCommand(owner, "MASTER moved " + heir);
+    awaitCommand(heir, "BACKUP moved " + owner);
+    assertThat(status(heir)).contains("killed after 4000 ms");
+    assertThat(read(folder.resolve(heir))).hasLineCount(3);
+
+    pauseTheOwner();
+
+    speaker(owner).end(Posix.SIGTERM);
+    speaker(owner).awaitEnd(EXIT_LIMIT);
+    assertThat(lastCommand(owner)).startsWith("STOP stop");
+    awaitServedBy(heir);
+  }
+
+  /** The heir promotes itself meanwhile, so the owner must run its own command again. */
+  private void pauseTheOwner() {
+    long before = read(folder.resolve(owner)).lines().count();
+    speaker(owner).signal(Posix.SIGSTOP);
+    awaitCommand(heir, "MASTER failover " + owner);
+    Patience.pause(1_500);
+    speaker(owner).signal(Posix.SIGCONT);
+    Steadiness.await(lab);
+    await("the owner's command", () -> lastCommand(owner), "MASTER");
+    await("the heir's command", () -> lastCommand(heir), "BACKUP");
+    assertThat(read(folder.resolve(owner)).lines().count()).isGreaterThan(before);
+  }
+
+  private static SpeakerSettings web(SpeakerSettings all, String more) {
+    String settings = "interfaces: [" + Network.CARD + "], " + more;
+    return all.withoutServices().withService("web", Plan.of(2).serviceIps(), settings);
+  }
+
+  private void reconfigure(String more) {
+    for (String node : nodes) {
+      lab.files().configure(node, web(lab.files().settings(node), more));
+      if (!speaker(node).isTold()) {
+        speaker(node).signal(Posix.SIGHUP);
+      }
+    }
+  }
+
+  private String status(String node) {
+    return Ledger.page(lab, node, "/status");
+  }
+
+  private void awaitStatus(String node, String text) {
+    await("the status of " + node, () -> status(node), text);
+  }
+
+  private void awaitCommand(String node, String words) {
+    String line = words + " " + String.join(" ", lab.plan().serviceIps());
+    await("the last command of " + node, () -> lastCommand(node), line);
+  }
+
+  private static void await(String what, Supplier<String> actual, String text) {
+    Patience.await(what + " to have " + text, LIMIT, () -> actual.get().contains(text), actual);
+  }
+
+  private static String lastCommand(String node) {
+    List<String> lines = read(folder.resolve(node)).lines().toList();
+    return lines.isEmpty() ? "" : lines.getLast();
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.exists(file) ? Files.readString(file) : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Path script(String name, String text) {
+    try {
+      Path file = Files.writeString(folder.resolve(name), text);
+      return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
