@@ -27,7 +27,7 @@ final class EarlierResults {
       throw new LabException("cannot merge into %s: %s".formatted(file, e.getMessage()), e);
     }
     if (!(tree instanceof ObjectNode root) || root.path("nodes").asInt() != nodes) {
-      throw new LabException("%s has no results of %d nodes".formatted(file, nodes));
+      throw new LabException(file + " has no results of " + nodes + " nodes");
     }
     return new EarlierResults(root);
   }

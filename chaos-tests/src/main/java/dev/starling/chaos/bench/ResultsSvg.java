@@ -99,7 +99,7 @@ final class ResultsSvg {
   private List<JsonNode> cellsOf(BenchFault fault) {
     return cells.stream()
         .filter(cell -> cell.path("fault").asText().equals(fault.word()))
-        .sorted(Comparator.comparing(cell -> products.indexOf(cell.path("product").asText())))
+        .sorted(Comparator.comparingInt(cell -> products.indexOf(cell.path("product").asText())))
         .toList();
   }
 

@@ -48,7 +48,7 @@ public record SpeakerSettings(
 
   /** The same with the standard service, and a health check of the {@link Application}. */
   public SpeakerSettings withCheck(Plan plan) {
-    String more = "interfaces: [%s], checks: [{tcp: %d}]".formatted(Network.CARD, Application.PORT);
+    String more = "interfaces: [" + Network.CARD + "], checks: [{tcp: " + Application.PORT + "}]";
     return withoutServices().withService("web", plan.serviceIps(), more);
   }
 

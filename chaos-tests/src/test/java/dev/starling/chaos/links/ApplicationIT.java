@@ -30,13 +30,6 @@ class ApplicationIT extends ServedCase {
   private static final Duration LIMIT = Duration.ofSeconds(15);
   private static final String CHECK = "checks: [{tcp: " + Application.PORT + "}]";
 
-  /** Gives the speaker what systemd would, and a command must not get. */
-  private static final String LAUNCHER =
-      """
-      #!/bin/sh
-      NOTIFY_SOCKET=%s/none exec setpriv --inh-caps +net_raw --ambient-caps +net_raw %s "$@"
-      """;
-
   private static final String COMMAND =
       """
       #!/bin/sh
@@ -53,8 +46,19 @@ class ApplicationIT extends ServedCase {
     Path home = Needs.lab();
     return LabSetup.of(2, home)
         .withObserver()
-        .withLauncher(script("launcher", LAUNCHER.formatted(folder, home.resolve("bin/starling"))))
+        .withLauncher(launcher(home))
         .with(all -> web(all, CHECK).with("realtime", "true"));
+  }
+
+  /** Gives the speaker what systemd would, and a command must not get. */
+  private static Path launcher(Path home) {
+    return script(
+        "launcher",
+        """
+        #!/bin/sh
+        NOTIFY_SOCKET=%s/none exec setpriv --inh-caps +net_raw --ambient-caps +net_raw %s "$@"
+        """
+            .formatted(folder, home.resolve("bin/starling")));
   }
 
   /** It runs before the wait for a steady lab, also after a failure. */
@@ -77,7 +81,7 @@ class ApplicationIT extends ServedCase {
     awaitStatus(heir, "\"state\":\"failing\"");
     awaitServedBy(owner);
 
-    reconfigure("checks: [{tcp: %d, onFailure: exclude}]".formatted(Application.PORT));
+    reconfigure("checks: [{tcp: " + Application.PORT + ", onFailure: exclude}]");
     nodes.forEach(node -> awaitStatus(node, "\"owner\":null"));
     Patience.pause(1_500);
     Watch excluded = Watch.start(lab);

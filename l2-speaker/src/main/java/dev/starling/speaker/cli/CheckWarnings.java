@@ -30,7 +30,8 @@ final class CheckWarnings {
                   + "a node without the service IP on its own host checks the owner instead of"
                   + " itself; check localhost or bind, or use exec");
         }
-        if (probe instanceof Probe.Http http && http.tls() instanceof Probe.Tls tls) {
+        Probe.Tls tls = probe instanceof Probe.Http http ? http.tls() : null;
+        if (tls != null) {
           Stream.of(tls.caFile(), tls.certFile(), tls.keyFile())
               .filter(Objects::nonNull)
               .distinct()

@@ -5,13 +5,12 @@ import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Runs a program on the calling thread, which must be a platform thread. */
 public final class Launcher {
   private static final long SLICE_MILLIS = 50;
-  private static final long KILL_WAIT_MILLIS = 1_000;
+  private static final Duration KILL_WAIT = Duration.ofSeconds(1);
   private static final int SIGNALLED = 128;
   private static final int SIGNAL_MAX = 64;
 
@@ -48,7 +47,7 @@ public final class Launcher {
       } finally {
         if (!ended) {
           descendants.killAll(process);
-          var _ = process.waitFor(KILL_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+          var _ = process.waitFor(KILL_WAIT);
         }
       }
       if (!ended) {
@@ -99,7 +98,7 @@ public final class Launcher {
       throws IOException, InterruptedException {
     boolean ended = false;
     for (long left = timeout.toMillis(); left > 0 && !ended; left -= SLICE_MILLIS) {
-      ended = process.waitFor(Math.min(left, SLICE_MILLIS), TimeUnit.MILLISECONDS);
+      ended = process.waitFor(Duration.ofMillis(Math.min(left, SLICE_MILLIS)));
       output.drain();
     }
     return ended;

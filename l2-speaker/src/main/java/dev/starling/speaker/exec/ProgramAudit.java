@@ -68,11 +68,13 @@ public final class ProgramAudit {
           programs.putIfAbsent(program, path + "checks[" + k + "].exec");
         }
       }
-      if (options.hooks().onClaim() instanceof Program program) {
-        programs.putIfAbsent(program, path + "onClaim");
+      Program onClaim = options.hooks().onClaim();
+      if (onClaim != null) {
+        programs.putIfAbsent(onClaim, path + "onClaim");
       }
-      if (options.hooks().onRelease() instanceof Program program) {
-        programs.putIfAbsent(program, path + "onRelease");
+      Program onRelease = options.hooks().onRelease();
+      if (onRelease != null) {
+        programs.putIfAbsent(onRelease, path + "onRelease");
       }
     }
     return programs;

@@ -44,8 +44,7 @@ final class WriteAccess {
       if (fault == null && link && (number(folder, "mode") & STICKY) != 0) {
         fault = ofOwner(entry, self, NOFOLLOW_LINKS);
       }
-      // The kubelet mounts a ConfigMap read-only, in a folder of mode 0777.
-      if (fault != null && !Files.getFileStore(folder).isReadOnly()) {
+      if (fault != null && !isKubeletVolume(folder)) {
         return fault;
       }
       if (!link) {
@@ -61,6 +60,17 @@ final class WriteAccess {
       }
     }
     return null;
+  }
+
+  /**
+   * The kubelet mounts a ConfigMap read-only, in a folder of mode 0777. A read-only mount alone
+   * proves nothing: systemd's sandbox shows the speaker every folder that way.
+   */
+  private static boolean isKubeletVolume(Path folder) throws IOException {
+    Path data = folder.resolve("..data");
+    return !Files.isWritable(folder)
+        && Files.isSymbolicLink(data)
+        && number(data, "uid", NOFOLLOW_LINKS) == 0;
   }
 
   private static @Nullable String ofEntry(Path path, int self) throws IOException {

@@ -171,7 +171,13 @@ class ChecksConfigTest {
     return IntStream.rangeClosed(1, count)
         .mapToObj(
             i ->
-                "- {name: s%d, ips: 10.0.1.%d, checks: {tcp: %d}}\n".formatted(i, i, 1 + i % ports))
+                "- {name: s"
+                    + i
+                    + ", ips: 10.0.1."
+                    + i
+                    + ", checks: {tcp: "
+                    + (1 + i % ports)
+                    + "}}\n")
         .collect(Collectors.joining());
   }
 

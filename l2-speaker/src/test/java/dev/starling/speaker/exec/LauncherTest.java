@@ -30,7 +30,7 @@ class LauncherTest {
   }
 
   @Test
-  void aTimeoutKillsChildrenOrphansAndDaemons() throws Exception {
+  void aTimeoutKillsChildrenOrphansAndDaemons() throws IOException, InterruptedException {
     String script =
         """
         env -i sleep 60 & echo $! >>$DIR/pids
@@ -46,7 +46,7 @@ class LauncherTest {
   }
 
   @Test
-  void aCheckLeavesOnlyDaemonsBehind() throws Exception {
+  void aCheckLeavesOnlyDaemonsBehind() throws IOException, InterruptedException {
     String script =
         """
         yes & echo $! >$DIR/job
@@ -64,13 +64,13 @@ class LauncherTest {
   }
 
   @Test
-  void aBackgroundJobOfACommandCanStillWrite() throws Exception {
+  void aBackgroundJobOfACommandCanStillWrite() throws InterruptedException {
     run("(sleep 0.3; seq 30000 && touch $DIR/done) &", LONG, Leftovers.KEEP);
     await().until(() -> Files.exists(folder.resolve("done")));
   }
 
   @Test
-  void aProgramInheritsNoDescriptorAndRunsLeakNone() throws Exception {
+  void aProgramInheritsNoDescriptorAndRunsLeakNone() throws IOException, InterruptedException {
     assertThat(run("ls /proc/$$/fd; exit 1", LONG, Leftovers.KILL).error())
         .isEqualTo("exit code 1: 0 1 2");
     int before = descriptors();
@@ -81,7 +81,7 @@ class LauncherTest {
   }
 
   @Test
-  void aProgramThatCannotStartSaysWhy() throws Exception {
+  void aProgramThatCannotStartSaysWhy() throws IOException, InterruptedException {
     String plain = Files.createFile(folder.resolve("plain")).toString();
     assertThat(error(new Program(List.of(plain), null))).contains("chmod +x");
     assertThat(error(new Program(List.of(plain + " a"), null))).contains("is missing", "element");
@@ -90,7 +90,7 @@ class LauncherTest {
   }
 
   @Test
-  void onlyRootChangesTheUser() throws Exception {
+  void onlyRootChangesTheUser() throws IOException, InterruptedException {
     Program program = new Program(List.of("sh", "-c", "id -un; echo $USER; exit 1"), "nobody");
     assertThat(error(program))
         .contains(Account.currentUid() == 0 ? "exit code 1: nobody nobody" : "runs as root");

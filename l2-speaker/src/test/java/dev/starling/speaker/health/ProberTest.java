@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProberTest {
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "::1"})
-  void aBarePortFindsEitherLoopbackAddress(String address) throws Exception {
+  void aBarePortFindsEitherLoopbackAddress(String address)
+      throws IOException, InterruptedException {
     Prober prober;
     try (ServerSocket server = listen(address)) {
       prober = prober("{tcp: %d}", server);
@@ -29,7 +30,7 @@ class ProberTest {
   }
 
   @Test
-  void aServerOnTheNodesAddressNeedsTheWordBind() throws Exception {
+  void aServerOnTheNodesAddressNeedsTheWordBind() throws IOException, InterruptedException {
     try (ServerSocket server = listen(ServiceFiles.BIND)) {
       assertThat(prober("{tcp: %d}", server).run().error())
           .contains("refused", "bind:" + server.getLocalPort());
@@ -51,7 +52,8 @@ class ProberTest {
           SSH-2.0-OpenSSH~                 | ''                 | the reply is not HTTP/1; check the port, and http or https
           ''                               | ''                 | the server closed the connection without a reply
           """)
-  void theStatusDecides(String reply, String options, String error) throws Exception {
+  void theStatusDecides(String reply, String options, String error)
+      throws IOException, InterruptedException {
     byte[] bytes = reply.replace("~", "\r\n").getBytes(ISO_8859_1);
     try (var server = new ScriptedServer(listen("127.0.0.1"), out -> out.write(bytes))) {
       CheckResult result = prober("{http: 'http://:%d', " + options + "}", server.socket()).run();
@@ -61,7 +63,7 @@ class ProberTest {
   }
 
   @Test
-  void theRequestHasPathQueryAndHost() throws Exception {
+  void theRequestHasPathQueryAndHost() throws IOException, InterruptedException {
     try (var server = new ScriptedServer(listen("127.0.0.1"), ScriptedServer.OK)) {
       prober("{http: 'http://localhost:%d/a?b=c', host: www.example.com}", server.socket()).run();
       assertThat(server.request()).startsWith("GET /a?b=c HTTP/1.1\nHost: www.example.com\n");
@@ -69,7 +71,7 @@ class ProberTest {
   }
 
   @Test
-  void aReplyThatTricklesInFailsAtTheTimeout() throws Exception {
+  void aReplyThatTricklesInFailsAtTheTimeout() throws IOException, InterruptedException {
     ScriptedServer.Reply trickle =
         out -> {
           for (int i = 0; i < 1_000; i++) {
@@ -84,7 +86,7 @@ class ProberTest {
   }
 
   @Test
-  void anEndlessBodyIsNotRead() throws Exception {
+  void anEndlessBodyIsNotRead() throws IOException, InterruptedException {
     ScriptedServer.Reply endless =
         out -> {
           ScriptedServer.OK.write(out);
@@ -102,7 +104,8 @@ class ProberTest {
 
   @ParameterizedTest
   @CsvSource({"exit 0, PASSED", "exit 1, DOWN", "kill $$, FAILED", "sleep 9, FAILED"})
-  void onlyAnExitCodeShowsThatTheApplicationIsDown(String script, Kind kind) throws Exception {
+  void onlyAnExitCodeShowsThatTheApplicationIsDown(String script, Kind kind)
+      throws InterruptedException {
     String check = "{exec: [sh, -c, '" + script + "'], timeout: 1s}";
     assertThat(Probers.of(check, Path.of("/")).run().kind()).isEqualTo(kind);
   }
@@ -112,6 +115,6 @@ class ProberTest {
   }
 
   private static Prober prober(String check, ServerSocket server) {
-    return Probers.of(check.formatted(server.getLocalPort()), Path.of("/"));
+    return Probers.of(check.replace("%d", Integer.toString(server.getLocalPort())), Path.of("/"));
   }
 }

@@ -4,12 +4,14 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.core.health.CheckResult;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
@@ -41,14 +43,14 @@ class TlsProberTest {
   @TempDir static Path folder;
 
   @BeforeAll
-  static void writeFiles() throws Exception {
+  static void writeFiles() throws IOException, InterruptedException {
     Path log = folder.resolve("log");
     Process openssl =
         new ProcessBuilder("sh", "-ec", PKI)
             .directory(folder.toFile())
             .redirectError(log.toFile())
             .start();
-    assertThat(openssl.waitFor(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(openssl.waitFor(Duration.ofMinutes(1))).isTrue();
     assertThat(openssl.exitValue()).as(Files.readString(log)).isZero();
   }
 
@@ -72,7 +74,8 @@ class TlsProberTest {
           certFile: ec.crt, keyFile: server.key                 | does not belong to the certificate
           certFile: ec.crt, keyFile: pkcs1.key                  | not the certificate's
           """)
-  void theServerIsVerifiedOnlyOnRequest(String options, String error) throws Exception {
+  void theServerIsVerifiedOnlyOnRequest(String options, String error)
+      throws IOException, GeneralSecurityException, InterruptedException {
     try (ScriptedServer server = server(false)) {
       CheckResult result = prober(server, options).run();
       if (error.isEmpty()) {
@@ -93,7 +96,8 @@ class TlsProberTest {
     "ed.crt, ed.key, CN=ed",
     "both.pem, null, CN=ec"
   })
-  void eachFormOfKeyAuthenticates(String certificate, String key, String subject) throws Exception {
+  void eachFormOfKeyAuthenticates(String certificate, String key, String subject)
+      throws IOException, GeneralSecurityException, InterruptedException {
     try (ScriptedServer server = server(true)) {
       assertThat(prober(server, "certFile: " + certificate + ", keyFile: " + key).run())
           .isEqualTo(CheckResult.PASSED);
@@ -102,7 +106,8 @@ class TlsProberTest {
   }
 
   @Test
-  void renewedFilesAreReadAgain() throws Exception {
+  void renewedFilesAreReadAgain()
+      throws IOException, GeneralSecurityException, InterruptedException {
     try (ScriptedServer server = server(true)) {
       Prober prober = prober(server, "certFile: live.crt, keyFile: live.key");
       assertThat(prober.run().error()).contains("no such file");
@@ -116,11 +121,12 @@ class TlsProberTest {
   }
 
   private static Prober prober(ScriptedServer server, String options) {
-    String check = "{http: 'https://127.0.0.1:%d/readyz', timeout: 20s, %s}";
-    return Probers.of(check.formatted(server.socket().getLocalPort(), options), folder);
+    String url = "https://127.0.0.1:" + server.socket().getLocalPort() + "/readyz";
+    return Probers.of("{http: '" + url + "', timeout: 20s, " + options + "}", folder);
   }
 
-  private static ScriptedServer server(boolean needsCertificate) throws Exception {
+  private static ScriptedServer server(boolean needsCertificate)
+      throws IOException, GeneralSecurityException {
     char[] password = "secret".toCharArray();
     KeyStore store = KeyStore.getInstance("PKCS12");
     try (InputStream in = Files.newInputStream(folder.resolve("server.p12"))) {
