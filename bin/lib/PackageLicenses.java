@@ -41,12 +41,14 @@ final class PackageLicenses {
       String group = library.path("group").asString();
       String name = library.path("name").asString();
       String version = library.path("version").asString();
-      if (group.equals("dev.starling")) {
+      Path jar = Path.of(arguments[1], name + "-" + version + ".jar");
+      Path text = texts.resolve(group + ".txt");
+      // The BOM also has libraries that only the compiler needs.
+      if (group.equals("dev.starling") || !(Files.exists(jar) || Files.exists(text))) {
         continue;
       }
       Path folder = licenses.resolve(name + "-" + version);
-      extract(Path.of(arguments[1], name + "-" + version + ".jar"), folder);
-      Path text = texts.resolve(group + ".txt");
+      extract(jar, folder);
       if (Files.exists(text)) {
         Files.copy(text, Files.createDirectories(folder).resolve("COPYING"));
       }
