@@ -29,7 +29,7 @@ class ReleaseIT {
         echo '  image: localhost/starling:dev' >target/release/starling-static-pod.yaml
         for arch in amd64 arm64; do
           echo $arch | tee target/release/starling{_1.2.0-rc1_$arch.deb,-1.2.0-rc1-linux-$arch.tar.gz}
-          ARCH=$arch NAME=starling:1 TIME=2030-01-01 SOURCE_DATE_EPOCH=1 VERSION=1 REVISION=1 \\
+          ARCH=$arch NAME=starling:1 TIME=2020-01-01 SOURCE_DATE_EPOCH=1 VERSION=1 REVISION=1 \\
             bin/lib/image-oci $PWD/target/release/starling-image-1.2.0-rc1-$arch.tar \\
             $PWD/environment $PWD/layer
         done

@@ -1,0 +1,344 @@
+package dev.starling.chaos.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.TcpNameServer;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Remains;
+import dev.starling.chaos.observe.Connections;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The life of the packages on two hosts under systemd, in order. The first owner has the Debian
+ * package, and the other host the archive. They are built from a shallow clone of the last commit;
+ * {@code -Dpackages=FOLDER} takes those of {@code bin/package} instead.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class HostPackagesIT {
+  private static final String UNPACKED = "/opt/my programs";
+  private static final String FILES = "cd /etc/starling; stat -c '%n %a %U' *; sha256sum *";
+
+  private final Plan plan = Plan.of(2);
+  private final List<AutoCloseable> resources = new ArrayList<>();
+  private Path packages;
+  private Network network;
+  private SystemdHost deb;
+  private SystemdHost archive;
+
+  @BeforeAll
+  void buildAndBoot(@TempDir Path folder) throws IOException {
+    Path home = Needs.namespaces();
+    Needs.need(Files.exists(Path.of("/usr/lib/systemd/systemd")), "run bin/setup --chaos");
+    Needs.need(Shell.in(home).attempt("findmnt -t cgroup2").code() == 0, "no cgroup2 is mounted");
+    String given = System.getProperty("packages");
+    packages = given == null ? buildFromClone(home, folder) : home.resolve(given);
+
+    String prefix = "stl" + ProcessHandle.current().pid();
+    Remains remains = Remains.of(home, prefix);
+    resources.add(remains);
+    network = Network.build(prefix, plan);
+    List<SystemdHost> hosts = new ArrayList<>();
+    for (String node : List.of(plan.firstOwner(), plan.nextOwner())) {
+      resources.add(new TcpNameServer(network.node(node), node));
+      Path files = remains.folder().resolve(node);
+      hosts.add(new SystemdHost(home, network.node(node), files, packages, folder));
+    }
+    deb = hosts.get(0);
+    archive = hosts.get(1);
+  }
+
+  private static Path buildFromClone(Path home, Path folder) {
+    Needs.need(Files.exists(home.resolve(".git")), "these sources are not a git clone");
+    // Git reads safe.directory only from a file, and root may run in another user's clone.
+    Shell.in(folder)
+        .run(
+            """
+            git config --file gitconfig safe.directory '*'
+            GIT_CONFIG_GLOBAL=$PWD/gitconfig git clone -q --depth 1 --no-tags "file://$1" 'a clone'
+            # The packages do not use the build's own start-up cache.
+            echo -Daot.skip=true >'a clone/.mvn/maven.config'
+            'a clone/bin/package'
+            """,
+            home);
+    return folder.resolve("a clone/target/packages");
+  }
+
+  @AfterAll
+  void close() throws Exception {
+    for (AutoCloseable resource : resources.reversed()) {
+      resource.close();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void aFreshInstallationStartsNothing() {
+    assertThat(Shell.in(packages).run("sha256sum --check SHA256SUMS")).hasLineCount(2);
+    assertThat(deb.attempt("java -version").code()).isEqualTo(127);
+    assertThat(deb.run("dpkg --install /mnt/*.deb")).contains("systemctl enable --now starling");
+    assertThat(deb.unit("ActiveState")).isEqualTo("inactive");
+    assertThat(deb.unit("UnitFileState")).isEqualTo("disabled");
+    assertThat(deb.run("dpkg --verify starling; systemd-analyze verify --man=no starling.service"))
+        .isEmpty();
+    archive.run(
+        """
+        mkdir "$1" /etc/starling
+        tar -C "$1" -xf /mnt/*.tar.gz
+        ln -s "$1"/starling-* /opt/starling
+        ln -s /opt/starling/bin/starling /usr/local/bin/
+        cp /opt/starling/share/starling/starling.service /etc/systemd/system/
+        systemctl daemon-reload
+        """,
+        UNPACKED);
+  }
+
+  @Test
+  @Order(2)
+  void bothRunOnTheirOwnRuntimeWithAValidCache() {
+    String version = deb.run("dpkg-query --show --showformat='${Version}' starling");
+    for (SystemdHost host : List.of(deb, archive)) {
+      String output =
+          host.run(
+              """
+              mkdir -p /tmp/jdk/bin; cp /bin/false /tmp/jdk/bin/java
+              echo 'JAVA_VERSION="25"' >/tmp/jdk/release
+              export JAVA_HOME=/tmp/jdk
+              export STARLING_JAVA_OPTS='-XX:AOTMode=on -Xlog:aot+codecache*=debug'
+              PATH=/nowhere $(type -P starling) --version
+              """);
+      // Machine code in the cache would crash a host with an older processor.
+      assertThat(output).contains("starling " + version + "\n").doesNotContain("Loaded ");
+    }
+    assertThat(archive.run("cp -rH /opt/starling /tmp/copy; /tmp/copy/bin/starling --version"))
+        .as("new time stamps invalidate the cache")
+        .matches("starling \\S+\ncommit \\S+");
+  }
+
+  @Test
+  @Order(3)
+  void theManualTheCompletionAndTheLicencesAreInstalled() {
+    assertThat(deb.run("zcat /usr/share/man/man1/starling.1.gz | groff -man -ww -Tascii -P-cbou"))
+        .contains("starling speaker", "--config FILE")
+        .doesNotContain("warning:", "troff:");
+    String complete =
+        """
+        set +eu; . /usr/share/bash-completion/completions/starling
+        COMP_WORDS=(starling "$@") COMP_CWORD=$# COMP_LINE="starling $*"
+        _complete_starling 2>/dev/null; echo "${COMPREPLY[*]}"
+        """;
+    assertThat(deb.run(complete, "ke")).isEqualTo("keygen");
+    assertThat(deb.run(complete, "speaker", "--log-f")).isEqualTo("--log-format");
+    assertThat(deb.run("cat /usr/share/doc/starling/copyright")).contains("org.jgroups:jgroups");
+    deb.run("test -s /usr/lib/starling/runtime/legal/java.base/LICENSE");
+    archive.run("test -s /opt/starling/share/doc/starling/licenses/slf4j-api-*/LICENSE.txt");
+  }
+
+  @Test
+  @Order(4)
+  void theArchiveNamesAMissingLibpcap() {
+    Shell.Result result =
+        archive.attempt(
+            """
+            mkdir /tmp/aside; libraries=$(dirname "$(ls /usr/lib/*/libpcap.so.0.8)")
+            mv "$libraries"/libpcap.so* /etc/ld.so.cache /tmp/aside
+            trap 'mv /tmp/aside/libpcap* "$libraries"; mv /tmp/aside/ld.so.cache /etc' EXIT
+            starling speaker
+            """);
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.output()).contains("needs libpcap", "apt install libpcap0.8");
+  }
+
+  @Test
+  @Order(5)
+  void theExampleServesTheIpAndFailsOverBetweenTheInstallations() {
+    String key = deb.run("starling keygen");
+    String settings =
+        deb.run("cat /usr/share/starling/starling.example.yaml")
+            .replace("192.0.2.11", Plan.ipv4Of("n1"))
+            .replace("192.0.2.12", Plan.ipv4Of("n2"))
+            .replace("192.0.2.100", plan.ipv4())
+            .replace("# checks:", "checks:")
+            .replace(
+                "#   - {exec: [/usr/bin/pgrep, haproxy", "  - {exec: [/usr/bin/pgrep, journal");
+    for (SystemdHost host : List.of(deb, archive)) {
+      host.run(
+          """
+          # The lab prepares its nodes for `address: none`, which a new host is not.
+          ip address flush dev lo scope global
+          for each in arp_ignore arp_announce; do echo 0 >/proc/sys/net/ipv4/conf/all/$each; done
+          (umask 077; echo "$1" >/etc/starling/key)
+          printf '%s\\nwitness: %s\\n' "$2" "$3" >/etc/starling/starling.yaml
+          starling check && systemctl enable --now starling
+          """,
+          key, settings, Plan.CLIENT_IPV4);
+      assertThat(host.unit("ActiveState")).isEqualTo("active");
+    }
+    awaitServedBy(plan.firstOwner());
+    deb.await("systemctl show -P StatusText starling | grep 'members: 2 of 2, IPs answered: 1 of'");
+    deb.run("systemctl stop starling");
+    assertThat(deb.unit("Result")).isEqualTo("success");
+    awaitServedBy(plan.nextOwner());
+    deb.run("systemctl start starling");
+    awaitServedBy(plan.firstOwner());
+  }
+
+  @Test
+  @Order(6)
+  void aCommandCanStartAUnitAndAReloadReportsABadFile() {
+    deb.run(
+        """
+        printf '[Service]\\nExecStart=sleep 600\\n' >/etc/systemd/system/app.service
+        sed -i -e 's/# onClaim: .*/onClaim: [systemctl, start, app]/' \\
+          -e 's/# onRelease: .*/onRelease: [systemctl, stop, app]/' /etc/starling/starling.yaml
+        systemctl daemon-reload; systemctl reload starling; systemctl restart starling
+        """);
+    deb.await("systemctl is-active app");
+    deb.run("systemctl stop starling");
+    assertThat(deb.attempt("systemctl is-active app").output()).isEqualTo("inactive");
+    deb.run("systemctl start starling; echo 'typo: 1' >>/etc/starling/starling.yaml");
+    assertThat(deb.attempt("systemctl reload starling").code()).isNotZero();
+    deb.run("sed -i /^typo/d /etc/starling/starling.yaml; systemctl reload starling");
+    assertThat(deb.journal()).doesNotContain("Got notification message from PID");
+  }
+
+  @Test
+  @Order(7)
+  void theWatchdogReplacesAFrozenSpeakerAndNoOther() {
+    deb.run(
+        """
+        mkdir /etc/systemd/system/starling.service.d
+        printf '[Service]\\nWatchdogSec=4\\n' >/etc/systemd/system/starling.service.d/short.conf
+        systemctl daemon-reload; systemctl restart starling
+        """);
+    String pid = deb.unit("MainPID");
+    Patience.pause(5_000);
+    assertThat(deb.unit("MainPID")).isEqualTo(pid);
+    awaitServedBy(plan.firstOwner());
+    deb.run("kill -STOP $1", pid);
+    awaitServedBy(plan.nextOwner());
+    awaitServedBy(plan.firstOwner());
+    assertThat(deb.journal()).contains("Watchdog timeout");
+    assertThat(deb.unit("NRestarts")).isEqualTo("1");
+    deb.run("rm -r /etc/systemd/system/starling.service.d; systemctl daemon-reload");
+  }
+
+  @Test
+  @Order(8)
+  void theSpeakerAlsoServesWithoutRoot() {
+    // The steps in the file's own comment.
+    archive.run(
+        """
+        cd /opt/starling/share/starling
+        sed -n 's/^#   //p' unprivileged.conf >/tmp/steps; bash -e /tmp/steps
+        """);
+    assertThat(archive.run("ps -o user= -p $1", archive.unit("MainPID"))).isEqualTo("starling");
+    deb.run("systemctl stop starling");
+    awaitServedBy(plan.nextOwner());
+    archive.await("journalctl _UID=$(id -u starling) | grep 'check exec pgrep .* passes'");
+  }
+
+  @Test
+  @Order(9)
+  void anUpgradeRestartsOnlyARunningSpeakerAndKeepsTheFiles() {
+    String files = deb.run(FILES);
+    deb.run(
+        """
+        dpkg-deb --raw-extract /mnt/*.deb /tmp/next
+        sed -i 's/^Version: .*/&+1/' /tmp/next/DEBIAN/control
+        dpkg-deb -Znone --build /tmp/next /tmp/next.deb; rm -r /tmp/next
+        dpkg --install /tmp/next.deb
+        """);
+    assertThat(deb.unit("ActiveState")).isEqualTo("inactive");
+
+    deb.run("systemctl start starling");
+    awaitServedBy(plan.firstOwner());
+    String pid = deb.unit("MainPID");
+    deb.run("echo 'typo: 1' >>/etc/starling/starling.yaml");
+    assertThat(deb.run("dpkg --install /tmp/next.deb")).contains("old speaker keeps running");
+    assertThat(deb.unit("MainPID")).isEqualTo(pid);
+
+    long since = System.nanoTime();
+    try (Connections client = new Connections(network.client(), plan.ipv4())) {
+      deb.run("sed -i /^typo/d /etc/starling/starling.yaml; dpkg --install /tmp/next.deb");
+      assertThat(isServedBy(client, since, plan.nextOwner())).as("a handover").isTrue();
+    }
+    assertThat(deb.unit("ActiveState")).isEqualTo("active");
+    assertThat(deb.unit("MainPID")).isNotEqualTo(pid);
+    awaitServedBy(plan.firstOwner());
+    assertThat(deb.run(FILES)).isEqualTo(files);
+  }
+
+  @Test
+  @Order(10)
+  void removalAndPurgeHandOverAndKeepTheFiles() {
+    String files = deb.run(FILES);
+    deb.run("dpkg --remove starling");
+    assertThat(deb.unit("MainPID")).isEqualTo("0");
+    assertThat(deb.run("ip address")).doesNotContain(plan.ipv4() + "/");
+    awaitServedBy(plan.nextOwner());
+    assertThat(deb.run("dpkg --purge starling")).contains("kept the settings and the key");
+    assertThat(deb.run(FILES)).isEqualTo(files);
+    assertThat(deb.run("find /etc/systemd /usr/{bin,lib,share} -maxdepth 4 -name 'starling*'"))
+        .isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  @Order(11)
+  void thePackageLeavesAManualInstallationRunning() {
+    String pid = archive.unit("MainPID");
+    assertThat(archive.run("dpkg --install /mnt/*.deb")).contains("still runs /opt/starling");
+    archive.run("dpkg --purge starling");
+    assertThat(archive.unit("MainPID")).isEqualTo(pid);
+    assertThat(archive.unit("UnitFileState")).isEqualTo("enabled");
+  }
+
+  @Test
+  @Tag("long")
+  @Order(12)
+  void theManualsStepsReplaceAManualInstallation() throws IOException {
+    String page = Files.readString(Needs.home().resolve("docs/upgrading.md"));
+    String steps =
+        page.substring(page.indexOf("### From a manual installation")).split("```", 3)[1];
+    archive.run("cd /mnt; " + steps.replace("apt install", "dpkg --install"));
+    assertThat(archive.run("readlink /proc/$1/exe", archive.unit("MainPID")))
+        .startsWith("/usr/lib/starling/");
+    assertThat(archive.unit("UnitFileState")).isEqualTo("enabled");
+    awaitServedBy(plan.nextOwner());
+  }
+
+  private void awaitServedBy(String node) {
+    long since = System.nanoTime();
+    try (Connections client = new Connections(network.client(), plan.ipv4())) {
+      Patience.await(
+          "a TCP request that " + node + " serves",
+          Duration.ofSeconds(20),
+          () -> isServedBy(client, since, node),
+          () -> deb.journal() + "\n\n" + archive.journal());
+    }
+  }
+
+  private static boolean isServedBy(Connections client, long since, String node) {
+    return client.log().since(since).stream()
+        .flatMap(probe -> probe.answer().stream())
+        .anyMatch(answer -> answer.node().equals(node));
+  }
+}
