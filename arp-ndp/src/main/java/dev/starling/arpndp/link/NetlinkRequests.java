@@ -4,7 +4,6 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 
 /** Encodes rtnetlink requests; the names are those of rtnetlink(7). */
 final class NetlinkRequests {
@@ -109,6 +108,8 @@ final class NetlinkRequests {
   }
 
   private static byte[] end(ByteBuffer out) {
-    return Arrays.copyOf(out.putInt(0, out.position()).array(), out.position());
+    byte[] message = new byte[out.position()];
+    out.putInt(0, message.length).get(0, message);
+    return message;
   }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,7 +56,7 @@ final class AddressKeeper {
   private final HostNetwork host;
   private final Consumer<Event> events;
   private final LongSupplier clock;
-  private final SortedSet<ServiceIp> held = new TreeSet<>();
+  private final Set<ServiceIp> held = new TreeSet<>();
   private final Map<ServiceIp, Failure> failures = new HashMap<>();
 
   private @Nullable HoldAddresses request;

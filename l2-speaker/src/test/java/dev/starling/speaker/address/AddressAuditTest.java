@@ -16,12 +16,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AddressAuditTest {
   private static final String IP = "192.0.2.100";
-  private static final String FILE =
+  private static final String HEAD =
       """
       node: n1
       keyFile: key
       peers: [{name: n1, address: 192.0.2.1}, {name: n2, address: 192.0.2.2}]
-      services: [{name: web, %s}]
       """;
 
   private final FakeHost host = new FakeHost();
@@ -33,7 +32,8 @@ class AddressAuditTest {
 
   private List<Problem> audit(String service, boolean asSpeaker) throws IOException {
     List<Problem> found =
-        AddressAudit.beforeStart(host, Configs.extended(FILE.formatted(service)), asSpeaker);
+        AddressAudit.beforeStart(
+            host, Configs.extended(HEAD + "services: [{name: web, " + service + "}]"), asSpeaker);
     assertThat(host.changes).isEmpty();
     return found;
   }
