@@ -115,6 +115,7 @@ class ParsersTest {
       Map.ofEntries(
           Map.entry(ARP_NDP + "link.InterfaceFiles", "one number of the kernel's in each file"),
           Map.entry(ARP_NDP + "link.Netlink", "one number of the kernel's in each sysctl"),
+          Map.entry(ARP_NDP + "link.NetlinkRequests", "writes"),
           Map.entry(ARP_NDP + "link.OpenFiles", "hands over to InterfaceFiles"),
           Map.entry(ARP_NDP + "link.SolicitedNodeGroups", "reads configured addresses"),
           Map.entry(ARP_NDP + "pcap.CaptureFilter", "reads configured addresses"),
