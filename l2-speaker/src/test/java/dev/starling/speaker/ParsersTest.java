@@ -82,6 +82,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "config.Encodings", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.ConfigFile", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Durations", "LiteralsFuzzTest"),
+          Map.entry(SPEAKER + "config.Section", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Values", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.yaml.YamlTree", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.health.ProbeReader", "ConfigFileFuzzTest"),

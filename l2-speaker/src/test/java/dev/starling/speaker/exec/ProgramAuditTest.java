@@ -79,8 +79,9 @@ class ProgramAuditTest {
   @Test
   void programsThatCannotRunOrThatOthersCanChangeAreWarnedOf() throws IOException {
     Path open = chmod(Files.createFile(folder.resolve("open")), "777");
-    String settings = "checks: [{exec: [sh]}, {exec: [/no/such]}], onClaim: %s, onRelease: %s";
-    assertThat(ProgramAudit.warnings(config(web(settings.formatted(file, open)))))
+    String settings =
+        "checks: [{exec: [sh]}, {exec: [/no/such]}], onClaim: " + file + ", onRelease: " + open;
+    assertThat(ProgramAudit.warnings(config(web(settings))))
         .satisfiesExactly(
             each -> assertThat(each).startsWith("services[0].checks[1].exec: /no/such is missing"),
             each -> assertThat(each).contains("onClaim", "is not executable"),
