@@ -33,6 +33,10 @@
     <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
     <!-- For bin/chaos: only the tests on real links, and also the long ones. -->
     <skipUnitTests>false</skipUnitTests>
+    <!-- .ci/run sets it, because bin/fuzz runs each seed before it searches. -->
+    <skipFuzzSeeds>${maven.test.skip}</skipFuzzSeeds>
+    <maven.test.skip>false</maven.test.skip>
+    <tests.simulations>**/*SimTest.java</tests.simulations>
     <tests.excluded>long</tests.excluded>
     <!--
       The system tests: all *ITs of chaos-tests but LabIT, and those that need a real API server.
@@ -375,6 +379,7 @@
             <id>fuzz-regressions</id>
             <goals><goal>test</goal></goals>
             <configuration>
+              <skip>${skipFuzzSeeds}</skip>
               <includes><include>**/*FuzzTest.java</include></includes>
               <!-- This JVM ends before the second compiler would pay off. -->
               <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -183,6 +184,17 @@ class ParsersTest {
           assertThat(Files.readString(source)).contains("void " + method + "(");
         }
       }
+    }
+  }
+
+  /** CI runs these classes only through bin/fuzz, which takes one method of each. */
+  @Test
+  void everyFuzzTestHasOneTestMethod() throws IOException {
+    Pattern annotation = Pattern.compile("@\\w*Test\\w*");
+    for (Path source : fuzzTests().values()) {
+      assertThat(annotation.matcher(Files.readString(source)).results().map(MatchResult::group))
+          .as(source.toString())
+          .containsExactly("@FuzzTest");
     }
   }
 

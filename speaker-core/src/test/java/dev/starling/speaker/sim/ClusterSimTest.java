@@ -8,6 +8,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ClusterSimTest {
+  /** Few histories show this sabotage. If the scenarios change, the search finds another one. */
+  private static final long NO_SUCCESSION_SEED = 542;
+
   @Test
   void theGuaranteesHoldInEveryHistory() {
     assertThat(Histories.firstFailure(Histories.COUNT, seed -> Scenarios.run(seed, cluster -> {})))
@@ -17,7 +20,9 @@ class ClusterSimTest {
   @ParameterizedTest
   @EnumSource(value = Sabotage.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
   void brokenCodeIsNoticed(Sabotage sabotage) {
-    boolean noticed = LongStream.range(0, 600).parallel().anyMatch(seed -> breaks(seed, sabotage));
+    boolean noticed =
+        (sabotage == Sabotage.NO_SUCCESSION && breaks(NO_SUCCESSION_SEED, sabotage))
+            || LongStream.range(0, 600).parallel().anyMatch(seed -> breaks(seed, sabotage));
     assertThat(noticed).isTrue();
   }
 
