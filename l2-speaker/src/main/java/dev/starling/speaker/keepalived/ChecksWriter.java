@@ -18,6 +18,8 @@ final class ChecksWriter {
   private final Service service;
   private final boolean allFiles;
   private final Report report;
+  private boolean demotes;
+  private boolean excludes;
 
   /** {@code allFiles} is false if the priority of some host is unknown. */
   ChecksWriter(Service service, boolean allFiles, Report report) {
@@ -48,6 +50,16 @@ final class ChecksWriter {
       lines.addFirst(active ? "checks:" : "# checks:");
     }
     return lines;
+  }
+
+  /** Whether {@link #lines} has written a check that demotes. */
+  boolean demotes() {
+    return demotes;
+  }
+
+  /** Whether {@link #lines} has written a check that excludes. */
+  boolean excludes() {
+    return excludes;
   }
 
   /** keepalived needs all links of a sync group, while one of {@code interfaces} is enough. */
@@ -102,6 +114,8 @@ final class ChecksWriter {
     }
     boolean exclude = everywhere && all.stream().allMatch(tracker -> tracker.weight() == 0);
     boolean active = exclude || moves(byHost);
+    excludes |= exclude;
+    demotes |= active && !exclude;
     List<String> lines = new ArrayList<>();
     lines.add("  - name: " + Text.yaml(SettingsWriter.unusedName(first.name(), "check", names)));
     lines.addAll(keys(argv, first));

@@ -16,11 +16,19 @@ import java.util.stream.Collectors;
 final class HooksWriter {
   private static final List<String> RELEASED = List.of("BACKUP", "FAULT", "STOP");
 
+  private static final String FAULT_IS_BACKUP =
+      "[ $STARLING_STATE = FAULT ] && STARLING_STATE=BACKUP";
+
   private final Service service;
+  private final boolean demotes;
+  private final boolean excludes;
   private final Report report;
 
-  HooksWriter(Service service, Report report) {
+  /** The flags say whether the service has a check with that {@code onFailure}. */
+  HooksWriter(Service service, boolean demotes, boolean excludes, Report report) {
     this.service = service;
+    this.demotes = demotes;
+    this.excludes = excludes;
     this.report = report;
   }
 
@@ -54,7 +62,8 @@ final class HooksWriter {
       return;
     }
     List<Notification> all = byHost.stream().flatMap(List::stream).toList();
-    List<String> argv = argv(byHost.getFirst(), states);
+    List<String> argv =
+        argv(byHost.getFirst(), states, states.contains("FAULT") && faultIsBackup(all));
     if (byHost.stream().map(HooksWriter::commands).distinct().count() > 1) {
       note(
           Kind.MISSING,
@@ -75,6 +84,21 @@ final class HooksWriter {
     lines.add(key + ": " + Text.yaml(argv));
   }
 
+  /** Starling's state is FAULT after any failed check, keepalived's BACKUP after a weighted one. */
+  private boolean faultIsBackup(List<Notification> all) {
+    if (!demotes) {
+      return false;
+    }
+    List<Notification> onFault = all.stream().filter(n -> "FAULT".equals(n.state())).toList();
+    List<Notification> generic = all.stream().filter(n -> n.state() == null).toList();
+    if (excludes && !(onFault.isEmpty() && generic.isEmpty())) {
+      note(Kind.CHANGED, all, "a failed weighted check now gives the state FAULT, not BACKUP");
+      return false;
+    }
+    note(Kind.MISSING, onFault, "all checks have weights, so a failure runs notify_backup instead");
+    return true;
+  }
+
   private static List<Notification> of(Member member) {
     return member.instances().stream().flatMap(i -> i.notifications().stream()).toList();
   }
@@ -86,7 +110,8 @@ final class HooksWriter {
   }
 
   /** One program where that is enough, else a shell that selects by the state. */
-  private static List<String> argv(List<Notification> notifications, List<String> states) {
+  private static List<String> argv(
+      List<Notification> notifications, List<String> states, boolean faultIsBackup) {
     if (notifications.stream().anyMatch(each -> each.script().isPlaceholder())) {
       return List.of(Script.PLACEHOLDER);
     }
@@ -110,7 +135,7 @@ final class HooksWriter {
               .collect(Collectors.joining("; "));
       statesByCommands.computeIfAbsent(commands, _ -> new ArrayList<>()).add(state);
     }
-    List<String> steps = new ArrayList<>();
+    List<String> steps = new ArrayList<>(faultIsBackup ? List.of(FAULT_IS_BACKUP) : List.of());
     if (statesByCommands.size() == 1) {
       steps.addAll(statesByCommands.keySet());
       steps.remove("");

@@ -62,8 +62,8 @@ record Script(List<String> argv, @Nullable String user) {
       report.add(
           Kind.CHANGED,
           directive.place(),
-          "the command runs as the speaker's user, not as root; see docs/commands.md if it needs"
-              + " more rights");
+          "the command runs as the speaker's user, which is root with the package; set user or"
+              + " commandUser if it ran as keepalived_script");
     }
     return new Script(argv, user);
   }
@@ -72,7 +72,7 @@ record Script(List<String> argv, @Nullable String user) {
       String line, List<String> words, Directive directive, Report report) {
     Matcher signal = SIGNAL_ZERO.matcher(String.join(" ", words));
     if (signal.matches()) {
-      report.changed(directive, signal.group(1) + " -0 needs root, so pgrep stands for it");
+      report.changed(directive, signal.group(1) + " -0 became pgrep, which works for any user");
       String name = signal.group(2);
       return signal.group(1).equals("pkill") ? List.of("pgrep", name) : processNamed(name);
     }

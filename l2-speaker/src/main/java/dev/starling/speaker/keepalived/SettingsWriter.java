@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 final class SettingsWriter {
   private static final long FAILBACK_MAX = Duration.ofDays(30).toMillis();
   private static final int NAME_LENGTH = 24;
+  private static final int MANAGED_IPS_MAX = 1_000;
 
   private final Cluster cluster;
   private final Report report;
@@ -27,6 +28,7 @@ final class SettingsWriter {
   private final StringBuilder out = new StringBuilder();
   private final Set<String> names = new HashSet<>();
   private int unknownIps;
+  private int managedIps;
 
   SettingsWriter(Cluster cluster, Report report) {
     this.cluster = cluster;
@@ -87,6 +89,7 @@ final class SettingsWriter {
         unusedName(Objects.requireNonNullElse(lead.group(), lead.name()), "service", names);
     List<String> lines = new ArrayList<>();
     Set<String> ips = ips(service);
+    String address = address(service, ips);
     lines.add("ips: " + Text.list(ips));
     if (ips.size() > 1) {
       lines.add("together: true");
@@ -95,11 +98,12 @@ final class SettingsWriter {
     if (!links.isEmpty()) {
       lines.add("interfaces: " + Text.yaml(List.copyOf(links)));
     }
-    lines.add("address: owner");
+    lines.add("address: " + address);
     placement(service, lines);
     failback(service, lines);
-    lines.addAll(new ChecksWriter(service, withoutFile.isEmpty(), report).lines(links));
-    lines.addAll(new HooksWriter(service, report).lines());
+    ChecksWriter checks = new ChecksWriter(service, withoutFile.isEmpty(), report);
+    lines.addAll(checks.lines(links));
+    lines.addAll(new HooksWriter(service, checks.demotes(), checks.excludes(), report).lines());
     String origin =
         service.members().getFirst().instances().stream()
             .map(instance -> instance.name() + " (" + instance.block().place() + ")")
@@ -137,6 +141,40 @@ final class SettingsWriter {
       note(Kind.CHANGED, service, "its addresses differ between the hosts; the service has all");
     }
     return new LinkedHashSet<>(ips.values());
+  }
+
+  /** Returns the setting {@code address}, and removes from {@code ips} those that it rules out. */
+  private String address(Service service, Set<String> ips) {
+    Map<Directive, String> linkLocal = new LinkedHashMap<>();
+    for (Vip vip : service.vips()) {
+      ServiceIp ip = vip.ip();
+      if (ip != null && ip.isIpv6() && ip.address().isLinkLocalAddress()) {
+        linkLocal.put(vip.entry(), Text.yaml(ip.text()));
+      }
+    }
+    if (new HashSet<>(linkLocal.values()).size() == ips.size()) {
+      note(Kind.CHANGED, service, "Starling answers for link-local IPs, but puts none on a host");
+      return "none";
+    }
+    linkLocal.forEach(
+        (entry, ip) -> {
+          ips.remove(ip);
+          report.missing(
+              entry,
+              "Starling puts no link-local IP on a host; if clients route through it, give it a"
+                  + " service with address: none and the same prefer");
+        });
+    if (managedIps + ips.size() > MANAGED_IPS_MAX) {
+      note(
+          Kind.CHANGED,
+          service,
+          "Starling puts at most "
+              + MANAGED_IPS_MAX
+              + " IPs on a host; add a local route for these on each");
+      return "none";
+    }
+    managedIps += ips.size();
+    return "owner";
   }
 
   private Set<String> links(Service service) {

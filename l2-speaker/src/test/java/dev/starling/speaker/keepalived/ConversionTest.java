@@ -176,12 +176,13 @@ class ConversionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "MASTER, it's up/any INSTANCE i MASTER 100",
-    "BACKUP, DOWN/any INSTANCE i BACKUP 100",
-    "FAULT, a;b/any INSTANCE i FAULT 100",
-    "STOP, any INSTANCE i STOP 100"
+    "MASTER, 0, it's up/any INSTANCE i MASTER 100",
+    "BACKUP, 0, DOWN/any INSTANCE i BACKUP 100",
+    "FAULT, 0, a;b/any INSTANCE i FAULT 100",
+    "FAULT, -50, DOWN/any INSTANCE i BACKUP 100",
+    "STOP, -50, any INSTANCE i STOP 100"
   })
-  void theCommandsRunWhatKeepalivedRan(String state, String output)
+  void theCommandsRunWhatKeepalivedRan(String state, int weight, String output)
       throws IOException, InterruptedException {
     String file =
         """
@@ -191,8 +192,14 @@ class ConversionTest {
           notify_master "echo \\"it's\\" up"
           notify_backup "echo down | tr a-z A-Z"
           notify_fault "echo 'a;b'"
+          track_script { s }
         }
-        """;
+        vrrp_script s {
+          script /bin/s
+        """
+            + "weight "
+            + weight
+            + "\n}";
     var hooks = options(ImportCheck.hosts(file)).hooks();
     var program =
         Objects.requireNonNull(state.equals("MASTER") ? hooks.onClaim() : hooks.onRelease());
@@ -265,6 +272,19 @@ class ConversionTest {
   }
 
   @Test
+  void whatStarlingCannotPutOnAHostIsReported() {
+    Result mixed = ImportCheck.hosts(instance("virtual_ipaddress { fe80::1/64 }"));
+    assertThat(mixed.settings()).contains("ips: [192.0.2.9]", "address: owner");
+    assertThat(report(mixed)).contains("a:2: fe80::1/64: Starling puts no link-local IP");
+    assertThat(ImportCheck.hosts(instance("").replace("192.0.2.9", "fe80::1")).settings())
+        .contains("ips: [\"fe80::1\"]", "address: none");
+    Result many =
+        ImportCheck.hosts(instance("virtual_ipaddress {; ~SEQx(N, 1000) 2001:db8::$N; }"));
+    assertThat(many.settings()).contains("address: none");
+    assertThat(report(many)).contains("at most 1000 IPs");
+  }
+
+  @Test
   void aPrefixWithoutTheHostsAddressIsReported() {
     String vips = "virtual_ipaddress {; 10.0.0.9/24; 10.0.1.9/24; 10.0.2.9/32; }";
     assertThat(report(ImportCheck.hosts(instance("unicast_src_ip 10.0.0.1; " + vips))))
@@ -333,6 +353,8 @@ class ConversionTest {
             "virtual_ipaddress { 10.0.0.2/8 }",
             "virtual_ipaddress { 10.0.0.0/24 dev eth2 }",
             "virtual_ipaddress { 127.0.0.1 }",
+            "virtual_ipaddress { fe80::1 }",
+            "virtual_ipaddress { 169.254.1.1 }",
             "track_script { s }",
             "track_script { s weight 1 reverse }",
             "track_interface { eth1 }",
