@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,7 +81,8 @@ class PlacementConfigTest {
 
   @Test
   void aServiceCanSwitchTheDefaultsOff() {
-    Preference own = read("prefer: [], failback: 0s").config().services().get("web").preference();
+    ExtendedConfig config = Objects.requireNonNull(read("prefer: [], failback: 0s").config());
+    Preference own = config.of(config.base().services().getFirst()).preference();
 
     assertThat(own.orElse(new Preference(List.of("n2"), Preference.NEVER)))
         .isEqualTo(new Preference(List.of(), Duration.ZERO));

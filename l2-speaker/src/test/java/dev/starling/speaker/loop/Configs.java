@@ -12,6 +12,7 @@ import dev.starling.speaker.source.FilePlanSource;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** Configurations for tests. */
@@ -55,7 +56,8 @@ public final class Configs {
 
   /** All settings of a good file. */
   public static ExtendedConfig extended(String text) {
-    return ConfigFile.read(text.getBytes(StandardCharsets.UTF_8), Surroundings.named("host"))
-        .config();
+    var reading =
+        ConfigFile.read(text.getBytes(StandardCharsets.UTF_8), Surroundings.named("host"));
+    return Objects.requireNonNull(reading.config(), () -> reading.result().toString());
   }
 }

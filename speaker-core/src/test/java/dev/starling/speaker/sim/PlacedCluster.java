@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -166,7 +167,9 @@ final class PlacedCluster {
       answering(ip).forEach(name -> owners.put(ip, name));
     }
     for (SimNode node : alive) {
-      assertThat(node.speaker.owners().byIp()).as("owners on " + node.name).isEqualTo(owners);
+      assertThat(Objects.requireNonNull(node.speaker.owners()).byIp())
+          .as("owners on " + node.name)
+          .isEqualTo(owners);
     }
     if (together) {
       assertThat(cluster.ips.subList(0, 3).stream().map(ip -> owners.get(ip)).distinct())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -43,7 +44,7 @@ class StandingTest {
 
     Standing longer = Standing.parse(Stream.concat(field.stream(), Stream.of((byte) 7)).toList());
 
-    assertThat(longer.held()).containsExactly(V4, NEXT);
+    assertThat(Objects.requireNonNull(longer).held()).containsExactly(V4, NEXT);
   }
 
   @Test
