@@ -209,6 +209,7 @@ final class ControlNodes implements AutoCloseable {
   }
 
   void await(String what, BooleanSupplier reached) {
+    System.out.println(Instant.now() + " waiting until " + what);
     Patience.await(
         what,
         LIMIT,
