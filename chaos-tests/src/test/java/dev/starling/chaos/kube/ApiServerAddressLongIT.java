@@ -40,7 +40,8 @@ class ApiServerAddressLongIT {
   }
 
   @Test
-  void theDaemonSetRunsBesideTheStaticPodsAsAnotherCluster() throws Exception {
+  void theDaemonSetRunsBesideTheStaticPodsAsAnotherCluster()
+      throws IOException, InterruptedException {
     ControlNodes lab = coldStart(ControlPlaneSetup.of(KubeNeeds.assumeNodes()).withControllers());
     lab.plane().controllers().forEach(Server::start);
     lab.plane().awaitControllers();
@@ -68,7 +69,7 @@ class ApiServerAddressLongIT {
 
   /** Prints the times from the fault to the end of the first kubectl that succeeds. */
   @Test
-  void measureFailovers() throws Exception {
+  void measureFailovers() throws IOException, InterruptedException {
     ControlNodes lab = coldStart(ControlPlaneSetup.of(KubeNeeds.assumeNodes()));
     List<Long> quiet = new ArrayList<>();
     List<Long> killed = new ArrayList<>();
@@ -84,7 +85,7 @@ class ApiServerAddressLongIT {
       long nanos = lab.cut(victim);
       var served = CompletableFuture.supplyAsync(() -> millisUntilServed(lab, nanos));
       lab.powerOff(victim);
-      cut.add(served.get());
+      cut.add(served.join());
       lab.awaitOwnerAmong(IP, without(victim));
       lab.boot(victim);
       lab.apiServer(victim).start();
