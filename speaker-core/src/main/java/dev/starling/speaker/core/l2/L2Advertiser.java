@@ -307,7 +307,7 @@ public final class L2Advertiser implements Advertiser {
     if (answersAreStale) {
       answersAreStale = false;
       SortedMap<ServiceIp, SortedSet<String>> ready = ownedLinks(configuration::linksOf);
-      withheld.forEach(ready::remove);
+      withheld.forEach(ip -> ready.remove(ip));
       announcer.answer(Announcer.byLink(input.usableLinks(), ready), nowNanos);
     }
     var answers = moves.publish(announcer.answers(), input.usableLinks(), nowNanos);
