@@ -1,5 +1,9 @@
 package dev.starling.speaker.cli;
 
+import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
+
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.ExtendedConfig;
@@ -7,9 +11,12 @@ import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.exec.ProgramAudit;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
@@ -144,6 +151,10 @@ final class CheckCommand implements Command {
             "keyFile: a key has quotes, a comment or a no-break space on its line;"
                 + " they count as part of the key, so all hosts must have them or none");
       }
+      if (!single && isExposed(file)) {
+        warnings.add(
+            "keyFile: other users can read or change the key; run 'chmod g-w,o= " + file + "'");
+      }
       return fault == null ? null : file + ": " + fault;
     } catch (IOException e) {
       return "cannot read "
@@ -152,6 +163,15 @@ final class CheckCommand implements Command {
           + ConfigText.reason(e)
           + "; 'starling keygen' prints a key to put there";
     }
+  }
+
+  /** The group may read the key: an unprivileged speaker gets it that way. */
+  private static boolean isExposed(Path key) throws IOException {
+    // The kubelet keeps the files of a Secret behind the link ..data.
+    return Files.isRegularFile(key)
+        && !Files.isSymbolicLink(key.resolveSibling("..data"))
+        && !Collections.disjoint(
+            Files.getPosixFilePermissions(key), Set.of(OTHERS_READ, OTHERS_WRITE, GROUP_WRITE));
   }
 
   private static String summary(SpeakerConfig config) {

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 record HostWarnings(
     List<String> interfaces, List<InetAddress> addresses, SortedMap<String, List<Subnet>> subnets) {
   private static final int MAX_LISTED = 8;
+  private static final int MAX_EXAMPLES = 3;
 
   /** Reads this host's network. */
   static HostWarnings ofThisHost() throws IOException {
@@ -85,7 +86,13 @@ record HostWarnings(
       }
     }
     if (addresses.contains(bind)) {
-      config.services().forEach(service -> misplaced(service, config).ifPresent(warnings::add));
+      List<String> misplaced =
+          config.services().stream().flatMap(each -> misplaced(each, config).stream()).toList();
+      misplaced.stream().limit(MAX_LISTED).forEach(warnings::add);
+      if (misplaced.size() > MAX_LISTED) {
+        warnings.add("services: the same holds for " + (misplaced.size() - MAX_LISTED) + " more");
+      }
+      outsideSubnets(config).ifPresent(warnings::add);
       config.witness().stream()
           .map(ServiceIp::new)
           .filter(ip -> homesOf(ip).isEmpty())
@@ -101,10 +108,7 @@ record HostWarnings(
    * An IP in no subnet may be routed here; one in the subnet of an unused interface is a mistake.
    */
   private Optional<String> misplaced(SpeakerConfig.Service service, SpeakerConfig config) {
-    Collection<String> used =
-        service.interfaces().isEmpty()
-            ? homesOf(new ServiceIp(config.bind()))
-            : service.interfaces();
+    Collection<String> used = usedBy(service, config);
     if (service.nodes() == null || service.nodes().contains(config.node())) {
       for (ServiceIp ip : service.ips()) {
         List<String> homes = homesOf(ip);
@@ -116,6 +120,36 @@ record HostWarnings(
       }
     }
     return Optional.empty();
+  }
+
+  /** One line for all IPs that are in no subnet of this host. */
+  private Optional<String> outsideSubnets(SpeakerConfig config) {
+    List<String> outside = new ArrayList<>();
+    for (SpeakerConfig.Service service : config.services()) {
+      // A missing interface and lo have their own warnings.
+      if ((service.nodes() == null || service.nodes().contains(config.node()))
+          && usedBy(service, config).stream()
+              .anyMatch(name -> interfaces.contains(name) && !name.equals("lo"))) {
+        service.ips().stream()
+            .filter(ip -> homesOf(ip).isEmpty())
+            .forEach(ip -> outside.add(ip + " (" + service.name() + ")"));
+      }
+    }
+    if (outside.isEmpty()) {
+      return Optional.empty();
+    }
+    int more = outside.size() - MAX_EXAMPLES;
+    return Optional.of(
+        "services: no subnet of this host contains "
+            + String.join(", ", outside.stream().limit(MAX_EXAMPLES).toList())
+            + (more > 0 ? " and " + more + " more" : "")
+            + "; look for a typing error, unless the router sends such IPs to this segment");
+  }
+
+  private Collection<String> usedBy(SpeakerConfig.Service service, SpeakerConfig config) {
+    return service.interfaces().isEmpty()
+        ? homesOf(new ServiceIp(config.bind()))
+        : service.interfaces();
   }
 
   private List<String> homesOf(ServiceIp ip) {

@@ -52,6 +52,7 @@ final class ImportCommand implements Command {
     spec.addPositional(
         PositionalParamSpec.builder()
             .paramLabel(FORMAT)
+            .completionCandidates(List.of(FORMAT))
             .type(String.class)
             .index("0")
             .arity("0..1")

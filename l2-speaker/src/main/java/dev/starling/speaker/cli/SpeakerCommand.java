@@ -67,6 +67,7 @@ final class SpeakerCommand implements Command {
             .paramLabel("FORMAT")
             .type(String.class)
             .defaultValue("text")
+            .completionCandidates(List.of("text", "json"))
             .description("text (default), or json: one object a line.")
             .build());
     spec.addOption(
@@ -74,6 +75,7 @@ final class SpeakerCommand implements Command {
             .paramLabel("LEVEL")
             .type(String.class)
             .defaultValue("info")
+            .completionCandidates(List.of("trace", "debug", "info", "warn", "error"))
             .description("trace, debug, info (default), warn, error.")
             .build());
   }

@@ -8,6 +8,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -45,6 +46,7 @@ final class StatusCommand implements Command {
             .paramLabel("FORMAT")
             .type(String.class)
             .defaultValue("table")
+            .completionCandidates(List.of("table", "json"))
             .description("table (default) for people, json for programs.")
             .build());
   }

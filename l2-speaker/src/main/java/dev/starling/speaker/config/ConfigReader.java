@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the whole file: its single settings here, its lists through their own readers. */
 final class ConfigReader {
+  private static final int MAX_LISTED = 8;
+
   private final Faults faults;
   private final Values values;
   private final Addresses addresses;
@@ -126,7 +128,13 @@ final class ConfigReader {
     String remedy = "give the address that the others reach this node at";
     if (text == null) {
       InetAddress listed = PeersReader.addressOf(node, file);
-      if (listed == null) {
+      List<String> names = listed == null ? PeersReader.namesIn(file) : List.of();
+      if (!node.isEmpty() && !names.isEmpty() && file.section(Settings.KUBERNETES) == null) {
+        // An own entry with a bad address has its own fault.
+        if (!names.contains(node)) {
+          notAmongPeers(file, node, names);
+        }
+      } else if (listed == null) {
         String entry = ", or an entry of peers with the name " + Faults.shown(node);
         boolean hasPeers = !node.isEmpty() && file.value(Settings.PEERS) != null;
         faults.add(file.node(), path, "is missing", hasPeers ? remedy + entry : remedy);
@@ -140,6 +148,33 @@ final class ConfigReader {
       faults.add(file.node(), path, problem, remedy);
     }
     return bind;
+  }
+
+  private void notAmongPeers(Section file, String node, List<String> names) {
+    String near =
+        names.stream()
+            .filter(name -> firstLabel(name).equalsIgnoreCase(firstLabel(node)))
+            .findFirst()
+            .orElseGet(() -> Nearest.to(node, names));
+    List<String> shown = names.stream().limit(MAX_LISTED).map(Faults::shown).toList();
+    String problem =
+        "this host is called "
+            + Faults.shown(node)
+            + ", but peers has only "
+            + String.join(", ", shown)
+            + (names.size() > MAX_LISTED ? " and " + (names.size() - MAX_LISTED) + " more" : "");
+    String remedy =
+        (near == null
+                ? "give this host an entry under its name, or set node: to the name of its entry"
+                : "if it is %s, rename that entry or set node: %s, else add an entry for it"
+                    .formatted(Faults.shown(near), Faults.shown(near)))
+            + "; a list of only the other hosts needs bind";
+    YamlNode at = Objects.requireNonNullElse(file.value(Settings.PEERS), file.node());
+    faults.add(at, file.pathOf(Settings.PEERS), problem, remedy);
+  }
+
+  private static String firstLabel(String name) {
+    return name.split("\\.", 2)[0];
   }
 
   private List<InetAddress> witness(

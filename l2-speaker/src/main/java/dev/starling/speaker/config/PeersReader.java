@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,17 @@ final class PeersReader {
       }
     }
     return null;
+  }
+
+  /** The good names of the entries, in their order. Notes no fault. */
+  static List<String> namesIn(Section file) {
+    Faults ignored = new Faults();
+    PeersReader reader = new PeersReader(ignored, new Self("", null, 0));
+    return reader.entries(file).stream()
+        .map(item -> reader.name(new Section(item, "peers[].", "", ignored)))
+        .filter(Objects::nonNull)
+        .distinct()
+        .toList();
   }
 
   /** The other speakers whose entries are good; the rest is told. */

@@ -47,7 +47,7 @@ public final class Section {
     for (Entry entry : prefix.isEmpty() ? topLevel(entries) : entries.entries()) {
       String key = entry.key().text();
       if (!known.contains(key)) {
-        unknown(entry.key(), known);
+        unknown(entry.key(), prefix, known);
       } else if (values.putIfAbsent(key, entry.value()) != null) {
         YamlNode first = values.get(key);
         String where = first == null ? "" : " (line " + first.line() + ")";
@@ -157,7 +157,7 @@ public final class Section {
     return cause != null;
   }
 
-  private void unknown(Scalar key, List<String> known) {
+  private void unknown(Scalar key, String prefix, List<String> known) {
     String name = path.isEmpty() ? "" : path.substring(0, path.length() - 1);
     if (isExplained(key, name)) {
       return;
@@ -170,22 +170,39 @@ public final class Section {
               key.text(),
               Settings.ALL.stream().map(Setting::key).filter(k -> !k.contains("[]")).toList());
     }
-    String remedy;
-    if (meant != null) {
-      remedy = "did you mean " + path + meant + "?";
-    } else {
-      String elsewhere =
-          Settings.ALL.stream()
-              .filter(setting -> setting.name().equals(key.text()))
-              .map(Setting::key)
-              .min(Comparator.comparingInt(each -> each.split("\\.", -1).length))
-              .orElse(null);
-      remedy =
-          elsewhere != null
-              ? "did you mean " + elsewhere + "?"
-              : "known here: " + String.join(", ", known);
+    String remedy =
+        meant != null ? "did you mean " + path + meant + "?" : elsewhere(key.text(), prefix);
+    faults.add(
+        key,
+        name,
+        "unknown key " + shown,
+        remedy == null ? "known here: " + String.join(", ", known) : remedy);
+  }
+
+  /** Where a key of another section belongs, the nearest section first; null if that is unclear. */
+  private static @Nullable String elsewhere(String name, String prefix) {
+    List<String> keys =
+        Settings.ALL.stream()
+            .filter(setting -> setting.name().equals(name))
+            .map(Setting::key)
+            .sorted(Comparator.comparingInt(each -> each.split("\\.", -1).length))
+            .toList();
+    for (String key : keys) {
+      String section = key.substring(0, key.length() - name.length());
+      if (!prefix.isEmpty() && section.startsWith(prefix)) {
+        return "did you mean " + key.substring(prefix.length()) + "? Then indent it further";
+      }
+      if (!section.isEmpty() && prefix.startsWith(section)) {
+        return "did you mean " + key + "? Then indent it less";
+      }
     }
-    faults.add(key, name, "unknown key " + shown, remedy);
+    // Several sections have a port, and none of them is the likely one for a nested key.
+    if (keys.isEmpty() || (keys.size() > 1 && !prefix.isEmpty())) {
+      return null;
+    }
+    return keys.getFirst().equals(name)
+        ? "it belongs at the top level of the file, without indentation"
+        : "did you mean " + keys.getFirst() + "?";
   }
 
   private static List<String> known(String prefix) {

@@ -37,7 +37,7 @@ public final class ProgramAudit {
         : first + ": programs are refused from a file that others can change: " + access;
   }
 
-  /** Returns a warning for each program that cannot run on this host, or that others can change. */
+  /** Warns of each program that cannot run here, that others can change, or that lacks a shell. */
   public static List<String> warnings(ExtendedConfig config) {
     List<String> warnings = new ArrayList<>();
     programs(config)
@@ -53,11 +53,12 @@ public final class ProgramAudit {
                 warnings.add(setting + ": " + e.getMessage());
               }
             });
+    warnings.addAll(ArgumentWarnings.about(config));
     return warnings;
   }
 
   /** Returns each distinct program, with the first setting that names it. */
-  private static Map<Program, String> programs(ExtendedConfig config) {
+  static Map<Program, String> programs(ExtendedConfig config) {
     Map<Program, String> programs = new LinkedHashMap<>();
     for (int i = 0; i < config.base().services().size(); i++) {
       ServiceOptions options = config.of(config.base().services().get(i));

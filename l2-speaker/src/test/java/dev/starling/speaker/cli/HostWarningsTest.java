@@ -20,7 +20,7 @@ class HostWarningsTest {
       new HostWarnings(
           List.of("enp3s0", "lo"),
           List.of(InetAddress.ofLiteral("10.0.0.11"), InetAddress.ofLiteral("127.0.0.1")),
-          new TreeMap<>(Map.of("enp3s0", List.of(new Subnet(ServiceIp.of("10.0.0.0"), 28)))));
+          new TreeMap<>(Map.of("enp3s0", List.of(new Subnet(ServiceIp.of("10.0.0.0"), 24)))));
 
   @Test
   void anIpOrWitnessOnTheWrongNetworkIsNamed() {
@@ -40,9 +40,19 @@ class HostWarningsTest {
         .containsExactly(
             "services: 10.0.0.80 (web) is in a subnet of eth1, which the service does not use; add 'interfaces: [eth1]'",
             "witness: 10.0.3.1 is in no subnet of this host, so it may never answer");
-    assertThat(warnings("10.0.0.11", "interfaces: lo"))
+    assertThat(warnings("10.0.0.11", "interfaces: [lo, enp3s0]"))
         .containsExactly(
             "interfaces: lo cannot answer ARP; name the interface that faces the clients");
+  }
+
+  @Test
+  void ipsOutsideAllSubnetsShareOneLine() {
+    String routed = "}, {name: far, ips: [10.0.1.1, 10.0.1.2, 10.0.1.3, 10.0.1.4, 10.0.0.9]";
+    assertThat(warnings("10.0.0.11", "policy: available" + routed))
+        .singleElement()
+        .asString()
+        .contains("contains 10.0.1.1 (far), 10.0.1.2 (far), 10.0.1.3 (far) and 1 more;", "router");
+    assertThat(warnings("10.0.0.11", "policy: available" + routed + ", nodes: n2")).isEmpty();
   }
 
   @Test

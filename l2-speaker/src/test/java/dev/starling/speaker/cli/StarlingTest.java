@@ -10,6 +10,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -208,6 +209,38 @@ class StarlingTest {
     file(line + "\nolder-key\n");
     assertThat(run("check")).isZero();
     assertThat(err.toString().contains("warning: keyFile: a key has quotes")).isEqualTo(warned);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rw-------,false", "rw-r-----,false", "rw-r--r--,true", "rw-rw----,true"})
+  void aKeyThatOthersCanUseIsAWarning(String mode, boolean warned) throws IOException {
+    file("good-key");
+    Files.setPosixFilePermissions(
+        folder.resolve("keys/key"), PosixFilePermissions.fromString(mode));
+    assertThat(run("check")).isZero();
+    assertThat(err.toString().contains("warning: keyFile: other users")).isEqualTo(warned);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '!',
+      textBlock =
+          """
+          ps, "|", grep, x                   ! true
+          ls, "&&", ls                       ! true
+          ls, ">", /dev/null                 ! true
+          ls, ";", ls                        ! true
+          find, /, -exec, ls, ";", "||", ls  ! true
+          find, /, -exec, ls, ";"            ! false
+          env, /bin/sh, -c, ls, "|"          ! false
+          grep, "a|b"                        ! false
+          """)
+  void aShellOperatorWithoutAShellIsAWarning(String argv, boolean warned) throws IOException {
+    Path file = file("good-key");
+    Files.writeString(
+        file, Files.readString(file).replace("web,", "web, onClaim: [" + argv + "],"));
+    assertThat(run("check")).isZero();
+    assertThat(err.toString().contains("onClaim: the program gets")).isEqualTo(warned);
   }
 
   @Test

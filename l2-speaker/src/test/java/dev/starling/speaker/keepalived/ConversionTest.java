@@ -284,6 +284,21 @@ class ConversionTest {
     assertThat(report(many)).contains("at most 1000 IPs");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "fe80::100/64; 2001:db8::100/64",
+        "2001:db8::100/64; fe80::100/64",
+        "fe80::100/64; fe80::101/64; }; virtual_ipaddress_excluded {; 2001:db8::100/64",
+        "fe80::100/64; }; }; vrrp_sync_group g {; group { i k }; }; vrrp_instance k {;"
+            + " virtual_ipaddress {; fe80::100/64; 2001:db8::100/64"
+      })
+  void aLinkLocalAddressLeavesTheOthersManaged(String ips) {
+    String file = ("vrrp_instance i {; virtual_ipaddress {; " + ips + "; }; }").replace("; ", "\n");
+    assertThat(ImportCheck.hosts(file, file).settings())
+        .contains("ips: [\"2001:db8::100\"]", "address: owner");
+  }
+
   @Test
   void aPrefixWithoutTheHostsAddressIsReported() {
     String vips = "virtual_ipaddress {; 10.0.0.9/24; 10.0.1.9/24; 10.0.2.9/32; }";

@@ -98,10 +98,15 @@ final class ManPage {
     }
   }
 
+  /** An empty line of the help starts a new paragraph. */
   private void paragraph(String[] lines) {
-    if (lines.length > 0) {
-      page.append(".PP\n");
-      lines(lines);
+    boolean start = true;
+    for (String line : lines) {
+      if (!line.isBlank()) {
+        page.append(start ? ".PP\n" : "");
+        lines(new String[] {line});
+      }
+      start = line.isBlank();
     }
   }
 

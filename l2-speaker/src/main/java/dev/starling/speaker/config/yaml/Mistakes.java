@@ -34,6 +34,16 @@ public final class Mistakes {
   private static final Cause CONFLICT =
       new Cause("a marker of a merge conflict", "resolve the conflict");
 
+  private static final Cause INDENTATION =
+      new Cause(
+          "an indentation that fits no line above it",
+          "align the keys of a section; in a list, align the dashes, and put an element's keys"
+              + " under its first key, not under the dash");
+  private static final Cause DEEPER =
+      new Cause(
+          "a deeper indentation than the line above allows",
+          "align it with the key above, or add the colon that the line above lacks");
+
   private static final int MAX_LINE = 1_000;
 
   /** Jinja and Go, the shell and Kubernetes, ERB, Terraform, autoconf and cmd, placeholders. */
@@ -100,6 +110,18 @@ public final class Mistakes {
       }
     }
     return null;
+  }
+
+  /**
+   * The wrong indentation that the parser's {@code problem} at a column of a line shows, or null.
+   */
+  static @Nullable Cause inIndentation(String line, int column, String problem) {
+    String before = line.substring(0, Math.clamp(column - 1, 0, line.length()));
+    if (problem.startsWith("expected <block end>") && before.isBlank()) {
+      return INDENTATION;
+    }
+    boolean afterKey = before.matches(" ++(- ++)?\\w++");
+    return problem.startsWith("mapping values are not allowed") && afterKey ? DEEPER : null;
   }
 
   /** The one fault of a refused file that is no settings file at all, or null. */

@@ -263,7 +263,13 @@ public final class YamlTree {
         return new Fault(line, column, "", problem, cause.remedy());
       }
     }
-    return fault;
+    String line = text.lines().skip(Math.max(0, fault.line() - 1)).findFirst().orElse("");
+    Cause cause = Mistakes.inIndentation(line, fault.column(), String.valueOf(e.getProblem()));
+    if (cause == null) {
+      return fault;
+    }
+    String problem = "not YAML: the line has " + cause.what();
+    return new Fault(fault.line(), fault.column(), "", problem, cause.remedy());
   }
 
   private static Fault strangeCharacter(String text, ReaderException e) {

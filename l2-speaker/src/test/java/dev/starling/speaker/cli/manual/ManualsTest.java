@@ -27,6 +27,19 @@ class ManualsTest {
   }
 
   @Test
+  void anEmptyLineOfTheHelpStartsAParagraph() {
+    assertThat(ManPage.of(Manuals.model("1").getCommandSpec(), "1", "2030-01-01"))
+        .contains("lb2/keepalived.conf\n.PP\nExit codes")
+        .doesNotContain(".PP\n.PP");
+  }
+
+  @Test
+  void theCompletionOffersFixedValues() {
+    assertThat(Manuals.completion(Manuals.model("1")))
+        .contains("\"keepalived\"", "\"static-pod\"", "\"table\" \"json\"", "\"debug\"");
+  }
+
+  @Test
   void helpTextCannotBecomeARoffRequest() {
     CommandSpec command = CommandSpec.create();
     command.usageMessage().description(".so x%n'quoted' C:\\new 5 %%");
