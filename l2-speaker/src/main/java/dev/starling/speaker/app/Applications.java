@@ -41,8 +41,8 @@ final class Applications {
     hooks.configure(changed);
   }
 
-  void ownersChanged(Owners owners) {
-    hooks.ownersChanged(owners);
+  void ownersChanged(Owners owners, boolean settled) {
+    hooks.ownersChanged(owners, settled);
   }
 
   ApplicationStatus status() {

@@ -251,7 +251,7 @@ final class RunningSpeaker {
 
   private void ownersChanged(Owners owners) {
     plans.ownersChanged(owners);
-    applications.ownersChanged(owners);
+    applications.ownersChanged(owners, loop.isSettled());
   }
 
   private void warmUp() {

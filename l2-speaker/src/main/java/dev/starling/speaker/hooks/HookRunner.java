@@ -54,14 +54,16 @@ public final class HookRunner {
   private final Function<Invocation, Exit> executor;
   private final SortedMap<String, Service> services = new TreeMap<>();
   private final Map<Thread, Invocation> running = new HashMap<>();
-  private volatile @Nullable Owners owners;
+  private volatile @Nullable Election owners;
   private volatile @Nullable Thread thread;
   private volatile boolean stopping;
   private boolean stopped;
-  private @Nullable Owners observed;
+  private @Nullable Election observed;
   private long observedNanos = System.nanoTime();
   private long decidedNanos = observedNanos;
   private long permitNanos = System.nanoTime();
+
+  private record Election(Owners owners, boolean settled) {}
 
   private static final class Service {
     final ServiceTracker tracker;
@@ -101,6 +103,7 @@ public final class HookRunner {
     long now = System.nanoTime();
     long decided = now + config.base().settle().plus(FIRST_CLAIM).toNanos();
     decidedNanos = decided;
+    followRenames(config);
     services.forEach(
         (name, service) -> {
           if (!config.services().containsKey(name)) {
@@ -130,6 +133,24 @@ public final class HookRunner {
     LockSupport.unpark(thread);
   }
 
+  /** The name is only a label: a service that keeps its IPs keeps its state, and runs nothing. */
+  private void followRenames(ExtendedConfig config) {
+    for (String name : List.copyOf(services.keySet())) {
+      Service service = services.get(name);
+      if (service != null && !config.services().containsKey(name)) {
+        config.base().services().stream()
+            .filter(each -> !services.containsKey(each.name()) && service.tracker.has(each.ips()))
+            .findFirst()
+            .ifPresent(
+                renamed -> {
+                  services.remove(name);
+                  service.status.clear();
+                  services.put(renamed.name(), service);
+                });
+      }
+    }
+  }
+
   private static void list(Service service, HookStatus unused, @Nullable Program program) {
     if (program == null) {
       service.status.remove(unused.command());
@@ -139,8 +160,8 @@ public final class HookRunner {
   }
 
   /** Takes the owners after a change, on the loop's thread. It never blocks. */
-  public void ownersChanged(Owners latest) {
-    owners = latest;
+  public void ownersChanged(Owners latest, boolean settled) {
+    owners = new Election(latest, settled);
     LockSupport.unpark(thread);
   }
 
@@ -210,7 +231,11 @@ public final class HookRunner {
     if (stopped || lapsed) {
       observe(stopped ? Invocation.STOP : "permit-lost", nowNanos);
     }
-    boolean news = lapsed || !Objects.equals(owners, observed) || decidedNanos - observedNanos > 0;
+    boolean news =
+        lapsed
+            || !Objects.equals(owners, observed)
+            || decidedNanos - observedNanos > 0
+            || services.values().stream().anyMatch(service -> service.tracker.hasDoubts());
     if (!stopped && news && (held || !lapsed)) {
       observe(null, nowNanos);
     }
@@ -219,13 +244,14 @@ public final class HookRunner {
   }
 
   private void observe(@Nullable String silence, long nowNanos) {
-    Owners latest = owners;
+    Election latest = owners;
     observed = latest;
     observedNanos = nowNanos;
     var situation =
         latest == null
-            ? new ServiceTracker.Situation(Map.of(), Set.of(), silence)
-            : new ServiceTracker.Situation(latest.byIp(), latest.nodes(), silence);
+            ? new ServiceTracker.Situation(Map.of(), Set.of(), false, silence)
+            : new ServiceTracker.Situation(
+                latest.owners.byIp(), latest.owners.nodes(), latest.settled, silence);
     services.forEach(
         (name, service) -> service.tracker.update(situation, healthy.test(name), nowNanos));
   }

@@ -222,8 +222,9 @@ public final class Loop {
 
   private void step(Event event, long now) {
     executor.execute(core.step(event, now), now);
-    executor.owners(core.owners());
+    // Before the owners, whose listeners read it.
     settled = core.isSettled();
+    executor.owners(core.owners());
     transientState = core.transientState();
     diagnosis = core.diagnosis();
   }

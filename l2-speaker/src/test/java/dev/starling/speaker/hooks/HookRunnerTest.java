@@ -68,12 +68,27 @@ class HookRunnerTest {
   }
 
   @Test
-  void aRenamedServiceClaimsOnlyAfterTheOldOneHasReleased() throws InterruptedException {
+  void aRenamedServiceRunsNothing() throws InterruptedException {
+    finish.release(100);
+    runner.configure(config(web(BOTH)));
+    own("n1");
+    assertThat(next()).isEqualTo("web claim MASTER start");
+
+    runner.configure(config(web(BOTH).replace("web", "api")));
+
+    assertThat(started.poll(300, TimeUnit.MILLISECONDS)).isNull();
+    own("n2");
+    assertThat(next()).isEqualTo("api release BACKUP moved");
+  }
+
+  @Test
+  void aServiceThatTakesOverAnIpClaimsOnlyAfterTheOldOneHasReleased() throws InterruptedException {
     finish.release();
     runner.configure(config(web(BOTH)));
     own("n1");
     assertThat(next()).isEqualTo("web claim MASTER start");
-    runner.configure(config(web(BOTH).replace("web", "api")));
+    runner.configure(
+        config(web(BOTH).replace("web", "api").replace("10.0.0.80", "10.0.0.80, 10.0.0.81")));
     assertThat(next()).isEqualTo("web release BACKUP not-configured");
     assertThat(started.poll(300, TimeUnit.MILLISECONDS)).isNull();
     finish.release();
@@ -109,7 +124,7 @@ class HookRunnerTest {
     var nodes = new TreeSet<>(List.of("n1", "n2"));
     var owners = new TreeMap<>(Map.of(ServiceIp.of("10.0.0.80"), node));
     Plan plan = new Plan(nodes, List.of(), "");
-    runner.ownersChanged(new Owners(owners, new TreeSet<>(), plan, nodes, false));
+    runner.ownersChanged(new Owners(owners, new TreeSet<>(), plan, nodes, false), true);
   }
 
   private @Nullable String next() throws InterruptedException {

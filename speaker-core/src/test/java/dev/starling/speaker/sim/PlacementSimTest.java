@@ -10,6 +10,7 @@ import dev.starling.speaker.core.placement.ServiceHealth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +47,11 @@ class PlacementSimTest {
   @Test
   void theSettingsWaitWhileAnOlderSpeakerIsAMember() {
     simulate(80, 3, PlacementSimTest::rollback);
+  }
+
+  @Test
+  void aStandbyThatWasCutOffClaimsNothingWhenItReturns() {
+    simulate(80, 2, PlacementSimTest::standbyReturns);
   }
 
   private static void simulate(int share, int sizeMin, Consumer<PlacedCluster> history) {
@@ -153,6 +159,28 @@ class PlacementSimTest {
     placed.cluster.faults.heal();
     placed.cluster.runMillis(4_500);
     assertKept(placed, before);
+  }
+
+  private static void standbyReturns(PlacedCluster placed) {
+    placed.cluster.fromFiles = true;
+    Collections.fill(placed.prefer, List.of("n1"));
+    placed.startAll();
+    SimNode standby = placed.cluster.nodes.getLast();
+    boolean carrier = placed.random.nextBoolean();
+    placed.cluster.faults.cut(standby.index);
+    placed.cluster.link(standby, carrier);
+    placed.cluster.runMillis(placed.random.nextLong(1_000, 4_000));
+
+    placed.cluster.faults.heal();
+    placed.cluster.link(standby, true);
+    int silentMillis = 0;
+    for (int millis = 0; millis < 2_000; millis++) {
+      placed.cluster.runMillis(1);
+      assertThat(standby.published()).isEmpty();
+      silentMillis += placed.answering(placed.cluster.ips.getFirst()).isEmpty() ? 1 : 0;
+    }
+    assertThat(silentMillis).isLessThan(300);
+    assertBestOwns(placed);
   }
 
   private static void partition(PlacedCluster placed) {

@@ -3,15 +3,23 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Cast;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.placement.LocalHealth;
 import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.placement.ServiceRule;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +48,7 @@ class PlacementStatusSimTest {
     assertThat(status(1).failovers().getFirst().cause()).isEqualTo(FlightRecord.Cause.UNHEALTHY);
 
     change(1, ServiceHealth.DEMOTED);
-    assertShown("n2", Map.of("n1", "FAILBACK"));
+    assertShown("n2", Map.of("n1", "UNHEALTHY"));
 
     change(1, ServiceHealth.HEALTHY);
     change(0, ServiceHealth.EXCLUDED);
@@ -99,6 +107,51 @@ class PlacementStatusSimTest {
       cluster.runMillis(3_500);
       assertThat(placed.agreedOwners()).isEqualTo(owners);
     }
+  }
+
+  @Test
+  void aServiceThatIsRenamedKeepsItsHealth() {
+    var health = new LocalHealth();
+    health.handle(checked("web"), 0);
+    health.handle(new Event.HealthChanged("web", ServiceHealth.HEALTHY), 0);
+
+    health.handle(checked("www"), 1);
+
+    assertThat(health.of("www")).isEqualTo(ServiceHealth.HEALTHY);
+  }
+
+  private Event checked(String name) {
+    var service =
+        ServicePlan.alike(name, new TreeSet<>(List.of(ip)), Cast.setOf(Cast.ETH0), null, false);
+    var rule = new ServiceRule(Preference.NONE, null, ServiceHealth.EXCLUDED);
+    var rules = new PlacementRules(Preference.NONE, new TreeMap<>(Map.of(name, rule)));
+    return new Event.PlanChanged(
+        Cast.plan(Cast.setOf("a"), service), Cast.linkPolicy("a"), true, true, rules);
+  }
+
+  @Test
+  void filesThatDifferForTenSecondsAreReportedOnBothHosts() {
+    placed.startAll();
+    placed.prefer.set(0, List.of("n2", "n1"));
+    placed.reload(0);
+    cluster.runMillis(9_900);
+    cluster.nodes.forEach(node -> assertThat(node.speaker.diagnosis().problems()).isEmpty());
+
+    cluster.runMillis(200);
+    for (SimNode node : cluster.nodes) {
+      assertThat(node.speaker.diagnosis().problems())
+          .singleElement()
+          .satisfies(
+              problem -> {
+                assertThat(problem.cause()).isEqualTo("placement_differs");
+                assertThat(problem.peer()).isEqualTo(SimNode.nameOf(1 - node.index));
+              });
+    }
+
+    placed.prefer.set(1, List.of("n2", "n1"));
+    placed.reload(1);
+    cluster.runMillis(50);
+    cluster.nodes.forEach(node -> assertThat(node.speaker.diagnosis().problems()).isEmpty());
   }
 
   private void change(int index, ServiceHealth health) {

@@ -14,16 +14,27 @@ public final class ServiceTracker {
    * What the speaker knows at one moment.
    *
    * @param members the nodes in the view
+   * @param settled false while the speaker settles, and so names other owners for its own IPs
    * @param silence why the node serves no IP, whatever the election says; null if it may serve
    */
   public record Situation(
-      Map<ServiceIp, String> owners, Set<String> members, @Nullable String silence) {}
+      Map<ServiceIp, String> owners,
+      Set<String> members,
+      boolean settled,
+      @Nullable String silence) {}
+
+  /**
+   * How long an owner waits for an IP to come back. It lets go for a moment when its only peer
+   * dies, and when it merges with a node that returns; that must demote no database.
+   */
+  public static final long DOUBT_NANOS = 1_000_000_000L;
 
   private static final String START = "start";
 
   private final String node;
   private final Transitions transitions = new Transitions();
   private final Map<ServiceIp, String> lastOwners = new HashMap<>();
+  private final Map<ServiceIp, Long> doubtedNanos = new HashMap<>();
   private List<ServiceIp> ips = List.of();
   private boolean together;
   private long decidedNanos;
@@ -51,6 +62,7 @@ public final class ServiceTracker {
     ips = List.copyOf(next);
     this.together = together;
     lastOwners.keySet().retainAll(kept);
+    doubtedNanos.keySet().retainAll(kept);
     transitions.retain(kept, "not-configured");
   }
 
@@ -60,11 +72,15 @@ public final class ServiceTracker {
     for (ServiceIp ip : ips) {
       String owner = together ? shared : now.owners().get(ip);
       boolean first = transitions.owns(ip) == null;
+      if (now.silence() == null && isInDoubt(ip, owner, now.settled(), nowNanos)) {
+        continue;
+      }
+      doubtedNanos.remove(ip);
       if (now.silence() != null) {
         transitions.record(ip, new Change(false, now.silence(), ""));
       } else if (node.equals(owner)) {
         transitions.record(ip, claim(lastOwners.get(ip), first, now.members()));
-      } else if (!first || owner != null || nowNanos - decidedNanos >= 0) {
+      } else if (!first || (owner != null && now.settled()) || nowNanos - decidedNanos >= 0) {
         String reason = first ? START : !healthy ? "unhealthy" : owner == null ? "silent" : "moved";
         transitions.record(ip, new Change(false, reason, owner == null ? "" : owner));
       }
@@ -72,6 +88,23 @@ public final class ServiceTracker {
         lastOwners.put(ip, owner);
       }
     }
+  }
+
+  private boolean isInDoubt(ServiceIp ip, @Nullable String owner, boolean settled, long nowNanos) {
+    boolean lost = Boolean.TRUE.equals(transitions.owns(ip)) && !node.equals(owner);
+    return lost
+        && (owner == null || !settled)
+        && nowNanos - doubtedNanos.computeIfAbsent(ip, _ -> nowNanos) < DOUBT_NANOS;
+  }
+
+  /** Returns whether {@link #update} may record a change by time alone. */
+  public boolean hasDoubts() {
+    return !doubtedNanos.isEmpty();
+  }
+
+  /** Returns whether the service has exactly these IPs. */
+  public boolean has(List<ServiceIp> others) {
+    return Set.copyOf(ips).equals(Set.copyOf(others));
   }
 
   /** A speaker without a quorum claims the IPs one by one, yet the service changes once. */

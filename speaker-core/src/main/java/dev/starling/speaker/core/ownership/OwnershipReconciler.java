@@ -253,7 +253,8 @@ public final class OwnershipReconciler {
       long nowNanos) {
     if (!node.equals(previous)
         && (bootstrap.isForAnotherNode(want, input.expectedFacts())
-            || input.delayed().covers(want.ip(), want.service()))) {
+            || input.delayed().covers(want.ip(), want.service())
+            || isForASettlingPeer(want, input.delayed().settling()))) {
       return false;
     }
     var request =
@@ -264,6 +265,18 @@ public final class OwnershipReconciler {
       admitted &= advertiser.admits(request, nowNanos);
     }
     return admitted;
+  }
+
+  /* The last owner resumes at once, unless the peer has served the IP meanwhile. */
+  private boolean isForASettlingPeer(OwnerTable.Wanted want, SortedSet<String> settling) {
+    return !settling.isEmpty()
+        && want.order().stream()
+            .takeWhile(each -> !each.equals(node))
+            .filter(peer -> settling.contains(peer) && want.demand().eligibility().of(peer) != null)
+            .anyMatch(
+                peer ->
+                    table.standings().isHeldBy(peer, want.ip())
+                        || !node.equals(table.lastOwnerBefore(want.ip())));
   }
 
   /* Only an owner outside the view is fenced; a member releases its IPs itself. */

@@ -8,10 +8,13 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 
-/** The two moments in which the standings alone do not justify a claim. */
+/** The moments in which the standings alone do not justify a claim. */
 public final class ClaimDelays {
   /** A shorter silence is the check that follows the death of the only peer. */
   private static final long ISOLATION_NANOS = 500_000_000L;
+
+  /** How long the members of a merged view may take to settle again. */
+  private static final long SETTLE_NANOS = 500_000_000L;
 
   /** How long a speaker that was isolated waits for the merge with its peers. */
   private static final long MERGE_NANOS = 1_000_000_000L;
@@ -20,9 +23,11 @@ public final class ClaimDelays {
    * The IPs that this node may keep, but not claim, at the moment.
    *
    * @param unique whether those are all IPs with the policy {@code unique}
+   * @param settling the peers that settle again after a merge; their IPs are kept free for them
    */
-  public record Delayed(boolean unique, SortedSet<ServiceIp> ips) {
-    static final Delayed NONE = new Delayed(false, Collections.emptySortedSet());
+  public record Delayed(boolean unique, SortedSet<ServiceIp> ips, SortedSet<String> settling) {
+    static final Delayed NONE =
+        new Delayed(false, Collections.emptySortedSet(), Collections.emptySortedSet());
 
     public boolean covers(ServiceIp ip, ServicePlan service) {
       return (unique && service.unique()) || ips.contains(ip);
@@ -30,6 +35,7 @@ public final class ClaimDelays {
   }
 
   private long silentNanos = Instants.NEVER;
+  private long settleEndNanos = Instants.NEVER;
   private long returnEndNanos = Instants.NEVER;
   private long switchEndNanos = Instants.NEVER;
   private SortedSet<ServiceIp> notHeld = Collections.emptySortedSet();
@@ -42,11 +48,16 @@ public final class ClaimDelays {
     switchEndNanos = nowNanos + LocalMemberState.GAIN_NANOS;
   }
 
+  /** The side that settles again after a merge may be the one that has been serving. */
+  void merged(long nowNanos) {
+    settleEndNanos = nowNanos + SETTLE_NANOS;
+  }
+
   /**
    * Follows the isolation. The peer that served meanwhile may yield before the merge, which would
    * leave its IPs to the node that returns.
    *
-   * @param unheld returns the IPs with a failback time that this node does not hold
+   * @param unheld returns the IPs that must wait
    */
   void update(
       boolean mayClaim, boolean alone, Supplier<SortedSet<ServiceIp>> unheld, long nowNanos) {
@@ -59,18 +70,24 @@ public final class ClaimDelays {
       returnEndNanos = Instants.NEVER;
       notHeld = Collections.emptySortedSet();
     }
+    if (Instants.hasCome(settleEndNanos, nowNanos)) {
+      settleEndNanos = Instants.NEVER;
+    }
     if (Instants.hasCome(switchEndNanos, nowNanos)) {
       switchEndNanos = Instants.NEVER;
     }
   }
 
-  Delayed delayed() {
+  Delayed delayed(SortedSet<String> settling) {
     return deadlineNanos() == Instants.NEVER
         ? Delayed.NONE
-        : new Delayed(switchEndNanos != Instants.NEVER, notHeld);
+        : new Delayed(
+            switchEndNanos != Instants.NEVER,
+            notHeld,
+            settleEndNanos == Instants.NEVER ? Collections.emptySortedSet() : settling);
   }
 
   long deadlineNanos() {
-    return Instants.earlier(returnEndNanos, switchEndNanos);
+    return Instants.earlier(settleEndNanos, Instants.earlier(returnEndNanos, switchEndNanos));
   }
 }

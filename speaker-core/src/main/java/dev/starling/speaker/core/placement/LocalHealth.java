@@ -1,9 +1,13 @@
 package dev.starling.speaker.core.placement;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.time.Instants;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -74,10 +78,11 @@ public final class LocalHealth {
             (name, rule) -> {
               if (rule.untested() != ServiceHealth.HEALTHY) {
                 State state = states.get(name);
-                // A check that is added to a running service must not move its IPs before it has
-                // run.
-                if (state == null && before != null && hasService(before, name)) {
-                  state = UNCHECKED;
+                // Neither a new name nor a new check may move the IPs of a running service.
+                String was =
+                    state == null && before != null ? formerName(before, next, name) : null;
+                if (was != null) {
+                  state = states.getOrDefault(was, UNCHECKED);
                 }
                 kept.put(
                     name,
@@ -88,6 +93,22 @@ public final class LocalHealth {
     states = kept;
     plan = next;
     revision++;
+  }
+
+  private static @Nullable String formerName(Plan before, Plan next, String name) {
+    if (hasService(before, name)) {
+      return name;
+    }
+    List<ServiceIp> ips =
+        next.services().stream()
+            .filter(each -> each.name().equals(name))
+            .flatMap(each -> each.ips().stream())
+            .toList();
+    return before.services().stream()
+        .filter(each -> !Collections.disjoint(each.ips(), ips))
+        .map(ServicePlan::name)
+        .findFirst()
+        .orElse(null);
   }
 
   private static boolean hasService(Plan plan, String name) {

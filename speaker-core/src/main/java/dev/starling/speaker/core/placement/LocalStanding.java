@@ -28,6 +28,7 @@ final class LocalStanding {
   private Description last = Description.UNKNOWN;
   private long fitNanos = Instants.NEVER;
   private long stableNanos = Instants.NEVER;
+  private int digest;
   private boolean cutShort;
 
   LocalStanding(String node, LocalHealth health) {
@@ -37,6 +38,7 @@ final class LocalStanding {
 
   void plan(Event.PlanChanged changed) {
     rules = changed.placement();
+    digest = RulesComparison.digest(changed);
     ownServices = new ArrayList<>();
     sharedTimes = new TreeSet<>();
     leaders = new TreeMap<>();
@@ -100,7 +102,8 @@ final class LocalStanding {
         ownServices.stream().filter(this::needsEntry).map(each -> entry(each, nowNanos)).toList();
     SortedSet<ServiceIp> held = holds.update(leaders, owned, heldByPeer, nowNanos);
     Bid fallback = bid(ServiceHealth.HEALTHY, rules.defaults(), fitNanos, nowNanos);
-    Standing standing = Standing.of(fallback, stableMillis(nowNanos), entries, held, bytesMax);
+    Standing standing =
+        Standing.of(fallback, stableMillis(nowNanos), digest, entries, held, bytesMax);
     int ips = entries.stream().mapToInt(entry -> entry.ips().size()).sum();
     cutShort = standing.entries().size() < ips || standing.held().size() < held.size();
     return standing;
@@ -168,9 +171,13 @@ final class LocalStanding {
     holds.forfeit(nowNanos + (merge ? LocalMemberState.GAIN_NANOS : 1));
   }
 
-  /** Returns the IPs with a failback time that {@code standing} does not hold. */
+  /**
+   * Returns the IPs with placement settings or a managed address that {@code standing} does not
+   * hold.
+   */
   SortedSet<ServiceIp> unheld(Standing standing) {
     SortedSet<ServiceIp> ips = new TreeSet<>(leaders.keySet());
+    ownServices.forEach(service -> ips.addAll(service.ips()));
     ips.removeAll(standing.held());
     return ips;
   }

@@ -43,6 +43,7 @@ public final class Placement {
   private final LocalStanding local;
   private final UnacknowledgedStandings own = new UnacknowledgedStandings();
   private final ClaimDelays delays = new ClaimDelays();
+  private final RulesComparison comparison = new RulesComparison();
   private SortedMap<String, Standing> peers = new TreeMap<>();
   private SortedMap<String, ServiceRule> shared = Collections.emptySortedMap();
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
@@ -56,7 +57,9 @@ public final class Placement {
 
   private boolean used;
   private boolean permitHeld = true;
-  private boolean holderSettles;
+  private SortedSet<String> settling = new TreeSet<>();
+  private boolean managesAddresses;
+  private boolean fromFile;
   private boolean ownIsStale;
   private boolean standingsAreStale;
 
@@ -82,8 +85,15 @@ public final class Placement {
       local.doubt(view.isMerge(), nowNanos);
       ownIsStale = true;
     }
+    if (event instanceof Event.ViewInstalled(View view)
+        && view.isMerge()
+        && (used || managesAddresses)) {
+      delays.merged(nowNanos);
+    }
     if (event instanceof Event.PlanChanged changed) {
       local.plan(changed);
+      managesAddresses = !changed.addresses().isEmpty();
+      fromFile = changed.fromFile();
       used = !changed.placement().equals(PlacementRules.NONE);
       shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
 
@@ -101,8 +111,7 @@ public final class Placement {
 
   /** Whether this node knows enough of its peers' standings to take an IP. */
   public boolean knowsPeers() {
-    View view = members.view();
-    return !used || (members.hasAllFields() && !(holderSettles && view != null && view.isMerge()));
+    return !(used || managesAddresses) || members.hasAllFields();
   }
 
   /**
@@ -125,7 +134,8 @@ public final class Placement {
    */
   @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
   public void update(SortedMap<ServiceIp, String> elected, int room, long nowNanos) {
-    if (membersRevision != members.revision()) {
+    boolean comparisonIsStale = membersRevision != members.revision();
+    if (comparisonIsStale) {
       membersRevision = members.revision();
       readPeers(nowNanos);
     }
@@ -141,9 +151,25 @@ public final class Placement {
       Standing derived =
           local.derive(ip -> node.equals(owners.get(ip)), this::isHeldByPeer, room, nowNanos);
       standingsAreStale |= own.replace(older.isEmpty() ? derived : Standing.NEUTRAL, nowNanos);
+      comparisonIsStale = true;
+    }
+    if (comparisonIsStale || Instants.hasCome(comparison.deadlineNanos(), nowNanos)) {
+      comparison.update(differingPeers(), nowNanos);
     }
     standingsAreStale |=
         own.expire(() -> exchange.isAcknowledged(FieldCodec.STANDING, field()), nowNanos);
+  }
+
+  private SortedSet<String> differingPeers() {
+    SortedSet<String> names = new TreeSet<>();
+    if (fromFile && older.isEmpty()) {
+      names.addAll(members.names(members.others()));
+      names.retainAll(members.knownNodes());
+      names.remove(node);
+      names.removeIf(
+          name -> peers.getOrDefault(name, Standing.NEUTRAL).digest() == own.latest().digest());
+    }
+    return names;
   }
 
   private boolean isHeldByPeer(ServiceIp ip) {
@@ -162,15 +188,15 @@ public final class Placement {
               next.put(name, Objects.requireNonNullElse(read, Standing.NEUTRAL));
             });
     List<Standing> settled = new ArrayList<>();
-    holderSettles = false;
+    settling = new TreeSet<>();
     SortedSet<String> absent = new TreeSet<>(peers.keySet());
     for (MemberId member : members.others()) {
       Standing standing = next.get(members.nameOf(member));
       absent.remove(members.nameOf(member));
-      if (standing != null && members.descriptionOf(member).settled()) {
-        settled.add(standing);
+      if (!members.descriptionOf(member).settled()) {
+        settling.add(members.nameOf(member));
       } else if (standing != null) {
-        holderSettles |= !standing.held().isEmpty();
+        settled.add(standing);
       }
     }
     // The rank of a departed node is irrelevant. It stays, so that a failover sorts few IPs.
@@ -190,7 +216,7 @@ public final class Placement {
 
   /** Returns the IPs that this node must not claim yet, although it may win them. */
   public ClaimDelays.Delayed delayed() {
-    return delays.delayed();
+    return delays.delayed(settling);
   }
 
   /** Returns the standings to elect by; the same object while they do not change. */
@@ -221,12 +247,12 @@ public final class Placement {
                   + ".",
               "Upgrade every speaker."));
     }
-    return local.isCutShort() ? List.of(TOO_LARGE) : List.of();
+    return local.isCutShort() ? List.of(TOO_LARGE) : comparison.problems();
   }
 
   public long deadlineNanos() {
-    return Instants.earlier(
-        Instants.earlier(health.deadlineNanos(), delays.deadlineNanos()),
-        Instants.earlier(local.deadlineNanos(), own.deadlineNanos()));
+    long next = Instants.earlier(health.deadlineNanos(), delays.deadlineNanos());
+    next = Instants.earlier(next, comparison.deadlineNanos());
+    return Instants.earlier(next, Instants.earlier(local.deadlineNanos(), own.deadlineNanos()));
   }
 }

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one node declares about its rank. Immutable, and equal if the bytes are.
  *
- * <p>On the wire: the fallback bid, {@code stableMillis} (8 bytes), the number of entries (2
- * bytes), each entry as a bid and a list of IPs, and the list of held IPs. A bid is a byte of flags
- * (1 demoted, 2 excluded, 4 stable, 8 together) and a byte for the preference.
+ * <p>On the wire: the fallback bid, {@code stableMillis} (8 bytes), a digest of the settings (4
+ * bytes), the number of entries (2 bytes), each entry as a bid and a list of IPs, and the list of
+ * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together) and a byte for
+ * the preference.
  */
 final class Standing {
   /** The value of {@link #stableMillis} once every failback time has passed. */
@@ -29,10 +30,11 @@ final class Standing {
   private static final int TOGETHER = 8;
   private static final int COUNT_BYTES = 2;
   private static final int ENTRY_BYTES_MIN = 4;
-  private static final int BYTES_MIN = 14;
+  private static final int BYTES_MIN = 18;
 
   /** What a node declares by sending nothing. */
-  static final Standing NEUTRAL = of(Bid.NEUTRAL, LONG_AGO, List.of(), new TreeSet<>(), BYTES_MIN);
+  static final Standing NEUTRAL =
+      of(Bid.NEUTRAL, LONG_AGO, 0, List.of(), new TreeSet<>(), BYTES_MIN);
 
   /**
    * The bid for one service of the node's own file.
@@ -44,6 +46,7 @@ final class Standing {
   private final List<Byte> field;
   private final Bid fallback;
   private final long stableMillis;
+  private final int digest;
   private final SortedMap<ServiceIp, Entry> entries = new TreeMap<>();
   private final SortedSet<ServiceIp> held;
 
@@ -51,6 +54,7 @@ final class Standing {
     this.field = field;
     fallback = bid(in.get(), in.get());
     stableMillis = in.getLong();
+    digest = in.getInt();
     for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
       byte flags = in.get();
       var entry = new Entry(bid(flags, in.get()), (flags & TOGETHER) != 0, IpListCodec.read(in));
@@ -71,12 +75,13 @@ final class Standing {
   static Standing of(
       Bid fallback,
       long stableMillis,
+      int digest,
       List<Entry> entries,
       SortedSet<ServiceIp> held,
       int bytesMax) {
     ByteBuffer out = ByteBuffer.allocate(Math.max(bytesMax, BYTES_MIN));
     put(out, fallback, false);
-    int countAt = out.putLong(stableMillis).position();
+    int countAt = out.putLong(stableMillis).putInt(digest).position();
     out.putShort((short) 0).limit(out.capacity() - COUNT_BYTES);
     int count = 0;
     for (Entry entry : entries) {
@@ -120,7 +125,7 @@ final class Standing {
   Standing withoutIps() {
     return entries.isEmpty() && held.isEmpty()
         ? this
-        : of(fallback, stableMillis, List.of(), new TreeSet<>(), BYTES_MIN);
+        : of(fallback, stableMillis, digest, List.of(), new TreeSet<>(), BYTES_MIN);
   }
 
   List<Byte> field() {
@@ -135,6 +140,11 @@ final class Standing {
   /** Returns how long the node has been fit, rounded down to a failback time of a shared rule. */
   long stableMillis() {
     return stableMillis;
+  }
+
+  /** Returns the digest of the placement settings in the node's file. It affects no election. */
+  int digest() {
+    return digest;
   }
 
   SortedMap<ServiceIp, Entry> entries() {

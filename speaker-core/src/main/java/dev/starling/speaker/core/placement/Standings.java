@@ -143,6 +143,11 @@ public final class Standings {
     return excluded;
   }
 
+  /** Whether a peer declares the IP as its own. */
+  public boolean isHeldBy(String peer, ServiceIp ip) {
+    return peers.getOrDefault(peer, Standing.NEUTRAL).held().contains(ip);
+  }
+
   /** Returns the health of a node for an IP. */
   public ServiceHealth health(String node, ServiceIp ip) {
     ServiceHealth health = ServiceHealth.HEALTHY;
@@ -173,7 +178,7 @@ public final class Standings {
     for (String node : hashed(ip, plain, mine)) {
       hashedBefore &= !node.equals(winner);
       int preference = bid(node, of(node, mine), ip, service).preference();
-      if (health(node, ip).compareTo(health(winner, ip)) > 0) {
+      if (!node.equals(winner) && health(node, ip) != ServiceHealth.HEALTHY) {
         words.put(node, "UNHEALTHY");
       } else if (preference < best || (preference == best && hashedBefore)) {
         words.put(node, "FAILBACK");

@@ -17,6 +17,7 @@ class ServiceTrackerTest {
       List.of(ServiceIp.of("10.0.0.1"), ServiceIp.of("10.0.0.2"));
 
   private final ServiceTracker tracker = new ServiceTracker("a");
+  private boolean settled = true;
 
   @Test
   void togetherRunsOneCommandForEachTransition() {
@@ -27,7 +28,28 @@ class ServiceTrackerTest {
     assertThat(see("aa", true, 0)).isEmpty();
     assertThat(see("cc", false, 0)).containsExactly("release 2 unhealthy c");
     assertThat(see("aa", true, 0)).containsExactly("claim 2 failover c");
-    assertThat(see("--", true, 0)).containsExactly("release 2 silent ");
+    assertThat(see("--", true, 0)).isEmpty();
+    assertThat(see("--", true, ServiceTracker.DOUBT_NANOS)).containsExactly("release 2 silent ");
+  }
+
+  @Test
+  void anOwnerThatLetsGoForAMomentRunsNothing() {
+    tracker.configure(IPS, true, 100);
+    settled = false;
+    assertThat(see("bb", true, 0)).as("a cold start").isEmpty();
+    settled = true;
+    assertThat(see("aa", true, 0)).containsExactly("claim 2 start ");
+
+    assertThat(see("--", true, 1)).as("the standby dies").isEmpty();
+    assertThat(see("aa", true, 2)).isEmpty();
+    assertThat(tracker.hasDoubts()).isFalse();
+
+    settled = false;
+    assertThat(see("bb", true, ServiceTracker.DOUBT_NANOS + 3)).as("a merge").isEmpty();
+    settled = true;
+    assertThat(see("aa", true, ServiceTracker.DOUBT_NANOS + 4)).isEmpty();
+    assertThat(see("bb", true, ServiceTracker.DOUBT_NANOS + 5))
+        .containsExactly("release 2 moved b");
   }
 
   @Test
@@ -68,8 +90,11 @@ class ServiceTrackerTest {
                   : ips;
           owners = owners("" + "ab-".charAt(random.nextInt(3)) + "ab-".charAt(random.nextInt(3)));
           fresh.configure(ips, false, 0);
-          fresh.update(new ServiceTracker.Situation(owners, Set.of(), null), true, 0);
         }
+        fresh.update(
+            new ServiceTracker.Situation(owners, Set.of(), true, null),
+            true,
+            step * ServiceTracker.DOUBT_NANOS);
         Run run =
             step >= 30 || random.nextInt(3) == 0 ? fresh.transitions().poll(_ -> false) : null;
         if (run != null) {
@@ -86,7 +111,7 @@ class ServiceTrackerTest {
 
   /** {@code letters} has the owner of each IP, or a hyphen; the node c is not in the view. */
   private void update(String letters, boolean healthy, long now) {
-    var situation = new ServiceTracker.Situation(owners(letters), Set.of("a", "b"), null);
+    var situation = new ServiceTracker.Situation(owners(letters), Set.of("a", "b"), settled, null);
     tracker.update(situation, healthy, now);
   }
 

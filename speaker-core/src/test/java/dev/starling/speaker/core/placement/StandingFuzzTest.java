@@ -20,7 +20,7 @@ class StandingFuzzTest {
     }
     Standing again =
         Standing.of(
-            read.fallback(), read.stableMillis(), List.of(), read.held(), 17 * bytes.length);
+            read.fallback(), read.stableMillis(), 0, List.of(), read.held(), 17 * bytes.length);
     assertThat(again.held()).isEqualTo(read.held());
     assertThat(again.fallback()).isEqualTo(read.fallback());
     assertThat(again.stableMillis()).isEqualTo(read.stableMillis());

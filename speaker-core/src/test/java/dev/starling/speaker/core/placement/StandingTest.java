@@ -22,12 +22,13 @@ class StandingTest {
   /** Other releases read these bytes. */
   @Test
   void theBytesAreThoseOfTheWireProtocol() {
-    Standing standing = Standing.of(Bid.NEUTRAL, 30_000, List.of(WEB), setOf(V4, NEXT), 1_000);
+    Standing standing = Standing.of(Bid.NEUTRAL, 30_000, 7, List.of(WEB), setOf(V4, NEXT), 1_000);
 
     assertThat(hex(standing))
         .isEqualTo(
             "04ff"
                 + "0000000000007530"
+                + "00000007"
                 + "0001"
                 + ("0901" + "0002" + "8020010db8000000000000000000000100" + "00c0000264")
                 + ("0002" + "00c0000264" + "0365"));
@@ -37,7 +38,7 @@ class StandingTest {
 
   @Test
   void aFieldThatIsCutShortIsRefusedAndALongerOneIsRead() {
-    List<Byte> field = Standing.of(Bid.NEUTRAL, 0, List.of(WEB), setOf(V4, NEXT), 1_000).field();
+    List<Byte> field = Standing.of(Bid.NEUTRAL, 0, 0, List.of(WEB), setOf(V4, NEXT), 1_000).field();
     for (int length = 0; length < field.size(); length++) {
       assertThat(Standing.parse(field.subList(0, length))).isNull();
     }
@@ -49,11 +50,11 @@ class StandingTest {
 
   @Test
   void whatDoesNotFitIsLeftOutButNeverAPartOfAService() {
-    for (int room = 14; room <= 47; room++) {
-      Standing standing = Standing.of(Bid.NEUTRAL, 0, List.of(WEB), setOf(V4, NEXT), room);
+    for (int room = 18; room <= 51; room++) {
+      Standing standing = Standing.of(Bid.NEUTRAL, 0, 0, List.of(WEB), setOf(V4, NEXT), room);
 
       assertThat(standing.field()).hasSizeLessThanOrEqualTo(room);
-      assertThat(standing.entries()).hasSize(room >= 40 ? 2 : 0);
+      assertThat(standing.entries()).hasSize(room >= 44 ? 2 : 0);
     }
   }
 

@@ -24,7 +24,8 @@ class StandingsTest {
   @Test
   void aNodeThatLosesTheSubnetOfOneIpLosesAllIpsOfTheServiceAlsoIfOnlyItsPeerKeepsThemTogether() {
     var entry = new Standing.Entry(Bid.NEUTRAL, true, List.of(V4, V6));
-    Standings standings = with(Standing.of(Bid.NEUTRAL, 0, List.of(entry), new TreeSet<>(), 100));
+    Standings standings =
+        with(Standing.of(Bid.NEUTRAL, 0, 0, List.of(entry), new TreeSet<>(), 100));
     SortedMap<String, NodeFacts> facts = Cast.facts("a", "b");
     var lost = new TreeSet<>(List.of(new Subnet(ServiceIp.of("2001:db8::"), 64)));
     facts.put("a", new NodeFacts("a", true, true, false, Cast.setOf(Cast.ETH0), lost));
@@ -40,11 +41,12 @@ class StandingsTest {
     Standings holding =
         with(
             Standing.of(
-                Bid.NEUTRAL, Standing.LONG_AGO, List.of(), new TreeSet<>(List.of(V6)), 100));
+                Bid.NEUTRAL, Standing.LONG_AGO, 0, List.of(), new TreeSet<>(List.of(V6)), 100));
     var waiting = new Bid(ServiceHealth.HEALTHY, false, Bid.UNLISTED);
 
     assertThat(holding.changedSince(with(Standing.NEUTRAL))).containsExactly(V6);
-    assertThat(with(Standing.of(waiting, 0, List.of(), new TreeSet<>(), 100)).changedSince(holding))
+    assertThat(
+            with(Standing.of(waiting, 0, 0, List.of(), new TreeSet<>(), 100)).changedSince(holding))
         .isNull();
   }
 

@@ -1,0 +1,86 @@
+package dev.starling.speaker.core.placement;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.servicelist.ServiceLists;
+import dev.starling.speaker.core.time.Instants;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/** Reports the hosts whose files have other placement settings than this host's. */
+final class RulesComparison {
+  private final SortedMap<String, Long> dueNanos = new TreeMap<>();
+  private List<Problem> problems = List.of();
+  private long deadlineNanos = Instants.NEVER;
+
+  /** Returns a digest that ignores the names and the order of the services; 0 without settings. */
+  static int digest(Event.PlanChanged changed) {
+    int digest = 0;
+    PlacementRules rules = changed.placement();
+    for (ServicePlan service :
+        changed.fromFile() ? changed.plan().services() : List.<ServicePlan>of()) {
+      ServiceRule rule = rules.services().getOrDefault(service.name(), ServiceRule.NONE);
+      Preference preference = rule.preference().orElse(rules.defaults());
+      List<String> nodes = Objects.requireNonNullElse(preference.nodes(), List.of());
+      long failback = Objects.requireNonNullElse(preference.failback(), Duration.ZERO).toMillis();
+      boolean checked = rule.untested() != ServiceHealth.HEALTHY;
+      ServiceIp leader = rule.leader();
+      if (!service.ips().isEmpty()
+          && (!nodes.isEmpty() || failback > 0 || checked || leader != null)) {
+        // Other releases compute this too, so it uses only hash codes that Java specifies.
+        digest +=
+            List.of(
+                    service.ips().getFirst().text(),
+                    nodes,
+                    failback,
+                    checked,
+                    rule.untested() == ServiceHealth.EXCLUDED,
+                    leader == null ? "" : leader.text())
+                .hashCode();
+      }
+    }
+    return digest;
+  }
+
+  /**
+   * Takes the peers that differ now. An edit reaches each host at another time, hence the grace.
+   */
+  void update(SortedSet<String> differing, long nowNanos) {
+    dueNanos.keySet().retainAll(differing);
+    differing.forEach(peer -> dueNanos.putIfAbsent(peer, nowNanos + ServiceLists.GRACE_NANOS));
+    List<Problem> found = new ArrayList<>();
+    deadlineNanos = Instants.NEVER;
+    dueNanos.forEach(
+        (peer, due) -> {
+          if (Instants.hasCome(due, nowNanos)) {
+            found.add(
+                new Problem(
+                    "placement_differs",
+                    peer,
+                    "The settings file of "
+                        + peer
+                        + " differs from this node's in prefer, failback or"
+                        + " together, or in which services have checks.",
+                    "Give all hosts the same settings; each host ranks itself by its own file."));
+          } else {
+            deadlineNanos = Instants.earlier(deadlineNanos, due);
+          }
+        });
+    problems = List.copyOf(found);
+  }
+
+  List<Problem> problems() {
+    return problems;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+}
