@@ -141,12 +141,23 @@ class ApplicationIT extends ServedCase {
     assertThat(status(heir)).contains("killed after 4000 ms");
     assertThat(read(folder.resolve(heir))).hasLineCount(3);
 
+    cutTheStandby();
     pauseTheOwner();
 
     speaker(owner).end(Posix.SIGTERM);
     speaker(owner).awaitEnd(EXIT_LIMIT);
     assertThat(lastCommand(owner)).startsWith("STOP stop");
     awaitServedBy(heir);
+  }
+
+  /** The owner of a pair lets go for a moment when its peer fails, and again at the merge. */
+  private void cutTheStandby() {
+    String before = read(folder.resolve(owner));
+    lab.network().onSwitch(Network.cut(heir));
+    Patience.pause(1_500);
+    lab.network().heal();
+    Steadiness.await(lab);
+    assertThat(read(folder.resolve(owner))).isEqualTo(before);
   }
 
   /** The heir promotes itself meanwhile, so the owner must run its own command again. */
