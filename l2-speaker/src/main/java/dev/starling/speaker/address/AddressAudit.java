@@ -8,12 +8,15 @@ import dev.starling.membership.Problem;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig.Service;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.link.Gateways;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Compares the host's addresses with a settings file, and changes nothing. */
 public final class AddressAudit {
@@ -35,9 +38,11 @@ public final class AddressAudit {
     rules = new ArpRules(host.arpOfAll());
   }
 
-  /** Audits the services with {@code address: none}, for a running speaker. */
-  static AddressAudit ofUnmanaged(HostNetwork host, ExtendedConfig config) throws IOException {
+  /** Audits what {@link AddressKeeper} does not: gateways, and IPs with {@code address: none}. */
+  static AddressAudit ofRunning(HostNetwork host, ExtendedConfig config, Gateways.Source gateways)
+      throws IOException {
     AddressAudit audit = new AddressAudit(host, config);
+    audit.gateways(gateways);
     for (Service service : services(config, false)) {
       audit.unmanaged(service);
     }
@@ -51,11 +56,12 @@ public final class AddressAudit {
    * @param asSpeaker whether the speaker will have at most the capabilities of this process
    */
   public static List<Problem> beforeStart(
-      HostNetwork host, ExtendedConfig config, boolean asSpeaker) throws IOException {
+      HostNetwork host, ExtendedConfig config, Gateways.Source gateways, boolean asSpeaker)
+      throws IOException {
     if (config.base().services().isEmpty()) {
       return List.of();
     }
-    AddressAudit audit = ofUnmanaged(host, config);
+    AddressAudit audit = ofRunning(host, config, gateways);
     List<Service> managed = services(config, true);
     boolean denied = asSpeaker && !managed.isEmpty() && !host.mayChange();
     for (Service service : managed) {
@@ -75,6 +81,16 @@ public final class AddressAudit {
 
   private List<String> bindLinks() {
     return now.links(new ServiceIp(config.base().bind()));
+  }
+
+  /** Includes the services of other nodes, whose claim redirects this host's traffic too. */
+  private void gateways(Gateways.Source source) {
+    Set<ServiceIp> gateways = new HashSet<>();
+    source.read().values().forEach(ofLink -> ofLink.forEach(ip -> gateways.add(new ServiceIp(ip))));
+    config.base().services().stream()
+        .flatMap(service -> service.ips().stream())
+        .filter(gateways::contains)
+        .forEach(ip -> findings.add(AddressFindings.GATEWAY, ip));
   }
 
   private void unmanaged(Service service) throws IOException {

@@ -37,6 +37,12 @@ final class AddressFindings {
           ", so the kernel drops its packets unless nftables or IPVS takes them.",
           "Set address: owner for the service, or put the IP on lo. Ignore this if the host"
               + " redirects the packets.");
+  static final Kind GATEWAY =
+      new Kind(
+          "address_is_gateway",
+          "This host's default gateway is a service IP: ",
+          ". Its owner takes the router's traffic from the whole segment.",
+          "Give the service an unused IP. Ignore this if the speakers' hosts are the routers.");
 
   private final Map<Kind, SortedSet<ServiceIp>> found = new LinkedHashMap<>();
 

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ final class AddressKeeper {
   private final HostNetwork host;
   private final Consumer<Event> events;
   private final LongSupplier clock;
+  private final BooleanSupplier joined;
   private final Set<ServiceIp> held = new TreeSet<>();
   private final Map<ServiceIp, Failure> failures = new HashMap<>();
 
@@ -70,7 +72,10 @@ final class AddressKeeper {
   private volatile Map<String, List<String>> links = Map.of();
   private final LongAdder errors = new LongAdder();
 
-  AddressKeeper(HostNetwork host, Consumer<Event> events, LongSupplier clock) {
+  /** Until {@code joined} is true, the keeper reports obstacles and changes nothing. */
+  AddressKeeper(
+      HostNetwork host, Consumer<Event> events, LongSupplier clock, BooleanSupplier joined) {
+    this.joined = joined;
     this.host = host;
     this.events = events;
     this.clock = clock;
@@ -110,13 +115,14 @@ final class AddressKeeper {
     AddressFindings findings = new AddressFindings();
     Map<ServiceIp, Kind> obstacles = new HashMap<>();
     try {
+      boolean active = joined.getAsBoolean();
       HostSnapshot now = HostSnapshot.read(host);
       findObstacles(wish, now, obstacles);
       readNanos = clock.getAsLong();
-      boolean fresh = clock.getAsLong() - requestNanos < FRESH_NANOS;
+      boolean fresh = active && clock.getAsLong() - requestNanos < FRESH_NANOS;
       boolean changed = fresh && addMissing(wish, now, obstacles);
       confirm(wish);
-      changed |= removeUnwanted(wish, now, obstacles);
+      changed |= active && removeUnwanted(wish, now, obstacles);
       if (fresh && renew) {
         renew(wish, now, obstacles);
       }
@@ -159,6 +165,9 @@ final class AddressKeeper {
     String leak = rules.leakAfterRaising(now.devices().values());
     if (leak != null) {
       return AddressFindings.unsafe(leak);
+    }
+    if (!joined.getAsBoolean()) {
+      return null;
     }
     List<String> changed = new ArrayList<>();
     for (Device device : now.devices().values()) {
@@ -226,8 +235,8 @@ final class AddressKeeper {
 
   private boolean removeUnwanted(
       HoldAddresses wish, HostSnapshot now, Map<ServiceIp, Kind> obstacles) {
-    // Includes what a killed speaker has left.
-    wish.services().keySet().stream().filter(ip -> now.lease(ip) != null).forEach(held::add);
+    // An address that this speaker never wanted may be a live speaker's. A dead one's expires.
+    wish.wanted().stream().filter(ip -> now.lease(ip) != null).forEach(held::add);
     boolean changed = false;
     for (ServiceIp ip : List.copyOf(held)) {
       boolean stays = wish.wanted().contains(ip) || wish.fading().contains(ip);

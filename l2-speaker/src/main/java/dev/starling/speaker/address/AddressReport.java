@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param modes the setting {@code address} of each service of the file
  * @param links the links of this host that have each service IP
- * @param warnings findings about unmanaged IPs, which may be intended and so raise no alert
+ * @param warnings findings that may be intended and so raise no alert
  */
 public record AddressReport(
     Map<String, String> modes, Map<String, List<String>> links, List<Problem> warnings) {

@@ -7,6 +7,7 @@ import dev.starling.membership.Problem;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.core.Effect.HoldAddresses;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.link.Gateways;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -43,17 +44,25 @@ public final class AddressWorker {
   private final Thread thread;
   private @Nullable AddressEvents changes;
   private long verifiedNanos;
+  private boolean joinSeen;
   private volatile long auditNanos = System.nanoTime() + FIRST_AUDIT_NANOS;
   private volatile ExtendedConfig config;
   private volatile AddressReport audited = AddressReport.NONE;
+  private volatile boolean joined;
   private volatile boolean closed;
 
   /** Starts the thread. An uncaught exception there ends the speaker. */
   public AddressWorker(ExtendedConfig config, Consumer<Event> events) {
     this.config = config;
-    keeper = new AddressKeeper(host, events, System::nanoTime);
+    keeper = new AddressKeeper(host, events, System::nanoTime, () -> joined);
     thread = Thread.ofPlatform().daemon().name("addresses").unstarted(this::run);
     thread.start();
+  }
+
+  /** Allows changes to the host, once the speaker has its port and a view. */
+  public void begin() {
+    joined = true;
+    LockSupport.unpark(thread);
   }
 
   /** Hands a request over. It replaces one that still waits. */
@@ -97,6 +106,10 @@ public final class AddressWorker {
       changes = AddressEvents.withLinks();
     }
     boolean changed = changes.poll();
+    if (joined && !joinSeen) {
+      joinSeen = true;
+      changed = true;
+    }
     long now = System.nanoTime();
     if (request != null) {
       verifiedNanos = now;
@@ -110,8 +123,8 @@ public final class AddressWorker {
   private void audit(ExtendedConfig current) {
     AddressReport next = AddressReport.NONE;
     try {
-      if (!AddressAudit.services(current, false).isEmpty()) {
-        AddressAudit audit = AddressAudit.ofUnmanaged(host, current);
+      if (!current.base().services().isEmpty()) {
+        AddressAudit audit = AddressAudit.ofRunning(host, current, Gateways::read);
         next = new AddressReport(Map.of(), audit.links(), audit.problems());
       }
     } catch (IOException e) {

@@ -14,6 +14,9 @@ import java.util.function.LongSupplier;
 final class Applications {
   private final HealthMonitor health;
   private final HookRunner hooks;
+  private ExtendedConfig config;
+  private boolean begun;
+  private boolean stopping;
 
   /**
    * Connects running checks to the core, which must have the plan.
@@ -32,13 +35,26 @@ final class Applications {
             config.base().node(),
             () -> permit.getAsLong() - System.nanoTime() > 0,
             health::isHealthy);
-    hooks.configure(config);
+    this.config = config;
+  }
+
+  /** Enables the commands, once the speaker has its port and a view. */
+  synchronized void begin() {
+    if (!stopping) {
+      begun = true;
+      hooks.configure(config);
+    }
   }
 
   /** Applies a changed settings file, after its plan is posted. */
   void reconfigure(ExtendedConfig changed) {
     health.configure(changed);
-    hooks.configure(changed);
+    synchronized (this) {
+      config = changed;
+      if (begun) {
+        hooks.configure(changed);
+      }
+    }
   }
 
   void ownersChanged(Owners owners, boolean settled) {
@@ -56,6 +72,9 @@ final class Applications {
 
   /** Ends the checks, before the drain. */
   void beginStop() throws InterruptedException {
+    synchronized (this) {
+      stopping = true;
+    }
     hooks.expectStop();
     health.stop();
   }

@@ -41,6 +41,7 @@ import dev.starling.speaker.realtime.RealTime;
 import dev.starling.speaker.source.ConfigReloader;
 import dev.starling.speaker.source.FilePlanSource;
 import dev.starling.speaker.source.PlanSource;
+import dev.starling.speaker.status.BindLinkProblems;
 import dev.starling.speaker.status.NoteReporter;
 import dev.starling.speaker.status.ProblemMonitor;
 import dev.starling.speaker.status.ProgressDeadline;
@@ -54,6 +55,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -109,7 +111,8 @@ final class RunningSpeaker {
     SpeakerConfig config = extended.base();
     this.fatalErrors = fatalErrors;
     queue = new EventQueue(System::nanoTime, fatalErrors);
-    membership = membership(config, keys, new MembershipEvents(queue));
+    var joined = new CompletableFuture<Boolean>();
+    membership = membership(config, keys, new MembershipEvents(queue, () -> joined.complete(true)));
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     fatalErrors.silencedBy(ports::silence);
@@ -127,6 +130,9 @@ final class RunningSpeaker {
             System::nanoTime, new PcapOpener(), groups, Gateways::read, new HostInterfaces());
     links = new LinkWorker(thread -> new Ports(ports, queue, host, permit, thread), fatalErrors);
     addresses = new AddressWorker(extended, queue::post);
+    // Without its port this may be a second speaker, and the host belongs to the first.
+    var _ = joined.thenRun(addresses::begin);
+    var _ = joined.thenRun(applications::begin);
     reporter = new NoteReporter(identity.executed(), this::warmUp);
     reporter.forwardTo(plans::onNote);
     notifications = new NotificationDispatcher(reporter);
@@ -138,7 +144,7 @@ final class RunningSpeaker {
     deadline =
         new ProgressDeadline(
             membership::activity, loop::transientState, config.settle(), System::nanoTime);
-    problems = new ProblemMonitor(problemSources());
+    problems = new ProblemMonitor(problemSources(config));
     systemd =
         SystemdNotifier.of(
             System.getenv(),
@@ -149,9 +155,12 @@ final class RunningSpeaker {
     return StatusLine.of(loop.status(Duration.ofMillis(100)), problems.current());
   }
 
-  private List<Supplier<List<Problem>>> problemSources() {
+  private List<Supplier<List<Problem>>> problemSources(SpeakerConfig config) {
     return List.of(
-        deadline, () -> loop.diagnosis().problems(), membership::problems, addresses::problems);
+        deadline,
+        () -> loop.diagnosis().problems(),
+        new BindLinkProblems(config.bind(), membership::problems),
+        addresses::problems);
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.starling.speaker.cli;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.speaker.address.AddressAudit;
 import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.link.Gateways;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ final class AddressWarnings {
       Netlink host = new Netlink();
       // Another user's own capabilities say nothing about those that systemd gives the speaker.
       boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
-      return AddressAudit.beforeStart(host, config, root).stream()
+      return AddressAudit.beforeStart(host, config, Gateways::read, root).stream()
           .map(problem -> "address: " + problem.message() + " " + problem.remedy())
           .toList();
     } catch (IOException e) {

@@ -67,6 +67,7 @@ final class StatusTable {
       line("problem", problem.text("message"));
       line("  remedy", problem.text("remedy"));
     }
+    refusal(status.object("config"));
     for (JsonTree warning : status.objects("warnings")) {
       line("warning", warning.text("message"));
       line("  remedy", warning.text("remedy"));
@@ -100,6 +101,14 @@ final class StatusTable {
       line("problem", problem);
     }
     group(status.object("membership"));
+  }
+
+  private void refusal(JsonTree config) {
+    List<String> faults = config.texts("faults");
+    faults.forEach(fault -> line("refused", fault));
+    if (!faults.isEmpty()) {
+      line("  remedy", "The previous settings stay in force. Correct the file as the fault says.");
+    }
   }
 
   private static String witness(JsonTree status) {
@@ -327,9 +336,6 @@ final class StatusTable {
   private void config(JsonTree config) {
     out.println();
     line("config", config.text("file") + ", in force since " + config.text("loadedAt"));
-    for (String fault : config.texts("faults")) {
-      line("refused", fault);
-    }
   }
 
   private void section(Table table) {

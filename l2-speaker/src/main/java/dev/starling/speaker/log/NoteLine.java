@@ -138,7 +138,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
         .says(
             held
                 ? "permit is back" + after(lastedMillis)
-                : "permit lost" + after(lastedMillis) + "; silent");
+                : "permit lost (it was held for " + lastedMillis + " ms); silent");
   }
 
   private static NoteLine configurationApplied(Note.ConfigurationApplied applied) {

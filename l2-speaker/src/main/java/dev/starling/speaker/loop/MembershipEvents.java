@@ -11,13 +11,21 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 @Internal
 public final class MembershipEvents implements Membership.Listener {
   private final EventQueue queue;
+  private final Runnable onView;
 
   public MembershipEvents(EventQueue queue) {
+    this(queue, () -> {});
+  }
+
+  /** Runs {@code onView} before it posts a view. */
+  public MembershipEvents(EventQueue queue, Runnable onView) {
+    this.onView = onView;
     this.queue = queue;
   }
 
   @Override
   public void viewInstalled(View view, long nanos) {
+    onView.run();
     queue.post(new Event.ViewInstalled(view));
   }
 

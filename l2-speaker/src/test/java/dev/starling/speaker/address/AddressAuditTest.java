@@ -9,6 +9,8 @@ import dev.starling.speaker.loop.Configs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +26,7 @@ class AddressAuditTest {
       """;
 
   private final FakeHost host = new FakeHost();
+  private final SortedMap<String, List<InetAddress>> gateways = new TreeMap<>();
 
   @BeforeEach
   void giveTheHostItsAddress() {
@@ -33,7 +36,10 @@ class AddressAuditTest {
   private List<Problem> audit(String service, boolean asSpeaker) throws IOException {
     List<Problem> found =
         AddressAudit.beforeStart(
-            host, Configs.extended(HEAD + "services: [{name: web, " + service + "}]"), asSpeaker);
+            host,
+            Configs.extended(HEAD + "services: [{name: web, " + service + "}]"),
+            () -> gateways,
+            asSpeaker);
     assertThat(host.changes).isEmpty();
     return found;
   }
@@ -41,6 +47,20 @@ class AddressAuditTest {
   private String causes(String more) throws IOException {
     List<Problem> found = audit("ips: [" + IP + "]" + more, true);
     return String.join(" ", found.stream().map(Problem::cause).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.254, 'address: owner'",
+    "2001:db8::1, 'address: none'",
+    "192.0.2.254, 'nodes: [n2]'"
+  })
+  void theDefaultGatewayAsAServiceIpIsTheFirstWarning(String ip, String more) throws IOException {
+    gateways.put("eth0", List.of(InetAddress.ofLiteral(ip)));
+    Problem first = audit("ips: ['" + ip + "'], " + more, true).getFirst();
+    assertThat(first.cause()).isEqualTo("address_is_gateway");
+    assertThat(first.message()).contains("default gateway", ip);
+    assertThat(causes(", " + more)).doesNotContain("address_is_gateway");
   }
 
   @Test

@@ -24,9 +24,11 @@ class AddressKeeperTest {
   private final FakeHost host = new FakeHost();
   private long nanos;
   private long requests;
+  private boolean joined = true;
   private ServiceIp ip = ServiceIp.of(IP);
   private Set<String> refused = Set.of();
-  private final AddressKeeper keeper = new AddressKeeper(host, this::posted, () -> nanos);
+  private final AddressKeeper keeper =
+      new AddressKeeper(host, this::posted, () -> nanos, () -> this.joined);
 
   private enum Wish {
     WANTED,
@@ -86,10 +88,23 @@ class AddressKeeperTest {
   }
 
   @Test
-  void aLeftoverOfTheOwnServicesIsRemovedAndAnotherSpeakersAddressStays() {
+  void nothingChangesBeforeTheSpeakerHasJoined() {
+    joined = false;
+    assertThat(request(Wish.WANTED)).containsExactly("confirm");
+    host.lease(IP, 3);
+    assertThat(request(Wish.WANTED)).containsExactly("confirm");
+    assertThat(request(Wish.STANDBY)).containsExactly("confirm");
+    keeper.close();
+    assertThat(host.changes).containsOnly("confirm");
+    joined = true;
+    assertThat(request(Wish.WANTED)).containsExactly("sysctl 2 1 2", "confirm", "renew " + IP);
+  }
+
+  @Test
+  void anAddressThatThisSpeakerNeverWantedStays() {
     host.lease(IP, 3);
     host.lease("192.0.2.7", 3);
-    assertThat(request(Wish.STANDBY)).containsExactly("sysctl 2 1 2", "confirm", "remove " + IP);
+    assertThat(request(Wish.STANDBY)).containsExactly("sysctl 2 1 2", "confirm");
     request(Wish.WANTED);
     keeper.close();
     assertThat(host.addresses).singleElement().matches(left -> left.validSeconds() == 3);

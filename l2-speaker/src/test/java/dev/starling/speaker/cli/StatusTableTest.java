@@ -33,6 +33,8 @@ class StatusTableTest {
       """
       node       n1, starling 0.1.0
       state      ACTIVE for 1.8 s (all expected are heard)
+      refused    starling.yaml:1:1: bad
+        remedy   The previous settings stay in force. Correct the file as the fault says.
       view       n1-7 for 1.8 s, 2 members of 4 expected, a majority
       permit     held, 143 ms left
       key        0a1b2c3d, the newest for 1.0 s, not yet at n3
@@ -62,7 +64,6 @@ class StatusTableTest {
       DRAIN     n3    n1  1    3.0 s  1.0      claimed 0.0, firstFrame 1.0
 
       config     starling.yaml, in force since 2026-11-30T03:15:25Z
-      refused    starling.yaml:1:1: bad
       priority   realtime refused: why
 
       LIFE       = the id of a speaker's process; it changes with each restart

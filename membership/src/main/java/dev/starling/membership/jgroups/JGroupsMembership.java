@@ -10,6 +10,8 @@ import dev.starling.membership.detect.Detector;
 import dev.starling.membership.diagnose.Diagnoser;
 import dev.starling.membership.jgroups.peers.Addresses;
 import dev.starling.membership.jgroups.peers.Hosts;
+import java.net.DatagramSocket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -41,6 +43,8 @@ public final class JGroupsMembership implements Membership {
   public static final int PAYLOAD_LENGTH_MAX = 65_536;
 
   private static final Logger LOG = LoggerFactory.getLogger(JGroupsMembership.class);
+  private static final String PORT_TAKEN =
+      "the UDP port is in use, so another speaker probably runs on this host";
   private static final long RETRY_MILLIS = 1000;
   private static final long LONG_PAST_NANOS = 1_000_000_000L;
   private static final long JOIN_ENDS_MILLIS = 300;
@@ -156,12 +160,22 @@ public final class JGroupsMembership implements Membership {
     while (root.getCause() != null) {
       root = root.getCause();
     }
-    String told = "cannot join from " + config.bind() + ": " + root.getMessage();
+    String why = isPortTaken() ? PORT_TAKEN : root.getMessage();
+    String told = "cannot join from " + config.bind() + ": " + why;
     if (!told.equals(problem)) {
       LOG.error("{}; trying again every second", told);
       LOG.debug("why", cause);
     }
     problem = told;
+  }
+
+  /** JGroups drops the kernel's error, so it is asked for again. */
+  private boolean isPortTaken() {
+    try (var _ = new DatagramSocket(config.bind())) {
+      return false;
+    } catch (SocketException e) {
+      return String.valueOf(e.getMessage()).contains("in use");
+    }
   }
 
   private void recovered() {

@@ -127,6 +127,7 @@ final class DiagnosisIT {
     try (var _ = new DatagramSocket(first.config.bind())) {
       first.start();
       awaitProblem(first, "cannot_bind ", "cannot join from");
+      awaitProblem(first, "cannot_bind ", "another speaker probably runs");
       assertThat(first.membership.activity()).isEqualTo(Membership.Activity.NONE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

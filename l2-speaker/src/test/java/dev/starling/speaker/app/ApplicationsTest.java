@@ -1,0 +1,46 @@
+package dev.starling.speaker.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.health.HealthMonitor;
+import dev.starling.speaker.loop.Configs;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ApplicationsTest {
+  @Test
+  void onlyASpeakerThatHasJoinedRunsCommands(@TempDir Path folder) throws InterruptedException {
+    Applications waiting = start(folder, "waiting");
+    Applications joined = start(folder, "joined");
+    joined.begin();
+    await().atMost(Duration.ofSeconds(20)).until(() -> Files.exists(folder.resolve("joined")));
+    waiting.beginStop();
+    waiting.begin();
+    waiting.finishStop();
+    joined.beginStop();
+    joined.finishStop();
+    assertThat(folder.resolve("waiting")).doesNotExist();
+    assertThat(waiting.stopLimit()).isZero();
+  }
+
+  private static Applications start(Path folder, String mark) {
+    ExtendedConfig config =
+        Configs.extended(
+            """
+            node: n1
+            keyFile: key
+            peers: [{name: n1, address: 192.0.2.1}, {name: n2, address: 192.0.2.2}]
+            services: [{name: web, ips: [192.0.2.100], onRelease: [/bin/touch, '%s']}]
+            """
+                .formatted(folder.resolve(mark)));
+    HealthMonitor health = HealthMonitor.start(config, folder);
+    var applications = new Applications(config, health, _ -> {}, System::nanoTime);
+    applications.reconfigure(config);
+    return applications;
+  }
+}
