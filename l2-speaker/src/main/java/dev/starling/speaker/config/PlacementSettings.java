@@ -45,6 +45,6 @@ final class PlacementSettings {
   }
 
   private static Setting failback(String key, String fallback, String doc) {
-    return new Setting(key, Kind.DURATION, "30s", fallback, 0, FAILBACK_MILLIS_MAX, true, doc);
+    return new Setting(key, Kind.DURATION, null, fallback, 0, FAILBACK_MILLIS_MAX, true, doc);
   }
 }

@@ -6,6 +6,7 @@ import dev.starling.chaos.Bounds;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.Watch;
+import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Posix;
 import java.util.List;
@@ -62,9 +63,8 @@ class OwnPoolsIT extends SpeakersCase {
     cluster.annotate("service", "web", "starling.dev/failback=soon");
     cluster.annotate("service", "web", "starling.dev/prefer=" + heir + "," + owner);
     awaitOwnerAmong(List.of(heir));
-    assertThat(lab.files().log(owner))
-        .content()
-        .contains("placement: SERVICE default/web: FAILBACK");
+    // The log limits such lines, and another case uses them up.
+    assertThat(Ledger.page(lab, owner, "/status")).contains("\"reason\":\"FAILBACK\"");
 
     cluster.annotate("service", "web", "starling.dev/failback=never");
     restart(List.of(heir), Posix.SIGKILL);
