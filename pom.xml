@@ -20,6 +20,7 @@
     <module>election</module>
     <module>arp-ndp</module>
     <module>membership</module>
+    <module>frr</module>
     <module>speaker-core</module>
     <module>kube</module>
     <module>l2-speaker</module>
@@ -68,6 +69,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>membership</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>frr</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -30,6 +30,8 @@ final class ModuleRulesTest {
     ELECTION,
     "dev.starling.arpndp.wire",
     "dev.starling.arpndp.responder",
+    "dev.starling.frr.model",
+    "dev.starling.frr.state",
     "dev.starling.membership",
     "dev.starling.membership.detect",
     "dev.starling.membership.diagnose",
@@ -120,6 +122,8 @@ final class ModuleRulesTest {
       pure(
           "dev.starling.speaker.config..",
           "dev.starling.speaker.config..",
+          "dev.starling.frr.model",
+          "dev.starling.speaker.core.bgp.plan",
           "dev.starling.speaker.core.address",
           "dev.starling.speaker.core.health",
           "dev.starling.speaker.core.placement",
@@ -135,6 +139,7 @@ final class ModuleRulesTest {
       pure(
           "dev.starling.speaker.core..",
           "dev.starling.speaker.core..",
+          "dev.starling.frr.model",
           "dev.starling.election",
           "dev.starling.arpndp.wire",
           "dev.starling.arpndp.responder",
@@ -150,6 +155,7 @@ final class ModuleRulesTest {
           "dev.starling.speaker.kube.model..",
           "dev.starling.speaker.kube.model..",
           "dev.starling.election",
+          "dev.starling.frr.model",
           "java.net",
           "java.nio.charset");
 
@@ -162,6 +168,7 @@ final class ModuleRulesTest {
           "dev.starling.speaker.kube.model..",
           "dev.starling.speaker.kube.writes..",
           "dev.starling.speaker.core..",
+          "dev.starling.frr.model",
           "dev.starling.election");
 
   @ArchTest

@@ -8,6 +8,7 @@ import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.speaker.address.AddressWorker;
+import dev.starling.speaker.bgp.BgpWorker;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Event;
@@ -83,6 +84,7 @@ final class RunningSpeaker {
   private final MulticastGroups groups;
   private final LinkWorker links;
   private final AddressWorker addresses;
+  private final BgpWorker bgp = new BgpWorker();
   private final PlanSource plans;
   private final Applications applications;
   private final ProgressDeadline deadline;
@@ -310,6 +312,7 @@ final class RunningSpeaker {
             this::ownersChanged,
             System::nanoTime);
     executor.holdAddressesBy(addresses::hold);
+    executor.setRoutesBy(bgp::apply);
     return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
   }
 

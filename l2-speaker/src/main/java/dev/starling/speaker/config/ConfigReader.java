@@ -7,6 +7,7 @@ import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
+import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.placement.Preference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -95,7 +96,8 @@ final class ConfigReader {
             realtime,
             http),
         defaults,
-        servicesReader.options());
+        servicesReader.options(),
+        BgpSettings.NONE);
   }
 
   private ConfigResult bad() {

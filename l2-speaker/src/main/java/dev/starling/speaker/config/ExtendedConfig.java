@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.placement.Preference;
 import java.util.Collections;
 import java.util.Objects;
@@ -16,7 +17,10 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  */
 @Internal
 public record ExtendedConfig(
-    SpeakerConfig base, Preference defaults, SortedMap<String, ServiceOptions> services) {
+    SpeakerConfig base,
+    Preference defaults,
+    SortedMap<String, ServiceOptions> services,
+    BgpSettings bgp) {
   /** Copies the map. */
   public ExtendedConfig {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));

@@ -22,6 +22,7 @@ public final class EffectExecutor {
   private final Consumer<Owners> owners;
   private final LongSupplier clock;
   private Consumer<Effect.HoldAddresses> holdAddresses = _ -> {};
+  private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
   private @Nullable Owners last;
   private boolean announced;
   private long announcedNanos;
@@ -55,6 +56,11 @@ public final class EffectExecutor {
     holdAddresses = handOver;
   }
 
+  /** Sets what hands a request to FRR's thread. Call it before the loop starts. */
+  public void setRoutesBy(Consumer<Effect.SetRoutes> handOver) {
+    setRoutes = handOver;
+  }
+
   /** Performs the effects of the step at {@code nowNanos}. */
   void execute(List<Effect> effects, long nowNanos) {
     for (Effect effect : effects) {
@@ -62,6 +68,7 @@ public final class EffectExecutor {
         case Effect.Publish publish -> ports.publish(publish.answers());
         case Effect.ConfigureLinks request -> configureLinks.accept(request);
         case Effect.HoldAddresses request -> holdAddresses.accept(request);
+        case Effect.SetRoutes request -> setRoutes.accept(request);
         case Effect.Announce announce -> announce(announce);
         case Effect.Broadcast(PeerMessage message) ->
             membership.broadcast(PeerMessage.encode(message));

@@ -79,7 +79,8 @@ public final class EventQueue {
         asked,
         later.fromFile(),
         later.placement(),
-        later.addresses());
+        later.addresses(),
+        later.bgp());
   }
 
   /** Adds an event that may be lost; says whether it was taken. */
@@ -128,6 +129,7 @@ public final class EventQueue {
       case Event.Configured _ -> "Configured";
       case Event.PlanChanged _ -> "PlanChanged";
       case Event.HealthChanged _ -> "HealthChanged";
+      case Event.SessionsChanged _ -> "SessionsChanged";
       case Event.LinksConfigured _ -> "LinksConfigured";
       case Event.AddressesReserved _ -> "AddressesReserved";
       case Event.AddressesHeld _ -> "AddressesHeld";

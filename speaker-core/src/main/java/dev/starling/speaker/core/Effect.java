@@ -3,7 +3,9 @@ package dev.starling.speaker.core;
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
+import dev.starling.frr.model.Routing;
 import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.bgp.BgpStatus;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +42,10 @@ public sealed interface Effect {
       SortedSet<ServiceIp> fading,
       int lifetimeSeconds)
       implements Effect {}
+
+  /** Bring FRR to this state, and post {@link Event.SessionsChanged}. Replaces the last request. */
+  @Internal
+  record SetRoutes(Routing routing, BgpStatus status) implements Effect {}
 
   /** Send these announcements on {@code link}, in this order, while the permit is held. */
   record Announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items) implements Effect {

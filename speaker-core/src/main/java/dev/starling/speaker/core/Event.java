@@ -6,6 +6,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.util.Collections;
@@ -47,8 +48,20 @@ public sealed interface Event {
       boolean asked,
       boolean fromFile,
       PlacementRules placement,
-      Map<String, AddressMode> addresses)
+      Map<String, AddressMode> addresses,
+      BgpPlan bgp)
       implements Event {
+    /** A plan without BGP. */
+    public PlanChanged(
+        Plan plan,
+        LinkPolicy linkPolicy,
+        boolean asked,
+        boolean fromFile,
+        PlacementRules placement,
+        Map<String, AddressMode> addresses) {
+      this(plan, linkPolicy, asked, fromFile, placement, addresses, BgpPlan.NONE);
+    }
+
     /** A plan whose addresses the speaker does not manage. */
     public PlanChanged(
         Plan plan,
@@ -76,6 +89,15 @@ public sealed interface Event {
    */
   @Internal
   record HealthChanged(String service, ServiceHealth health) implements Event {}
+
+  /** The names of the neighbors whose BGP sessions are established; replaces the last set. */
+  @Internal
+  record SessionsChanged(Set<String> established) implements Event {
+    /** Copies the set. */
+    public SessionsChanged {
+      established = Set.copyOf(established);
+    }
+  }
 
   /** The links are configured for the last {@link Effect.ConfigureLinks}. */
   @Internal

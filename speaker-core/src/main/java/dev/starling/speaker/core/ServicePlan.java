@@ -32,6 +32,12 @@ public record ServicePlan(
   /** Stands among {@link Terms#links} for every link with {@link LinkState#general}. */
   public static final String ANY_LINK = "*";
 
+  /**
+   * The only link of a service that has an owner but is not announced on layer 2. A node has it
+   * while it can reach a router. No interface can have this name.
+   */
+  @Internal public static final String ROUTED = "bgp/static";
+
   /** Copies the IPs. */
   public ServicePlan {
     ips = Collections.unmodifiableSortedSet(new TreeSet<>(ips));

@@ -238,6 +238,7 @@ public final class Speaker {
       case Event.ForeignClaim _,
           Event.LinksConfigured _,
           Event.HealthChanged _,
+          Event.SessionsChanged _,
           Event.AddressesReserved _,
           Event.AddressesHeld _,
           Event.AddressesRefused _,

@@ -257,6 +257,7 @@ final class Cluster {
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.HoldAddresses request -> addresses.hold(node, request);
+        case Effect.SetRoutes _ -> {}
         case Effect.Announce announce -> {
           SortedSet<ServiceIp> answered =
               node.answers.getOrDefault(announce.link(), new TreeSet<>());

@@ -1,0 +1,22 @@
+package dev.starling.frr.daemon;
+
+import dev.starling.frr.model.Daemon;
+import java.nio.file.Path;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** FRR's daemons under a guard. Each start of a daemon is without configuration. Thread-safe. */
+public interface Daemons extends AutoCloseable {
+  /** Has exactly these daemons run from now on. Does not wait for them. */
+  void require(Set<Daemon> daemons);
+
+  /** Returns the vty socket of a daemon, which need not exist yet. */
+  Path socket(Daemon daemon);
+
+  /** Returns why a required daemon does not run, with the remedy; null if no cause is known. */
+  @Nullable String obstacle(Daemon daemon);
+
+  /** Ends the lease, and so the daemons. */
+  @Override
+  void close();
+}

@@ -1,0 +1,33 @@
+package dev.starling.frr.model;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parameters of a BFD session.
+ *
+ * @param minimumTtl for a multihop session; null for FRR's default
+ */
+public record BfdProfile(
+    int receiveMillis,
+    int transmitMillis,
+    int multiplier,
+    boolean echo,
+    int echoMillis,
+    boolean passive,
+    @Nullable Integer minimumTtl) {
+  /** The defaults of FRR and MetalLB. */
+  public static final BfdProfile DEFAULT = new BfdProfile(300, 300, 3, false, 50, false, null);
+
+  private static final int MILLIS_MIN = 10;
+  private static final int MILLIS_MAX = 60_000;
+
+  public BfdProfile {
+    Ranges.check("the receive interval in ms", receiveMillis, MILLIS_MIN, MILLIS_MAX);
+    Ranges.check("the transmit interval in ms", transmitMillis, MILLIS_MIN, MILLIS_MAX);
+    Ranges.check("the echo interval in ms", echoMillis, MILLIS_MIN, MILLIS_MAX);
+    Ranges.check("the detection multiplier", multiplier, 2, 255);
+    if (minimumTtl != null) {
+      Ranges.check("the minimum TTL", minimumTtl, 1, 254);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package dev.starling.frr.model;
+
+import dev.starling.election.ServiceIp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One BGP session.
+ *
+ * @param name what an {@link Export} and the status call it; it never reaches FRR
+ * @param localAs the AS that this peer sees; it may differ from that of the {@link Router}
+ * @param dualStack whether the session carries both address families, and not only its own
+ */
+public record Neighbor(
+    String name,
+    PeerAddress address,
+    int port,
+    RemoteAs remoteAs,
+    long localAs,
+    @Nullable ServiceIp source,
+    Timers timers,
+    @Nullable Password password,
+    boolean multihop,
+    boolean gracefulRestart,
+    boolean dualStack,
+    @Nullable BfdProfile bfd) {
+  /** The TCP port of BGP. */
+  public static final int PORT = 179;
+
+  public Neighbor {
+    Ranges.check("the peer's port", port, 1, Ranges.UNSIGNED_16_MAX);
+    Ranges.checkAs("the local AS", localAs);
+    if (multihop && remoteAs.isInternalTo(localAs)) {
+      throw new IllegalArgumentException("multihop is for eBGP, and this peer is in the local AS");
+    }
+    if (source != null
+        && address instanceof PeerAddress.Ip(ServiceIp ip)
+        && ip.isIpv6() != source.isIpv6()) {
+      throw new IllegalArgumentException(
+          "the source " + source + " and the peer " + ip + " are of different address families");
+    }
+  }
+
+  /** Returns a session with the default of every optional value. */
+  public static Neighbor plain(String name, ServiceIp ip, long remoteAs, long localAs) {
+    return new Neighbor(
+        name,
+        new PeerAddress.Ip(ip),
+        PORT,
+        new RemoteAs.Fixed(remoteAs),
+        localAs,
+        null,
+        Timers.DEFAULT,
+        null,
+        false,
+        false,
+        false,
+        null);
+  }
+
+  /** Whether the session carries prefixes of this family. An unnumbered one carries both. */
+  public boolean carries(boolean ipv6) {
+    return dualStack || !(address instanceof PeerAddress.Ip(ServiceIp ip)) || ip.isIpv6() == ipv6;
+  }
+}

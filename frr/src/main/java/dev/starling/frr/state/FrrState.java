@@ -1,0 +1,76 @@
+package dev.starling.frr.state;
+
+import dev.starling.frr.model.Daemon;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What FRR reported last.
+ *
+ * @param daemons those that the desired state needs
+ * @param sessions by {@code PeerAddress.text()}; a session that FRR does not know is missing
+ * @param bfd the BFD sessions, static or not, by the same key
+ * @param refused the commands that FRR refuses now, with its answers and without passwords
+ * @param converged whether FRR has the whole desired state
+ * @param errors how many commands and connections have failed since the speaker started
+ */
+public record FrrState(
+    List<DaemonState> daemons,
+    Map<String, SessionState> sessions,
+    Map<String, BfdState> bfd,
+    List<String> refused,
+    boolean converged,
+    long errors) {
+  /** The state without BGP. */
+  public static final FrrState NONE =
+      new FrrState(List.of(), Map.of(), Map.of(), List.of(), true, 0);
+
+  /**
+   * One daemon.
+   *
+   * @param version empty before the first connection
+   * @param error why it is not connected; empty while it is, or is starting
+   * @param restarts how often the connection was lost
+   */
+  public record DaemonState(
+      Daemon daemon, boolean connected, String version, String error, long restarts) {}
+
+  /**
+   * One BGP session. The counters restart with bgpd.
+   *
+   * @param state as RFC 4271 names it, such as {@code Active} or {@code Established}
+   * @param lastError why the session last ended or failed to start; empty if it never did
+   * @param sent messages by kind: open, update, keepalive, notification, route_refresh
+   */
+  public record SessionState(
+      String state,
+      long uptimeMillis,
+      long prefixesSent,
+      long drops,
+      String lastError,
+      Map<String, Long> sent,
+      Map<String, Long> received) {
+    public boolean isEstablished() {
+      return state.equals("Established");
+    }
+  }
+
+  /**
+   * One BFD session. The counters restart with bfdd.
+   *
+   * @param state {@code up}, {@code down}, {@code init} or {@code shutdown}
+   * @param diagnostic why it last went down; empty if it never did
+   */
+  public record BfdState(
+      String state,
+      long uptimeMillis,
+      String diagnostic,
+      long upEvents,
+      long downEvents,
+      long packetsSent,
+      long packetsReceived) {
+    public boolean isUp() {
+      return state.equals("up");
+    }
+  }
+}
