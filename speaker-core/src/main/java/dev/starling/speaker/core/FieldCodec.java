@@ -23,6 +23,9 @@ public final class FieldCodec {
   /** The field with a member's health, preference and failback state. */
   public static final int STANDING = 3;
 
+  /** The field with a member's MED level and healthy routes. */
+  public static final int ROUTES = 4;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

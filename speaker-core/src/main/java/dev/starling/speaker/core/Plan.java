@@ -73,6 +73,7 @@ public record Plan(SortedSet<String> expected, List<ServicePlan> services, Strin
         }
       }
     }
+    links.remove(ServicePlan.ROUTED);
     return links;
   }
 }

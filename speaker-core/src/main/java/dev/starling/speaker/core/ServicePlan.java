@@ -67,6 +67,16 @@ public record ServicePlan(
     return terms == null ? Collections.emptySortedSet() : terms.links();
   }
 
+  /** Whether it has an owner but is not announced on layer 2. */
+  @Internal
+  public boolean isRouted() {
+    return switch (eligibility) {
+      case Eligibility.Anybody(Terms terms) -> terms.links().contains(ROUTED);
+      case Eligibility.Listed(SortedMap<String, Terms> nodes) ->
+          !nodes.isEmpty() && nodes.firstEntry().getValue().links().contains(ROUTED);
+    };
+  }
+
   /** The policy's name, as configuration spells it. */
   String policy() {
     return unique ? "unique" : "available";

@@ -6,6 +6,7 @@ import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.address.HostAddresses;
+import dev.starling.speaker.core.bgp.BgpAdvertiser;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
 import dev.starling.speaker.core.cluster.DrainState;
 import dev.starling.speaker.core.cluster.IsolationDetector;
@@ -77,6 +78,7 @@ public final class Speaker {
   private final DrainState drainState = new DrainState();
   private final OwnershipReconciler ownership;
   private final L2Advertiser l2;
+  private final BgpAdvertiser bgp;
   private final List<Advertiser> advertisers;
   private final LinkChecks linkChecks;
   private final ServiceLists serviceLists;
@@ -110,7 +112,8 @@ public final class Speaker {
     addresses = new HostAddresses(node, patience.leaseNanos(), placement.health());
     settling = new Settling(patience.settleNanos());
     l2 = new L2Advertiser(node, memberTable, links, listening, seed);
-    advertisers = List.of(l2);
+    bgp = new BgpAdvertiser(memberTable, exchange, placement.health());
+    advertisers = List.of(l2, bgp);
     ownership = new OwnershipReconciler(node, patience.leaseNanos(), advertisers);
     linkChecks = new LinkChecks(node, memberTable, ownership.table());
     serviceLists = new ServiceLists(node, memberTable, ownership.table());
@@ -360,6 +363,7 @@ public final class Speaker {
     linkChecks.update(group, listening.at(nowNanos), out);
     awaitsReports = !reported && linkChecks.isPending();
     links.demote(linkChecks.demotion());
+    links.reachesRouter(bgp.reachesRouter());
   }
 
   private boolean isCandidate() {
@@ -379,7 +383,11 @@ public final class Speaker {
 
   private void place(long nowNanos) {
     List<Byte> services = serviceLists.field();
-    int used = linkChecks.field().size() + (services == null ? 0 : services.size());
+    List<Byte> routes = bgp.field();
+    int used =
+        linkChecks.field().size()
+            + (services == null ? 0 : services.size())
+            + (routes == null ? 0 : routes.size());
     placement.update(ownership.table().owners(), ExtensionFields.BYTES_MAX - used, nowNanos);
   }
 
@@ -388,6 +396,7 @@ public final class Speaker {
     fields.put(FieldCodec.LINK_REPORTS, linkChecks.field());
     fields.compute(FieldCodec.SERVICE_LIST, (_, _) -> serviceLists.field());
     fields.compute(FieldCodec.STANDING, (_, _) -> placement.field());
+    fields.compute(FieldCodec.ROUTES, (_, _) -> bgp.field());
     return fields;
   }
 
@@ -398,7 +407,7 @@ public final class Speaker {
             memberTable.expectedMembers() == 2,
             memberTable.isAnyPeerDraining());
     isolation
-        .update(group, links.all(), linkChecks::isProven, listening.at(nowNanos))
+        .update(group, links.witnessing(), linkChecks::isProven, listening.at(nowNanos))
         .forEach(out::send);
     links.doubt(isolation.doubtedLinks());
   }

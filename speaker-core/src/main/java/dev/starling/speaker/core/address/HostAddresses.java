@@ -4,6 +4,8 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.placement.LocalHealth;
 import dev.starling.speaker.core.placement.ServiceHealth;
@@ -16,6 +18,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,7 @@ public final class HostAddresses {
 
   private Assignment assignment = Assignment.NONE;
   private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
+  private List<BgpStatus.Route> routes = List.of();
   private Effect.@Nullable HoldAddresses last;
   private boolean permitHeld = true;
   private boolean stale;
@@ -79,6 +83,13 @@ public final class HostAddresses {
         service.ips().forEach(ip -> managed.put(ip, entry));
       }
     }
+    for (RoutedService service : changed.bgp().services()) {
+      AddressMode mode = changed.addresses().getOrDefault(service.name(), AddressMode.NONE);
+      if (mode != AddressMode.NONE) {
+        var entry = new Managed(service.name(), mode, service.isEligible());
+        service.ips().forEach(ip -> managed.putIfAbsent(ip, entry));
+      }
+    }
   }
 
   /** Records an election, and returns the owned IPs that must wait for their addresses. */
@@ -101,6 +112,9 @@ public final class HostAddresses {
       if (effect instanceof Effect.Publish publish) {
         answers = publish.answers();
         stale = true;
+      } else if (effect instanceof Effect.SetRoutes request) {
+        routes = request.status().routes();
+        stale = true;
       }
     }
     if (managed.isEmpty() && last == null) {
@@ -119,13 +133,21 @@ public final class HostAddresses {
     stale = false;
     SortedSet<ServiceIp> served = new TreeSet<>(managed.keySet());
     served.removeIf(ip -> !assignment.owned().containsKey(ip) && !isAnswered(ip));
+    Set<ServiceIp> routed =
+        routes.stream()
+            .filter(route -> route.isAnnounced() && managed.containsKey(route.ip()))
+            .map(BgpStatus.Route::ip)
+            .collect(Collectors.toSet());
+    served.addAll(routed);
     grace.update(served, managed.keySet(), nowNanos);
     SortedMap<ServiceIp, String> services = new TreeMap<>();
     SortedSet<ServiceIp> wanted = new TreeSet<>();
     SortedSet<ServiceIp> fading = new TreeSet<>();
     managed.forEach(
         (ip, each) -> {
-          if ((served.contains(ip) && permitHeld) || isWantedByHealth(each)) {
+          if ((served.contains(ip) && permitHeld)
+              || routed.contains(ip)
+              || isWantedByHealth(each)) {
             wanted.add(ip);
           } else if (grace.covers(ip)) {
             fading.add(ip);

@@ -277,7 +277,7 @@ public final class L2Advertiser implements Advertiser {
     if (reserved.containsKey(request.ip())) {
       return false;
     }
-    if (request.service().unique() || !input.mustProbe()) {
+    if (request.service().unique() || !input.mustProbe() || request.service().isRouted()) {
       return true;
     }
     // A capture that does not know the IP yet would miss the reply, and the IP would look free.

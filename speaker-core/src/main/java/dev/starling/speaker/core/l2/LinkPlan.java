@@ -161,7 +161,7 @@ public final class LinkPlan {
     for (String name : terms.links()) {
       if (name.equals(ServicePlan.ANY_LINK)) {
         links.addAll(general);
-      } else {
+      } else if (!name.equals(ServicePlan.ROUTED)) {
         links.add(name);
       }
     }

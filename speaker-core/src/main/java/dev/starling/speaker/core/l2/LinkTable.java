@@ -15,10 +15,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The last known state of this node's links. */
 public final class LinkTable {
+  private static final LinkState ROUTED =
+      new LinkState(
+          ServicePlan.ROUTED, true, true, true, true, null, 0, false, 0, false, List.of());
+
   private final SortedMap<String, LinkState> states = new TreeMap<>();
   private final LostSubnets lost = new LostSubnets();
   private List<ServicePlan> services = List.of();
@@ -26,11 +31,14 @@ public final class LinkTable {
   private final SortedSet<String> back = new TreeSet<>();
   private SortedSet<String> doubted = Collections.emptySortedSet();
   private Demotion demotion = Demotion.NONE;
+  private boolean routedIsNamed;
+  private boolean reachesRouter;
 
   /** The services are those of {@code plan}. */
   public void plan(Plan plan) {
     named = plan.links();
     services = plan.services();
+    routedIsNamed = services.stream().anyMatch(ServicePlan::isRouted);
     lost.update(all(), services);
   }
 
@@ -125,6 +133,18 @@ public final class LinkTable {
     return Collections.unmodifiableCollection(states.values());
   }
 
+  /** Sets whether {@link ServicePlan#ROUTED} is usable. */
+  public void reachesRouter(boolean reaches) {
+    reachesRouter = reaches;
+  }
+
+  /** Returns the links that can show that a lone speaker is not cut off. A router counts as one. */
+  public Collection<LinkState> witnessing() {
+    return reachesRouter && (routedIsNamed || named.isEmpty())
+        ? Stream.concat(states.values().stream(), Stream.of(ROUTED)).toList()
+        : all();
+  }
+
   /** Whether one of them has this address. */
   public boolean hasMac(String mac) {
     return states.values().stream().anyMatch(link -> mac.equals(link.mac()));
@@ -168,6 +188,10 @@ public final class LinkTable {
       if (serves(link) && link.general()) {
         told.add(ServicePlan.ANY_LINK);
       }
+    }
+    // The limit holds 63 named links and the general one.
+    if (routedIsNamed && reachesRouter && (unnamed || told.size() < PeerMessage.LINKS_MAX)) {
+      told.add(ServicePlan.ROUTED);
     }
     return told;
   }

@@ -13,7 +13,7 @@ import java.util.List;
  * which it differs from the IP before. That byte is 128 for IPv6, plus the number of shared leading
  * bytes. An IP from the same pool as the one before takes two bytes.
  */
-final class IpListCodec {
+public final class IpListCodec {
   private static final int IPV6 = 128;
   private static final int IPV6_BYTES = 16;
   private static final int IPV4_BYTES = 4;
@@ -21,7 +21,7 @@ final class IpListCodec {
   private IpListCodec() {}
 
   /** Writes as many IPs as fit, and returns how many those are. The count must fit. */
-  static int write(ByteBuffer out, Collection<ServiceIp> ips) {
+  public static int write(ByteBuffer out, Collection<ServiceIp> ips) {
     int start = out.position();
     out.putShort((short) 0);
     byte[] last = {};
@@ -41,7 +41,7 @@ final class IpListCodec {
   }
 
   /** Reads a list, and signals a malformed one as {@code FieldCodec.read} expects. */
-  static List<ServiceIp> read(ByteBuffer in) {
+  public static List<ServiceIp> read(ByteBuffer in) {
     List<ServiceIp> ips = new ArrayList<>();
     byte[] last = {};
     for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {

@@ -2,8 +2,6 @@ package dev.starling.speaker.core.placement;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
-import dev.starling.speaker.core.Plan;
-import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The health of each service on this node, from the plans and the results of the checks. */
@@ -27,6 +26,9 @@ public final class LocalHealth {
    */
   private record State(ServiceHealth health, long recoveredNanos, boolean tested) {}
 
+  /** A service with or without an owner. */
+  private record Service(String name, Set<ServiceIp> ips) {}
+
   private static final State UNCHECKED = new State(ServiceHealth.HEALTHY, Instants.NEVER, true);
 
   private SortedMap<String, State> states = new TreeMap<>();
@@ -35,7 +37,7 @@ public final class LocalHealth {
   /** When the host became able again to hold the addresses of a service. */
   private final Map<String, Long> acceptedNanos = new HashMap<>();
 
-  private @Nullable Plan plan;
+  private Event.@Nullable PlanChanged plan;
   private long revision;
   private long waitEndNanos = Instants.NEVER;
 
@@ -44,7 +46,7 @@ public final class LocalHealth {
     switch (event) {
       case Event.PlanChanged changed -> {
         waitEndNanos = plan == null ? nowNanos + FIRST_RESULTS_NANOS : waitEndNanos;
-        plan(changed.plan(), changed.placement());
+        plan(changed);
       }
       case Event.HealthChanged(String service, ServiceHealth health) -> {
         State last = states.get(service);
@@ -69,10 +71,10 @@ public final class LocalHealth {
     }
   }
 
-  private void plan(Plan next, PlacementRules rules) {
-    Plan before = plan;
+  private void plan(Event.PlanChanged next) {
+    Event.PlanChanged before = plan;
     SortedMap<String, State> kept = new TreeMap<>();
-    rules
+    next.placement()
         .services()
         .forEach(
             (name, rule) -> {
@@ -95,24 +97,31 @@ public final class LocalHealth {
     revision++;
   }
 
-  private static @Nullable String formerName(Plan before, Plan next, String name) {
+  private static @Nullable String formerName(
+      Event.PlanChanged before, Event.PlanChanged next, String name) {
     if (hasService(before, name)) {
       return name;
     }
     List<ServiceIp> ips =
-        next.services().stream()
-            .filter(each -> each.name().equals(name))
-            .flatMap(each -> each.ips().stream())
+        services(next)
+            .filter(each -> each.name.equals(name))
+            .flatMap(each -> each.ips.stream())
             .toList();
-    return before.services().stream()
-        .filter(each -> !Collections.disjoint(each.ips(), ips))
-        .map(ServicePlan::name)
+    return services(before)
+        .filter(each -> !Collections.disjoint(each.ips, ips))
+        .map(Service::name)
         .findFirst()
         .orElse(null);
   }
 
-  private static boolean hasService(Plan plan, String name) {
-    return plan.services().stream().anyMatch(service -> service.name().equals(name));
+  private static boolean hasService(Event.PlanChanged plan, String name) {
+    return services(plan).anyMatch(service -> service.name.equals(name));
+  }
+
+  private static Stream<Service> services(Event.PlanChanged plan) {
+    return Stream.concat(
+        plan.plan().services().stream().map(each -> new Service(each.name(), each.ips())),
+        plan.bgp().services().stream().map(each -> new Service(each.name(), each.ips())));
   }
 
   /** Returns the health of a service; one without checks is healthy. */

@@ -1,0 +1,222 @@
+package dev.starling.speaker.core.bgp;
+
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.frr.model.Export;
+import dev.starling.frr.model.Router;
+import dev.starling.frr.model.Routing;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.core.cluster.DescriptionExchange;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.ownership.Advertiser;
+import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.ownership.ClaimRequest;
+import dev.starling.speaker.core.placement.LocalHealth;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Announces service IPs to routers. It emits the whole desired state of FRR whenever that changes.
+ * Without {@code ownerOnly} a route needs neither the election nor the lease (decision 44).
+ */
+public final class BgpAdvertiser implements Advertiser {
+  /** A new view lacks a quorum until its descriptions arrive, which must not flap every route. */
+  static final long QUORUM_GRACE_NANOS = 500_000_000L;
+
+  /** Equal keys give an equal selection, until the plan changes or a deadline comes. */
+  private record Key(RouteSelection.Facts facts, long election, long health, long peers) {}
+
+  private final MemberTable members;
+  private final DescriptionExchange exchange;
+  private final LocalHealth health;
+  private final PeerReports peers;
+  private final RouteSelection selection;
+  private final MedLevel level = new MedLevel();
+
+  private BgpPlan plan = BgpPlan.NONE;
+  private Set<String> established = Set.of();
+  private Set<ServiceIp> reserved = Set.of();
+  private Assignment assignment = Assignment.NONE;
+  private Effect.SetRoutes last = new Effect.SetRoutes(Routing.NONE, BgpStatus.NONE);
+  private RouteSelection.Facts facts =
+      new RouteSelection.Facts(false, false, false, true, false, false);
+  private RouteReport report = RouteReport.NONE;
+  private @Nullable List<Byte> field;
+  private @Nullable Key key;
+  private long quorumEndNanos = Instants.NEVER;
+  private boolean used;
+  private boolean fromFile;
+  private boolean elects;
+  private boolean permitHeld = true;
+
+  public BgpAdvertiser(MemberTable members, DescriptionExchange exchange, LocalHealth health) {
+    this.members = members;
+    this.exchange = exchange;
+    this.health = health;
+    peers = new PeerReports(members);
+    selection = new RouteSelection(health, peers);
+  }
+
+  @Override
+  public void handle(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.PlanChanged changed when !changed.bgp().equals(plan) -> {
+        plan = changed.bgp();
+        fromFile = changed.fromFile();
+        elects = plan.services().stream().anyMatch(RoutedService::ownerOnly);
+        used = true;
+        key = null;
+      }
+      case Event.AddressesReserved(SortedMap<ServiceIp, Silence> addresses) -> {
+        reserved = Set.copyOf(addresses.keySet());
+        key = null;
+      }
+      case Event.SessionsChanged(Set<String> names) -> established = names;
+      case Event.PermitChanged(boolean held) -> permitHeld = held;
+      default -> {}
+    }
+  }
+
+  /** Whether a router can learn a route of this node. Static BFD is down on a standby by design. */
+  public boolean reachesRouter() {
+    Router router = plan.peering().router();
+    return router.neighbors().isEmpty() ? !router.staticBfd().isEmpty() : !established.isEmpty();
+  }
+
+  @Override
+  public void prepare(Conditions now, long nowNanos) {
+    if (!used) {
+      return;
+    }
+    NodeFacts self = now.self();
+    QuorumStatus quorum = now.quorum();
+    facts =
+        new RouteSelection.Facts(
+            self != null && self.settled(),
+            self == null,
+            now.draining(),
+            permitHeld,
+            hasQuorum(quorum.majority() && permitHeld, nowNanos),
+            !established.isEmpty());
+
+    level.died(peers.update(), nowNanos);
+    // If both nodes of a pair believe that they are the survivor, they reach the same level.
+    boolean survivesPair = quorum.expected() == 2 && quorum.isAlone() && quorum.witnessed();
+    level.update(
+        plan.fastWithdrawal(),
+        peers,
+        quorum.majority() || survivesPair,
+        () -> exchange.isAcknowledged(FieldCodec.ROUTES, field),
+        nowNanos);
+    if (members.members().size() == 1) {
+      level.use();
+    }
+  }
+
+  private boolean hasQuorum(boolean present, long nowNanos) {
+    if (present || !facts.quorum() || Instants.hasCome(quorumEndNanos, nowNanos)) {
+      quorumEndNanos = Instants.NEVER;
+      return present;
+    }
+    quorumEndNanos = Instants.earlier(quorumEndNanos, nowNanos + QUORUM_GRACE_NANOS);
+    return true;
+  }
+
+  @Override
+  public long revision() {
+    return 0;
+  }
+
+  @Override
+  public boolean admits(ClaimRequest request, long nowNanos) {
+    return true;
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
+  public void reconcile(Assignment next, long nowNanos, StepEffects out) {
+    assignment = next;
+    if (!used) {
+      return;
+    }
+    if (!currentKey().equals(key) || Instants.hasCome(selection.deadlineNanos(), nowNanos)) {
+      selection.select(
+          new RouteSelection.Inputs(plan, facts, next.owned().keySet(), reserved), nowNanos);
+      key = currentKey();
+    }
+    SortedMap<Subnet, Set<Export>> prefixes = last.routing().routes();
+    boolean routesChanged = selection.routes() != last.status().routes();
+    if (routesChanged) {
+      SortedMap<Subnet, Set<Export>> selected = Prefixes.of(selection.routes());
+      prefixes = selected.equals(prefixes) ? prefixes : selected;
+    }
+    var request =
+        new Effect.SetRoutes(
+            new Routing(plan.peering().router(), prefixes, level.med(), selection.isServing()),
+            new BgpStatus(plan, selection.routes(), level.state(), level.waitingFor()));
+    if (routesChanged || !request.equals(last)) {
+      last = request;
+      out.frame(request);
+    }
+    updateReport();
+  }
+
+  private Key currentKey() {
+    return new Key(
+        facts,
+        elects ? assignment.election() : 0,
+        health.revision(),
+        selection.dependsOnPeers() ? peers.revision() : 0);
+  }
+
+  private void updateReport() {
+    // Only a settings file has health checks.
+    var next =
+        new RouteReport(
+            !plan.peering().peers().isEmpty(),
+            plan.fastWithdrawal() && level.isPaused(),
+            level.declared(),
+            fromFile ? selection.declared() : Set.of());
+    if (!next.equals(report)) {
+      report = next;
+      field = next.equals(RouteReport.NONE) ? null : next.encode();
+    }
+  }
+
+  /** Returns this node's report as a field of its description; null if it has none. */
+  public @Nullable List<Byte> field() {
+    return field;
+  }
+
+  @Override
+  public Status status() {
+    Set<ServiceIp> announced = selection.announced();
+    SortedMap<ServiceIp, ServicePlan> owned = assignment.owned();
+    Predicate<ServiceIp> advertised =
+        ip ->
+            announced.contains(ip)
+                && owned.get(ip) instanceof ServicePlan service
+                && service.isRouted();
+    return new Status(advertised, Collections.emptySortedMap());
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Instants.earlier(
+        quorumEndNanos, Instants.earlier(selection.deadlineNanos(), level.deadlineNanos()));
+  }
+}

@@ -1,0 +1,100 @@
+package dev.starling.speaker.core.bgp;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.cluster.MemberTable;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The last {@link RouteReport} of each other member. */
+final class PeerReports {
+  private record Peer(List<Byte> field, RouteReport report, boolean draining) {}
+
+  private final MemberTable members;
+  private SortedMap<String, Peer> peers = new TreeMap<>();
+  private long membersRevision = -1;
+  private long revision;
+
+  PeerReports(MemberTable members) {
+    this.members = members;
+  }
+
+  /** Follows the members, and returns the last report of each that has left without a drain. */
+  SortedMap<String, RouteReport> update() {
+    if (membersRevision == members.revision()) {
+      return Collections.emptySortedMap();
+    }
+    membersRevision = members.revision();
+    SortedMap<String, List<Byte>> fields = members.field(FieldCodec.ROUTES);
+    SortedMap<String, Peer> next = new TreeMap<>();
+    for (MemberId member : members.others()) {
+      String node = members.nodeOf(member);
+      if (node != null) {
+        List<Byte> field = fields.getOrDefault(node, List.of());
+        next.put(
+            node, new Peer(field, read(node, field), members.descriptionOf(member).draining()));
+      }
+    }
+    SortedMap<String, RouteReport> dead = new TreeMap<>();
+    peers.forEach(
+        (node, peer) -> {
+          if (!next.containsKey(node) && !peer.draining) {
+            dead.put(node, peer.report);
+          }
+        });
+    revision += next.equals(peers) ? 0 : 1;
+    peers = next;
+    return dead;
+  }
+
+  private RouteReport read(String node, List<Byte> field) {
+    Peer last = peers.get(node);
+    return last != null && last.field.equals(field)
+        ? last.report
+        : Objects.requireNonNullElse(RouteReport.parse(field), RouteReport.NONE);
+  }
+
+  /** Returns a counter that grows when a report changes. */
+  long revision() {
+    return revision;
+  }
+
+  boolean isMember(String node) {
+    return peers.containsKey(node);
+  }
+
+  boolean isAnnouncedHealthy(ServiceIp ip) {
+    return peers.values().stream().anyMatch(peer -> peer.report.healthy().contains(ip));
+  }
+
+  /** Returns the lowest level of a member, or {@code otherwise} if that is lower. */
+  long lowestLevel(long otherwise) {
+    long lowest = otherwise;
+    for (Peer peer : peers.values()) {
+      lowest = peer.report.level() == 0 ? lowest : Math.min(lowest, peer.report.level());
+    }
+    return lowest;
+  }
+
+  /** Returns the members that send no MED, or keep the group from exchanging levels. */
+  SortedSet<String> blockers() {
+    SortedSet<String> nodes = new TreeSet<>();
+    if (members.hasOlderMember()) {
+      nodes.addAll(members.nodesKnownToLack(Capability.SERVICE_LISTS));
+    }
+    peers.forEach(
+        (node, peer) -> {
+          if (peer.report.blocksLevels()) {
+            nodes.add(node);
+          }
+        });
+    return nodes;
+  }
+}

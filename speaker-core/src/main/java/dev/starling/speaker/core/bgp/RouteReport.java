@@ -1,0 +1,56 @@
+package dev.starling.speaker.core.bgp;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.placement.IpListCodec;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member tells its peers of its routes.
+ *
+ * <p>On the wire: a byte of flags (1 has BGP peers, 2 paused), the level (4 bytes) and a list of
+ * IPs.
+ *
+ * @param paused whether the member has seen a node die whose routes had no MED
+ * @param level the lowest MED that the member may use; 0 without fast withdrawal
+ * @param healthy the IPs that the member announces while their checks pass
+ */
+record RouteReport(boolean hasPeers, boolean paused, long level, Set<ServiceIp> healthy) {
+  /** Holds some 1,500 IPs, and fits beside the largest link report and service list. */
+  static final int BYTES_MAX = 3_072;
+
+  /** What a member declares by sending nothing. */
+  static final RouteReport NONE = new RouteReport(false, false, 0, Set.of());
+
+  private static final int HAS_PEERS = 1;
+  private static final int PAUSED = 2;
+
+  /** Leaves out the IPs that do not fit. An unhealthy peer then announces those too. */
+  List<Byte> encode() {
+    ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
+    out.put((byte) ((hasPeers ? HAS_PEERS : 0) | (paused ? PAUSED : 0))).putInt((int) level);
+    IpListCodec.write(out, new TreeSet<>(healthy));
+    return FieldCodec.written(out);
+  }
+
+  /** Reads a field; returns null if it is malformed. */
+  static @Nullable RouteReport parse(List<Byte> field) {
+    return FieldCodec.read(field, RouteReport::read);
+  }
+
+  private static RouteReport read(ByteBuffer in) {
+    byte flags = in.get();
+    long level = Integer.toUnsignedLong(in.getInt());
+    return new RouteReport(
+        (flags & HAS_PEERS) != 0, (flags & PAUSED) != 0, level, Set.copyOf(IpListCodec.read(in)));
+  }
+
+  /** Whether the member's routes have MED 0, which beats every level. */
+  boolean blocksLevels() {
+    return paused || (hasPeers && level == 0);
+  }
+}

@@ -1,0 +1,220 @@
+package dev.starling.speaker.core.bgp;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.core.placement.LocalHealth;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Decides which IPs this node announces to routers, and gives the reason for each other one. */
+final class RouteSelection {
+  /** Covers the 50 ms that bgpd collects changes for, on this node and on the router. */
+  static final long BGP_OVERLAP_NANOS = 250_000_000L;
+
+  /** A BFD session that is down sends one packet a second. */
+  static final long STATIC_OVERLAP_NANOS = 1_500_000_000L;
+
+  private static final String ANNOUNCED = "";
+  private static final String DRAINING = "draining";
+  private static final String NOT_OWNER = "notOwner";
+
+  /**
+   * The state of this speaker.
+   *
+   * @param settled whether it knows its group
+   * @param replaced whether a younger speaker has its name
+   * @param quorum whether it has a quorum, or had one a moment ago
+   * @param inSession whether a BGP session is established
+   */
+  record Facts(
+      boolean settled,
+      boolean replaced,
+      boolean draining,
+      boolean lease,
+      boolean quorum,
+      boolean inSession) {}
+
+  /** The rest of what a selection depends on. */
+  record Inputs(BgpPlan plan, Facts facts, Set<ServiceIp> owned, Set<ServiceIp> reserved) {}
+
+  private final LocalHealth health;
+  private final PeerReports peers;
+  private final Timing fit = new Timing();
+  private final Timing lost = new Timing();
+  private final Timing healthy = new Timing();
+  private Set<ServiceIp> announced = Set.of();
+  private List<BgpStatus.Route> routes = List.of();
+  private Set<ServiceIp> declared = Set.of();
+  private BgpPlan plan = BgpPlan.NONE;
+  private boolean serving;
+  private boolean dependsOnPeers;
+
+  RouteSelection(LocalHealth health, PeerReports peers) {
+    this.health = health;
+    this.peers = peers;
+  }
+
+  /** Goes through every IP. */
+  @SuppressWarnings("ReferenceEquality") // comparing the routes of two plans takes quadratic time
+  void select(Inputs in, long nowNanos) {
+    dependsOnPeers = false;
+    List<BgpStatus.Route> next = new ArrayList<>();
+    for (RoutedService service : in.plan.services()) {
+      for (ServiceIp ip : service.ips()) {
+        next.add(new BgpStatus.Route(service, ip, withheld(service, ip, in, nowNanos)));
+      }
+    }
+    serving = mayServe(next, in.facts);
+    next.replaceAll(
+        route ->
+            !serving && route.isAnnounced() && route.service().advertisements().isEmpty()
+                ? new BgpStatus.Route(route.service(), route.ip(), "staticBfdDown")
+                : route);
+    routes = in.plan == plan && next.equals(routes) ? routes : Collections.unmodifiableList(next);
+    plan = in.plan;
+    announced =
+        next.stream()
+            .filter(BgpStatus.Route::isAnnounced)
+            .map(BgpStatus.Route::ip)
+            .collect(Collectors.toUnmodifiableSet());
+    declared = declare(in.facts, nowNanos);
+    fit.finish();
+    lost.finish();
+    healthy.finish();
+  }
+
+  private String withheld(RoutedService service, ServiceIp ip, Inputs in, long nowNanos) {
+    ServiceHealth state = health.of(service.name());
+    if (!service.isEligible()) {
+      return service.ineligible();
+    }
+    if (in.facts.replaced) {
+      return "replaced";
+    }
+    if (in.reserved.contains(ip)) {
+      return "reserved";
+    }
+    if (state == ServiceHealth.EXCLUDED) {
+      return "unhealthy";
+    }
+    if (service.ownerOnly()) {
+      return withheldFromOwner(service, ip, in, nowNanos);
+    }
+    if (in.facts.draining) {
+      return DRAINING;
+    }
+    if (service.unique() && !in.facts.quorum) {
+      return "noQuorum";
+    }
+    boolean delayed = !fit.hasLasted(ip, in.plan.announceDelay().toNanos(), nowNanos);
+    if (delayed && !announced.contains(ip)) {
+      return "delayed";
+    }
+    return state == ServiceHealth.DEMOTED ? withheldFromLastResort(ip, in.facts) : ANNOUNCED;
+  }
+
+  private String withheldFromLastResort(ServiceIp ip, Facts facts) {
+    dependsOnPeers = true;
+    if (peers.isAnnouncedHealthy(ip)) {
+      return "demoted";
+    }
+    return facts.settled || announced.contains(ip) ? ANNOUNCED : "joining";
+  }
+
+  /* A move is make-before-break, but a unique IP overlaps only in a drain, as on layer 2. */
+  private String withheldFromOwner(RoutedService service, ServiceIp ip, Inputs in, long nowNanos) {
+    if (!in.facts.lease) {
+      return "noLease";
+    }
+    if (in.owned.contains(ip)) {
+      return ANNOUNCED;
+    }
+    boolean overlaps = announced.contains(ip) && (!service.unique() || in.facts.draining);
+    if (overlaps && !lost.hasLasted(ip, overlapNanos(service), nowNanos)) {
+      return ANNOUNCED;
+    }
+    return in.facts.draining ? DRAINING : NOT_OWNER;
+  }
+
+  private static long overlapNanos(RoutedService service) {
+    return service.advertisements().isEmpty() ? STATIC_OVERLAP_NANOS : BGP_OVERLAP_NANOS;
+  }
+
+  /* One session stands for all static routes: it needs each shared IP, and one of the owned ones. */
+  private static boolean mayServe(List<BgpStatus.Route> all, Facts facts) {
+    Map<Boolean, List<BgpStatus.Route>> byOwnerOnly =
+        all.stream()
+            .filter(route -> route.service().gatesStaticBfd() && route.service().isEligible())
+            .collect(Collectors.groupingBy(route -> route.service().ownerOnly()));
+    List<BgpStatus.Route> shared = byOwnerOnly.getOrDefault(false, List.of());
+    List<BgpStatus.Route> elected = byOwnerOnly.getOrDefault(true, List.of());
+    return shared.stream().allMatch(BgpStatus.Route::isAnnounced)
+        && (elected.isEmpty()
+            ? !facts.draining && !facts.replaced
+            : elected.stream().anyMatch(BgpStatus.Route::isAnnounced));
+  }
+
+  /* An unhealthy peer withdraws on this word, so the router must have this node's route by then. */
+  private Set<ServiceIp> declare(Facts facts, long nowNanos) {
+    // Otherwise two nodes that each fail another check would both close their static BFD sessions.
+    boolean staticHealthy =
+        routes.stream()
+            .map(BgpStatus.Route::service)
+            .filter(service -> service.gatesStaticBfd() && service.isEligible())
+            .allMatch(this::isHealthy);
+    Set<ServiceIp> ips = new HashSet<>();
+    for (BgpStatus.Route route : routes) {
+      RoutedService service = route.service();
+      if (route.isAnnounced()
+          && !service.ownerOnly()
+          && isHealthy(service)
+          && (service.advertisements().isEmpty() ? staticHealthy : facts.inSession)
+          && healthy.hasLasted(route.ip(), overlapNanos(service), nowNanos)) {
+        ips.add(route.ip());
+      }
+    }
+    return ips.equals(declared) ? declared : ips;
+  }
+
+  private boolean isHealthy(RoutedService service) {
+    return health.of(service.name()) == ServiceHealth.HEALTHY;
+  }
+
+  /** Returns the same object while the result does not change. */
+  List<BgpStatus.Route> routes() {
+    return routes;
+  }
+
+  /** Returns an immutable set. */
+  Set<ServiceIp> announced() {
+    return announced;
+  }
+
+  /** Returns the IPs to report as healthy; the same object while they do not change. */
+  Set<ServiceIp> declared() {
+    return declared;
+  }
+
+  /** Whether the static BFD sessions are to be up. */
+  boolean isServing() {
+    return serving;
+  }
+
+  /** Whether a changed report of a peer can change the result. */
+  boolean dependsOnPeers() {
+    return dependsOnPeers;
+  }
+
+  long deadlineNanos() {
+    return Instants.earlier(
+        fit.deadlineNanos(), Instants.earlier(lost.deadlineNanos(), healthy.deadlineNanos()));
+  }
+}
