@@ -87,6 +87,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "config.Values", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.yaml.YamlTree", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.health.ProbeReader", "ConfigFileFuzzTest"),
+          Map.entry(SPEAKER + "core.bgp.RouteReport", "RouteReportFuzzTest"),
           Map.entry(SPEAKER + "core.ExtensionFields", "PeerMessageFuzzTest"),
           Map.entry(SPEAKER + "core.PeerMessage", "PeerMessageFuzzTest"),
           Map.entry(SPEAKER + "core.FieldCodec", "LinkReportFuzzTest"),

@@ -38,6 +38,7 @@ final class Cluster {
   final Wires wires;
   final SimLinks links;
   final SimAddresses addresses;
+  final SimRouter router;
   final ServiceNetwork network;
   final List<SimNode> nodes = new ArrayList<>();
   final List<ServiceIp> ips;
@@ -73,6 +74,7 @@ final class Cluster {
     wires = new Wires(this, random.split());
     links = new SimLinks(this, seed);
     addresses = new SimAddresses(this, seed);
+    router = new SimRouter(this, seed);
     network = new ServiceNetwork(this, size, seed);
     fromFiles = new SplittableRandom(seed + 1).nextBoolean();
     groups = new Groups(this);
@@ -257,7 +259,7 @@ final class Cluster {
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.HoldAddresses request -> addresses.hold(node, request);
-        case Effect.SetRoutes _ -> {}
+        case Effect.SetRoutes request -> router.set(node, request);
         case Effect.Announce announce -> {
           SortedSet<ServiceIp> answered =
               node.answers.getOrDefault(announce.link(), new TreeSet<>());

@@ -6,6 +6,7 @@ import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.placement.PlacementRules;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What is wanted of the speakers; each hears of a change when the cluster tells it. */
@@ -29,6 +31,12 @@ final class Configuration {
 
   /** The placement settings that a node reads. */
   Function<SimNode, PlacementRules> placement = _ -> PlacementRules.NONE;
+
+  /** What a node announces to routers. */
+  Function<SimNode, BgpPlan> bgp = _ -> BgpPlan.NONE;
+
+  /** Changes the services that have an owner. */
+  UnaryOperator<List<ServicePlan>> elected = services -> services;
 
   Configuration(Cluster cluster) {
     this.cluster = cluster;
@@ -70,7 +78,13 @@ final class Configuration {
             speakers,
             true);
     return new Event.PlanChanged(
-        plan(node, drain), policy, false, cluster.fromFiles, placement.apply(node), addresses);
+        plan(node, drain),
+        policy,
+        false,
+        cluster.fromFiles,
+        placement.apply(node),
+        addresses,
+        bgp.apply(node));
   }
 
   private Plan plan(SimNode node, boolean drain) {
@@ -88,9 +102,10 @@ final class Configuration {
     boolean majority = cluster.sabotage != Sabotage.IGNORE_MAJORITY;
     return new Plan(
         expected,
-        List.of(
-            ServicePlan.alike("web", available, links, owners, false),
-            ServicePlan.alike("lock", unique, links, null, majority)),
+        elected.apply(
+            List.of(
+                ServicePlan.alike("web", available, links, owners, false),
+                ServicePlan.alike("lock", unique, links, null, majority))),
         drain ? "told to" : "");
   }
 }

@@ -1,0 +1,162 @@
+package dev.starling.speaker.sim;
+
+import static dev.starling.speaker.sim.RoutedCluster.DB;
+import static dev.starling.speaker.sim.RoutedCluster.LOCK;
+import static dev.starling.speaker.sim.RoutedCluster.WEB;
+import static dev.starling.speaker.sim.RoutedCluster.simulate;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which nodes a router uses, in random histories. */
+class BgpSimTest {
+  @Test
+  void drainsRestartsAndDemotionsLoseNoPacket() {
+    simulate(
+        40,
+        3,
+        5,
+        routed -> {
+          Arrays.fill(routed.fastWithdrawal, routed.random.nextBoolean());
+          routed.startAll();
+          routed.assertRouted();
+          routed.lossless = List.of(WEB, LOCK, DB);
+          for (int round = 0; round < 4; round++) {
+            int index = routed.random.nextInt(routed.size);
+            Runnable undo = takeOut(routed, index);
+            routed.cluster.runMillis(2_000);
+            routed.assertRouted();
+            undo.run();
+            routed.cluster.runMillis(3_000);
+            routed.assertRouted();
+          }
+        });
+  }
+
+  private static Runnable takeOut(RoutedCluster routed, int index) {
+    switch (routed.random.nextInt(3)) {
+      case 0 -> {
+        routed.cluster.drain(index, true);
+        return () -> routed.cluster.drain(index, false);
+      }
+      case 1 -> {
+        routed.cluster.terminate(index);
+        return () -> routed.start(index);
+      }
+      default -> {
+        routed.setHealth(index, ServiceHealth.DEMOTED);
+        return () -> routed.setHealth(index, ServiceHealth.HEALTHY);
+      }
+    }
+  }
+
+  @Test
+  void unhealthyNodesAnnounceOnlyWhileNoNodeIsHealthy() {
+    simulate(
+        40,
+        1,
+        4,
+        routed -> {
+          routed.startAll();
+          List<ServiceHealth> states =
+              List.of(
+                  ServiceHealth.HEALTHY,
+                  ServiceHealth.DEMOTED,
+                  ServiceHealth.DEMOTED,
+                  ServiceHealth.EXCLUDED);
+          for (int round = 0; round < 8; round++) {
+            for (int flaps = routed.random.nextInt(1, 4); flaps > 0; flaps--) {
+              routed.setHealth(
+                  routed.oneOf(routed.all()), states.get(routed.random.nextInt(states.size())));
+              routed.cluster.runMillis(routed.random.nextInt(200));
+            }
+            routed.cluster.runMillis(1_000);
+            routed.assertRouted();
+          }
+        });
+  }
+
+  @Test
+  void theFirstNodeToRecoverTakesOverWithoutAGap() {
+    simulate(
+        100,
+        2,
+        4,
+        routed -> {
+          Arrays.fill(routed.health, ServiceHealth.DEMOTED);
+          routed.startAll();
+          routed.assertRouted();
+          routed.lossless = List.of(WEB, DB);
+          routed.setHealth(routed.oneOf(routed.all()), ServiceHealth.HEALTHY);
+          routed.cluster.runMillis(1_000);
+          routed.assertRouted();
+        });
+  }
+
+  @Test
+  void aHealthyNodeWithoutASessionNeitherOwnsNorSilencesOthers() {
+    simulate(
+        100,
+        2,
+        4,
+        routed -> {
+          Arrays.fill(routed.health, ServiceHealth.DEMOTED);
+          int healthy = routed.oneOf(routed.all());
+          routed.health[healthy] = ServiceHealth.HEALTHY;
+          routed.startAll();
+          assertThat(routed.nextHops(DB)).containsExactly(healthy);
+          routed.cluster.router.refused.add(healthy);
+          routed.cluster.runMillis(500);
+          routed.assertRouted();
+        });
+  }
+
+  @Test
+  void theSurvivorsServeAfterKillsAndPauses() {
+    simulate(
+        40,
+        2,
+        5,
+        routed -> {
+          routed.uniqueOwner = routed.random.nextBoolean();
+          Arrays.fill(routed.fastWithdrawal, routed.random.nextBoolean());
+          routed.startAll();
+          routed.cluster.pause(routed.oneOf(routed.all()), routed.random.nextInt(100, 1_500));
+          routed.cluster.runMillis(6_000);
+          routed.assertRouted();
+          while (routed.alive().size() > 1) {
+            routed.cluster.kill(routed.oneOf(routed.alive()));
+            routed.cluster.runMillis(2_500);
+            routed.assertRouted();
+          }
+        });
+  }
+
+  @Test
+  void aSplitBetweenTheSpeakersWithdrawsOnlyTheUniqueRoutesOfTheMinority() {
+    simulate(
+        80,
+        3,
+        5,
+        routed -> {
+          routed.uniqueOwner = true;
+          routed.startAll();
+          int minority =
+              routed.random.nextBoolean()
+                  ? routed.nextHops(DB).getFirst()
+                  : routed.oneOf(routed.all());
+          routed.lossless = List.of(WEB, LOCK);
+          routed.cluster.faults.part(minority, 1);
+          routed.cluster.runMillis(3_000);
+          assertThat(routed.nextHops(WEB)).isEqualTo(routed.all());
+          assertThat(routed.nextHops(LOCK)).hasSize(routed.size - 1).doesNotContain(minority);
+          assertThat(routed.nextHops(DB)).hasSize(1).doesNotContain(minority);
+          routed.cluster.faults.heal();
+          routed.cluster.runMillis(5_000);
+          routed.assertRouted();
+        });
+  }
+}
