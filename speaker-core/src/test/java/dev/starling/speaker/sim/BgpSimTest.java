@@ -37,20 +37,20 @@ class BgpSimTest {
   }
 
   private static Runnable takeOut(RoutedCluster routed, int index) {
-    switch (routed.random.nextInt(3)) {
+    return switch (routed.random.nextInt(3)) {
       case 0 -> {
         routed.cluster.drain(index, true);
-        return () -> routed.cluster.drain(index, false);
+        yield () -> routed.cluster.drain(index, false);
       }
       case 1 -> {
         routed.cluster.terminate(index);
-        return () -> routed.start(index);
+        yield () -> routed.start(index);
       }
       default -> {
         routed.setHealth(index, ServiceHealth.DEMOTED);
-        return () -> routed.setHealth(index, ServiceHealth.HEALTHY);
+        yield () -> routed.setHealth(index, ServiceHealth.HEALTHY);
       }
-    }
+    };
   }
 
   @Test

@@ -207,10 +207,10 @@ public final class BgpAdvertiser implements Advertiser {
     Set<ServiceIp> announced = selection.announced();
     SortedMap<ServiceIp, ServicePlan> owned = assignment.owned();
     Predicate<ServiceIp> advertised =
-        ip ->
-            announced.contains(ip)
-                && owned.get(ip) instanceof ServicePlan service
-                && service.isRouted();
+        ip -> {
+          ServicePlan service = owned.get(ip);
+          return service != null && service.isRouted() && announced.contains(ip);
+        };
     return new Status(advertised, Collections.emptySortedMap());
   }
 

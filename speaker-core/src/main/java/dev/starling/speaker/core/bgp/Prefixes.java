@@ -6,7 +6,6 @@ import dev.starling.speaker.core.bgp.plan.Advertisement;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,7 +19,7 @@ final class Prefixes {
   static SortedMap<Subnet, Set<Export>> of(List<BgpStatus.Route> routes) {
     SortedMap<Subnet, Set<Export>> prefixes = new TreeMap<>();
     // Thousands of prefixes share a few sets.
-    Map<Advertisement, Set<Export>> shared = new IdentityHashMap<>();
+    IdentityHashMap<Advertisement, Set<Export>> shared = new IdentityHashMap<>();
     for (BgpStatus.Route route : routes) {
       if (route.isAnnounced()) {
         for (Advertisement each : route.service().advertisements()) {

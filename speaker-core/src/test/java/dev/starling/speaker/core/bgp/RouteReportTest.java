@@ -3,6 +3,7 @@ package dev.starling.speaker.core.bgp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -21,7 +22,7 @@ class RouteReportTest {
             Set.of(ServiceIp.of("192.0.2.2"), ServiceIp.of("192.0.2.1")));
     assertThat(
             report.encode().stream()
-                .map(each -> "%02x".formatted(each))
+                .map(each -> HexFormat.of().toHexDigits(each))
                 .collect(Collectors.joining()))
         .isEqualTo("01ee6b2800000200c00002010302");
     assertThat(RouteReport.parse(report.encode())).isEqualTo(report);
