@@ -5,6 +5,7 @@ import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Encodings;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.config.bgp.FrrSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -37,7 +38,8 @@ public final class ConfigText {
   /** As {@link #read}, with what is known of the key file. */
   static ConfigFile.Reading reading(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return ConfigFile.read(in.readNBytes(Settings.MAX_FILE_BYTES + 1), surroundings());
+      return ConfigFile.read(
+          in.readNBytes(Settings.MAX_FILE_BYTES + 1), surroundings(), frrSockets());
     }
   }
 
@@ -74,6 +76,13 @@ public final class ConfigText {
         node == null ? hostName() : node,
         System.getenv("STARLING_BIND"),
         namespace == null ? namespaceOfAccount() : namespace);
+  }
+
+  /** Returns the value of {@code STARLING_FRR_SOCKETS}; null if it is unset or empty. */
+  @ApiStatus.Internal
+  public static @Nullable String frrSockets() {
+    String folder = System.getenv(FrrSettings.SOCKETS_VARIABLE);
+    return folder == null || folder.isEmpty() ? null : folder;
   }
 
   private static @Nullable String namespaceOfAccount() {

@@ -7,10 +7,12 @@ import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads addresses. Each method returns null after it has noted a fault. */
-final class Addresses {
+@Internal
+public final class Addresses {
   private static final String WANTED =
       "an IPv4 or IPv6 address, such as 192.0.2.10 or 2001:db8::10";
   private static final int MAX_LENGTH = 200;
@@ -45,7 +47,7 @@ final class Addresses {
   private final Faults faults;
   private final Values values;
 
-  Addresses(Faults faults) {
+  public Addresses(Faults faults) {
     this.faults = faults;
     this.values = new Values(faults);
   }
@@ -64,7 +66,7 @@ final class Addresses {
   }
 
   /** An address that a speaker can be reached at; loopback is good for speakers on one host. */
-  @Nullable InetAddress ofSpeaker(YamlNode node, String path) {
+  public @Nullable InetAddress ofSpeaker(YamlNode node, String path) {
     // On a point-to-point link, both addresses of the prefix belong to hosts (RFC 3021).
     ServiceIp ip = any(node, path, 1);
     if (ip == null) {
@@ -94,7 +96,7 @@ final class Addresses {
   }
 
   /** Any one address. A prefix length after it, as {@code ip address} prints it, is ignored. */
-  @Nullable ServiceIp any(YamlNode node, String path) {
+  public @Nullable ServiceIp any(YamlNode node, String path) {
     return any(node, path, 0);
   }
 

@@ -41,26 +41,35 @@ public final class ConfigFile {
 
   /** As {@link #parse(byte[], Surroundings)}, of decoded text. */
   public static ConfigResult parse(String content, Surroundings host) {
-    return read(content, false, host).result();
+    return read(content, false, host, null).result();
   }
 
   /** As {@link #parse(byte[], Surroundings)}, for a caller that also checks the key file. */
   @ApiStatus.Internal
   public static Reading read(byte[] content, Surroundings host) {
+    return read(content, host, null);
+  }
+
+  /** As {@link #read(byte[], Surroundings)}, with the value of {@code STARLING_FRR_SOCKETS}. */
+  @ApiStatus.Internal
+  public static Reading read(byte[] content, Surroundings host, @Nullable String frrSockets) {
     if (content.length > Settings.MAX_FILE_BYTES) {
       return tooLong();
     }
-    return read(Encodings.decode(content), !isValid(content), host);
+    return read(Encodings.decode(content), !isValid(content), host, frrSockets);
   }
 
-  private static Reading read(String content, boolean damaged, Surroundings host) {
+  private static Reading read(
+      String content, boolean damaged, Surroundings host, @Nullable String frrSockets) {
     if (content.length() > Settings.MAX_FILE_BYTES) {
       return tooLong();
     }
     Faults faults = new Faults();
     YamlNode root = YamlTree.parse(content, damaged, faults);
     Reading reading =
-        root == null ? bad(faults.inOrder()) : new ConfigReader(faults, host).read(root);
+        root == null
+            ? bad(faults.inOrder())
+            : new ConfigReader(faults, host, frrSockets).read(root);
     Fault other =
         reading.result() instanceof ConfigResult.Bad ? Mistakes.otherFormat(content) : null;
     return other == null ? reading : bad(List.of(other));

@@ -5,9 +5,11 @@ import dev.starling.speaker.config.SpeakerConfig.Detection;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.bgp.BgpReader;
+import dev.starling.speaker.config.bgp.BgpSection;
+import dev.starling.speaker.config.bgp.Speakers;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
-import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.placement.Preference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,8 +32,10 @@ final class ConfigReader {
   private final Values values;
   private final Addresses addresses;
   private final Surroundings host;
+  private final @Nullable String frrSockets;
 
-  ConfigReader(Faults faults, Surroundings host) {
+  ConfigReader(Faults faults, Surroundings host, @Nullable String frrSockets) {
+    this.frrSockets = frrSockets;
     this.faults = faults;
     this.values = new Values(faults);
     this.addresses = new Addresses(faults);
@@ -62,7 +66,9 @@ final class ConfigReader {
     List<Peer> peers = byFile ? peersReader.read(file, oneNodeCluster) : List.of();
     Map<InetAddress, String> hosts = byFile ? hosts(bind, peers) : Map.of();
     SortedSet<String> nodes = byFile ? peersReader.knownNodes() : null;
-    ServicesReader servicesReader = new ServicesReader(faults, nodes, hosts);
+    BgpReader bgpReader = new BgpReader(faults, Speakers.of(node, bind, peers, nodes));
+    BgpSection bgp = bgpReader.read(file, frrSockets);
+    ServicesReader servicesReader = new ServicesReader(faults, nodes, hosts, bgpReader);
     List<Service> services = byFile ? servicesReader.read(file) : List.of();
     Preference defaults = new PreferenceReader(faults, nodes).defaults(file);
     List<InetAddress> witness = witness(file, hosts, services);
@@ -97,7 +103,7 @@ final class ConfigReader {
             http),
         defaults,
         servicesReader.options(),
-        BgpSettings.NONE);
+        bgp);
   }
 
   private ConfigResult bad() {

@@ -1,8 +1,12 @@
 package dev.starling.speaker.config;
 
+import dev.starling.frr.model.Password;
+import dev.starling.speaker.config.bgp.BgpSection;
+import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.placement.Preference;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,10 +24,25 @@ public record ExtendedConfig(
     SpeakerConfig base,
     Preference defaults,
     SortedMap<String, ServiceOptions> services,
-    BgpSettings bgp) {
+    BgpSection bgpSection) {
   /** Copies the map. */
   public ExtendedConfig {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
+  }
+
+  /** Returns the section {@code bgp} as it applies to this node. */
+  public BgpSettings bgp() {
+    return bgpSection.settingsOf(base.node());
+  }
+
+  /** Returns how FRR's daemons are run. */
+  public FrrSettings frr() {
+    return bgpSection.frr();
+  }
+
+  /** Returns these settings with the contents of this node's password files, by file name. */
+  public ExtendedConfig withPasswords(Map<String, Password> passwords) {
+    return new ExtendedConfig(base, defaults, services, bgpSection.withPasswords(passwords));
   }
 
   /** Returns the options of a service of {@link #base}. */

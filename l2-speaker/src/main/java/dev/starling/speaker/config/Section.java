@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.bgp.ForeignKeys;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.Mistakes;
 import dev.starling.speaker.config.yaml.Mistakes.Cause;
@@ -18,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** The keys of one section of the file, with those that are unknown or repeated told as faults. */
 @Internal
 public final class Section {
-  private static final List<String> SECTIONS = List.of("detection", "http", Settings.KUBERNETES);
-
   private final YamlNode node;
   private final String path;
   private final Faults faults;
@@ -44,7 +43,7 @@ public final class Section {
       return;
     }
     List<String> known = known(prefix);
-    for (Entry entry : prefix.isEmpty() ? topLevel(entries) : entries.entries()) {
+    for (Entry entry : nested(entries, prefix)) {
       String key = entry.key().text();
       if (!known.contains(key)) {
         unknown(entry.key(), prefix, known);
@@ -57,25 +56,31 @@ public final class Section {
   }
 
   /**
-   * The entries of the whole file, with each dotted key such as {@code http.port} moved into its
-   * section, and without the keys that only hold anchors: {@code x-name}, as in Docker Compose.
+   * The entries of a section, with each dotted key such as {@code http.port} moved into its
+   * subsection, and without the top-level keys that only hold anchors: {@code x-name}, as in Docker
+   * Compose.
    */
-  private static List<Entry> topLevel(Entries file) {
+  private static List<Entry> nested(Entries file, String prefix) {
     List<Entry> entries = new ArrayList<>();
     Map<String, List<Entry>> dotted = new TreeMap<>();
     for (Entry entry : file.entries()) {
       Scalar key = entry.key();
       int dot = key.text().indexOf('.');
       String head = key.text().substring(0, Math.max(0, dot));
-      if (SECTIONS.contains(head)) {
+      if (dot > 0 && isSection(prefix + head)) {
         Scalar rest = new Scalar(key.line(), key.column(), key.text().substring(dot + 1), true);
         dotted.computeIfAbsent(head, _ -> new ArrayList<>()).add(new Entry(rest, entry.value()));
-      } else if (!key.text().startsWith("x-")) {
+      } else if (!prefix.isEmpty() || !key.text().startsWith("x-")) {
         entries.add(entry);
       }
     }
     dotted.forEach((head, members) -> addTo(head, members, entries));
     return entries;
+  }
+
+  private static boolean isSection(String key) {
+    return !key.endsWith("[]")
+        && Settings.ALL.stream().anyMatch(setting -> setting.key().startsWith(key + "."));
   }
 
   private static void addTo(String head, List<Entry> members, List<Entry> file) {
@@ -96,7 +101,7 @@ public final class Section {
   }
 
   /** A section from a value that may be missing or null, which both mean one without keys. */
-  static YamlNode orEmpty(@Nullable YamlNode value) {
+  public static YamlNode orEmpty(@Nullable YamlNode value) {
     if (value == null) {
       return new Entries(1, 1, List.of(), 1);
     }
@@ -144,7 +149,7 @@ public final class Section {
   }
 
   /** The value of a key that is a section of its own, or null. */
-  @Nullable YamlNode section(String key) {
+  public @Nullable YamlNode section(String key) {
     return values.get(key);
   }
 
@@ -159,6 +164,11 @@ public final class Section {
 
   private void unknown(Scalar key, String prefix, List<String> known) {
     String name = path.isEmpty() ? "" : path.substring(0, path.length() - 1);
+    ForeignKeys.Advice advice = ForeignKeys.advice(prefix, key.text());
+    if (advice != null) {
+      faults.add(key, name, advice.problem(), advice.remedy());
+      return;
+    }
     if (isExplained(key, name)) {
       return;
     }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.core.address.AddressMode;
@@ -18,4 +19,5 @@ public record ServiceOptions(
     Preference preference,
     AddressMode address,
     List<Check> checks,
-    Hooks hooks) {}
+    Hooks hooks,
+    Announce announce) {}

@@ -3,8 +3,14 @@ package dev.starling.speaker.config;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.bgp.Announce;
+import dev.starling.speaker.config.bgp.AnnounceReader;
+import dev.starling.speaker.config.bgp.AnnounceTable;
+import dev.starling.speaker.config.bgp.BgpReader;
+import dev.starling.speaker.config.bgp.RouteRules;
 import dev.starling.speaker.config.health.ChecksReader;
 import dev.starling.speaker.config.health.CommandReader;
+import dev.starling.speaker.config.health.HealthSettings;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.address.AddressMode;
@@ -28,6 +34,13 @@ final class ServicesReader {
   private static final int LINKS_MAX = 63;
 
   private static final List<String> POLICIES = List.of("available", "unique");
+  private static final List<Setting> OWNER_SETTINGS =
+      List.of(
+          PlacementSettings.SERVICE_TOGETHER,
+          PlacementSettings.SERVICE_PREFER,
+          PlacementSettings.SERVICE_FAILBACK,
+          HealthSettings.ON_CLAIM,
+          HealthSettings.ON_RELEASE);
 
   private final Faults faults;
   private final Values values;
@@ -39,6 +52,8 @@ final class ServicesReader {
   private final SortedSet<String> linkNames = new TreeSet<>();
   private final SortedMap<String, ServiceOptions> options = new TreeMap<>();
   private final ChecksReader checks;
+  private final AnnounceReader announcements;
+  private final RouteRules routes;
   private int ipCount;
   private int managedCount;
 
@@ -49,7 +64,12 @@ final class ServicesReader {
    * @param hosts whose the speakers' own addresses are: an owner would answer in that host's name
    */
   ServicesReader(
-      Faults faults, @Nullable SortedSet<String> knownNodes, Map<InetAddress, String> hosts) {
+      Faults faults,
+      @Nullable SortedSet<String> knownNodes,
+      Map<InetAddress, String> hosts,
+      BgpReader bgp) {
+    this.announcements = new AnnounceReader(faults, AnnounceTable.SERVICES, bgp.peerNames());
+    this.routes = bgp.routeRules();
     this.hosts = hosts;
     this.faults = faults;
     this.values = new Values(faults);
@@ -79,9 +99,43 @@ final class ServicesReader {
     String name = name(section);
     List<ServiceIp> ips = ips(section);
     SortedSet<String> interfaces = interfaces(section);
-    SortedSet<String> nodes = nodes(section);
-    options.put(name == null ? "" : name, options(section, ips, nodes));
-    return new Service(name == null ? "" : name, ips, interfaces, nodes, policy(section));
+    SortedSet<String> nodes = new Fields(section, faults).nodes(Settings.SERVICE_NODES, knownNodes);
+    var service = new Service(name == null ? "" : name, ips, interfaces, nodes, policy(section));
+    options.put(service.name(), options(section, ips, nodes, announce(section, service)));
+    return service;
+  }
+
+  private Announce announce(Section section, Service service) {
+    Announce announce = announcements.read(section);
+    if (announce == null) {
+      return Announce.L2;
+    }
+    routes.check(section, service, announce);
+    Fields fields = new Fields(section, faults);
+    if (!announce.l2() && !service.interfaces().isEmpty()) {
+      fields.fault(
+          Settings.SERVICE_INTERFACES,
+          "has no effect, because the service is not announced on layer 2",
+          "remove it, or add l2 to announce; bgp.peers of the service selects its routers");
+    }
+    if (!announce.hasOwner()) {
+      OWNER_SETTINGS.stream()
+          .filter(setting -> asksForAnOwner(section.value(setting), setting))
+          .forEach(
+              setting ->
+                  fields.fault(
+                      setting,
+                      "needs an owner, but every healthy node announces this service",
+                      "remove it, or give the service bgp: {ownerOnly: true}"));
+    }
+    return announce;
+  }
+
+  private static boolean asksForAnOwner(@Nullable YamlNode value, Setting setting) {
+    return value != null
+        && !value.isEmpty()
+        && (setting.kind() != Setting.Kind.FLAG
+            || Boolean.TRUE.equals(new Values(new Faults()).flag(value, "")));
   }
 
   /** Returns the options of the services that were read, by name. */
@@ -90,7 +144,7 @@ final class ServicesReader {
   }
 
   private ServiceOptions options(
-      Section section, List<ServiceIp> ips, @Nullable SortedSet<String> nodes) {
+      Section section, List<ServiceIp> ips, @Nullable SortedSet<String> nodes, Announce announce) {
     Setting setting = PlacementSettings.SERVICE_TOGETHER;
     YamlNode together = section.value(setting);
     return new ServiceOptions(
@@ -98,7 +152,8 @@ final class ServicesReader {
         new PreferenceReader(faults, knownNodes).ofService(section, nodes),
         address(section, ips),
         checks.read(section),
-        new CommandReader(faults).hooks(section));
+        new CommandReader(faults).hooks(section),
+        announce);
   }
 
   private AddressMode address(Section section, List<ServiceIp> ips) {
@@ -193,30 +248,6 @@ final class ServicesReader {
             path + "[" + i + "]",
             Faults.shown(name) + " is one interface too many",
             "name " + LINKS_MAX + " different ones at most in all services");
-      }
-    }
-    return names;
-  }
-
-  private @Nullable SortedSet<String> nodes(Section section) {
-    YamlNode node = section.value(Settings.SERVICE_NODES);
-    if (node == null) {
-      return null;
-    }
-    String path = section.pathOf(Settings.SERVICE_NODES);
-    List<YamlNode> items = values.items(node, path, Settings.SERVICE_NODES);
-    SortedSet<String> names = new TreeSet<>();
-    for (int i = 0; i < items.size(); i++) {
-      String at = path + "[" + i + "]";
-      String name = values.name(items.get(i), at, Settings.NODE.max());
-      if (name != null && !names.add(name)) {
-        twice(items.get(i), at, node.line());
-      } else if (name != null && knownNodes != null && !knownNodes.contains(name)) {
-        String meant = Nearest.to(name, knownNodes);
-        String remedy =
-            meant == null ? "add it to peers, or remove it here" : "did you mean " + meant + "?";
-        faults.add(
-            items.get(i), at, Faults.shown(name) + " is neither a peer nor this node", remedy);
       }
     }
     return names;

@@ -45,6 +45,10 @@ public record Setting(
     ADDRESS_MODE("none, owner or healthy"),
     /** What a failed health check does to its node. */
     FAILURE_ACTION("demote or exclude"),
+    /** The autonomous system of a BGP peer. */
+    REMOTE_AS("number, internal or external"),
+    /** Whether a session has BFD, and with which profile. */
+    BFD("true, false or a profile"),
     /** A program and its arguments. */
     ARGUMENTS("list of arguments"),
     /** HTTP status codes, or ranges of them. */
@@ -85,7 +89,7 @@ public record Setting(
       case DURATION -> Durations.text(min) + " to " + Durations.text(max);
       case NAME, TEXT -> "at most " + max + " bytes";
       case NAMES, ADDRESSES, SECTIONS, ARGUMENTS, STATUS_CODES -> min + " to " + max + " elements";
-      case ADDRESS, FLAG, CHOICE, FAILURE_ACTION, ADDRESS_MODE -> "";
+      case ADDRESS, FLAG, CHOICE, FAILURE_ACTION, ADDRESS_MODE, REMOTE_AS, BFD -> "";
     };
   }
 }

@@ -1,6 +1,8 @@
 package dev.starling.speaker.config;
 
 import dev.starling.speaker.config.Setting.Kind;
+import dev.starling.speaker.config.bgp.AnnounceTable;
+import dev.starling.speaker.config.bgp.BgpTable;
 import dev.starling.speaker.config.health.HealthSettings;
 import java.util.List;
 import java.util.stream.Stream;
@@ -105,7 +107,7 @@ public final class Settings {
           1,
           1_025,
           true,
-          "Nodes that may own the IPs.");
+          "Nodes that may own or announce the IPs.");
   static final Setting SERVICE_POLICY =
       optional("services[].policy", Kind.CHOICE, "available", 0, 0, true)
           .saying(
@@ -192,6 +194,8 @@ public final class Settings {
                   PlacementSettings.SERVICE_PREFER,
                   PlacementSettings.SERVICE_FAILBACK),
               HealthSettings.ALL.stream(),
+              AnnounceTable.SERVICES.all().stream(),
+              BgpTable.ALL.stream(),
               Stream.of(
                   PlacementSettings.PREFER,
                   PlacementSettings.FAILBACK,

@@ -114,6 +114,12 @@ public final class Values {
   }
 
   public @Nullable Integer integer(YamlNode node, String path, Setting setting) {
+    Long number = number(node, path, setting);
+    return number == null ? null : Integer.valueOf(Math.toIntExact(number));
+  }
+
+  /** As {@link #integer}, for a setting whose limits exceed an {@code int}. */
+  public @Nullable Long number(YamlNode node, String path, Setting setting) {
     String wanted = "a number from " + setting.limits();
     String text = word(node, path, wanted);
     if (text == null) {
@@ -131,7 +137,7 @@ public final class Values {
       faults.add(node, path, Faults.visible(text, 30) + " is out of range", "give " + wanted);
       return null;
     }
-    return (int) number;
+    return number;
   }
 
   private static long number(Matcher form) {

@@ -11,10 +11,12 @@ import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.exec.ProgramAudit;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -22,9 +24,9 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A speaker's file and its key file, and what of them is in force. A change of either counts with
- * the other: both are good and taken, or the last good pair stays. Only a good key does not wait
- * for settings that are refused: speakers that start meanwhile have no other. Of one thread.
+ * A speaker's file, its key file and its password files, and what of them is in force. They count
+ * together: all are good and taken, or the last good set stays. Only a good key does not wait for
+ * settings that are refused: speakers that start meanwhile have no other. Of one thread.
  */
 public final class FileSource {
   private final String name;
@@ -41,6 +43,8 @@ public final class FileSource {
   private @Nullable String keyUnreadable;
   private @Nullable SpeakerConfig config;
   private @Nullable ExtendedConfig extended;
+  private @Nullable FrrSettings frrInUse;
+  private final PasswordFiles passwords;
   private List<KeyText> keys = List.of();
   private List<String> faults = List.of();
 
@@ -94,6 +98,7 @@ public final class FileSource {
     this.folder = file.toAbsolutePath();
     this.host = host;
     this.clock = clock;
+    passwords = new PasswordFiles(file, clock);
     configFile = new WatchedFile(file, Settings.MAX_FILE_BYTES, clock);
   }
 
@@ -109,7 +114,7 @@ public final class FileSource {
   }
 
   /**
-   * Looks at both files.
+   * Looks at all files.
    *
    * @param asked whether a person asked for it: no caution about half-written files, and a refusal
    *     is told again
@@ -126,7 +131,9 @@ public final class FileSource {
       unsafe = latest == null ? null : ProgramAudit.fault(configFile.path(), latest);
     }
     boolean keysChanged = lookAtKeys(asked);
-    Outcome outcome = audited || keysChanged ? judge(asked) : new Outcome.Unchanged();
+    boolean passwordsChanged = passwords.look(reading.config(), asked);
+    Outcome outcome =
+        audited || keysChanged || passwordsChanged ? judge(asked) : new Outcome.Unchanged();
     if (outcome instanceof Outcome.Unchanged
         && config != null
         && keyFaults().isEmpty()
@@ -143,7 +150,7 @@ public final class FileSource {
           unreadable = name + ": cannot be read: " + why + "; give a YAML file";
       case WatchedFile.Content.Bytes found -> {
         unreadable = null;
-        reading = ConfigFile.read(found.bytes(), host);
+        reading = ConfigFile.read(found.bytes(), host, ConfigText.frrSockets());
       }
     }
   }
@@ -190,23 +197,30 @@ public final class FileSource {
   }
 
   private Outcome judge(boolean asked) {
-    List<String> found = Stream.concat(settingsFaults().stream(), keyFaults().stream()).toList();
+    List<String> found =
+        Stream.of(settingsFaults(), keyFaults(), passwords.faults()).flatMap(List::stream).toList();
     boolean told = found.equals(faults);
     faults = found;
     if (!found.isEmpty()) {
       // A start with bad settings ends with the exit code for those, whatever the key file is.
       boolean badStart = config == null && reading.result() instanceof ConfigResult.Bad;
-      boolean noFile = unreadable != null || (keyUnreadable != null && !badStart);
+      boolean noFile =
+          unreadable != null || (keyUnreadable != null && !badStart) || passwords.isAnyUnreadable();
       return told && !asked ? new Outcome.Unchanged() : new Outcome.Refused(found, noFile);
     }
     if (!(reading.result() instanceof ConfigResult.Good(SpeakerConfig latest))) {
       throw new IllegalStateException("a bad configuration has faults");
     }
-    if (Objects.equals(reading.config(), extended) && latestKeys.keys().equals(keys)) {
+    ExtendedConfig whole =
+        Objects.requireNonNull(reading.config()).withPasswords(passwords.byFile());
+    if (whole.equals(extended) && latestKeys.keys().equals(keys)) {
       return told ? new Outcome.Unchanged() : new Outcome.Restored();
     }
     config = latest;
-    extended = reading.config();
+    extended = whole;
+    if (whole.bgp().enabled()) {
+      frrInUse = whole.frr();
+    }
     keys = latestKeys.keys();
     return new Outcome.Applied(latest, keys);
   }
@@ -221,8 +235,7 @@ public final class FileSource {
     return switch (reading.result()) {
       case ConfigResult.Bad(List<Fault> bad) -> bad.stream().map(f -> f.text(name)).toList();
       case ConfigResult.Good(SpeakerConfig latest) -> {
-        SpeakerConfig current = config;
-        List<String> fixed = current == null ? List.of() : current.restartNeeded(latest);
+        List<String> fixed = restartNeeded(latest);
         if (!fixed.isEmpty()) {
           yield List.of(
               name
@@ -233,6 +246,16 @@ public final class FileSource {
         yield List.of();
       }
     };
+  }
+
+  /* The first settings with BGP decide how FRR is run, so that a reload can add or remove BGP. */
+  private List<String> restartNeeded(SpeakerConfig latest) {
+    List<String> fixed = new ArrayList<>(config == null ? List.of() : config.restartNeeded(latest));
+    ExtendedConfig next = Objects.requireNonNull(reading.config());
+    if (frrInUse != null && next.bgp().enabled()) {
+      fixed.addAll(frrInUse.restartNeeded(next.frr()));
+    }
+    return fixed;
   }
 
   private List<String> keyFaults() {

@@ -5,12 +5,19 @@ import dev.starling.membership.Peer;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.ServiceOptions;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.bgp.plan.Advertisement;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.bgp.plan.BgpSettings;
+import dev.starling.speaker.core.bgp.plan.PeerMerge;
+import dev.starling.speaker.core.bgp.plan.Peering;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
@@ -28,6 +35,7 @@ import java.util.TreeSet;
 public final class FilePlanSource implements PlanSource {
   private final ExtendedConfig first;
   private final Targets targets;
+  private Peering peering = Peering.NONE;
 
   FilePlanSource(ExtendedConfig first, Targets targets) {
     this.first = first;
@@ -38,13 +46,19 @@ public final class FilePlanSource implements PlanSource {
   @Override
   public void start() {
     targets.join().run();
-    targets.plans().accept(plan(first));
+    post(first);
   }
 
   @Override
   public void reconfigure(ExtendedConfig changed) {
     targets.expect().accept(peers(changed.base()));
-    targets.plans().accept(plan(changed));
+    post(changed);
+  }
+
+  private synchronized void post(ExtendedConfig config) {
+    Event.PlanChanged plan = plan(config, peering);
+    peering = plan.bgp().peering();
+    targets.plans().accept(plan);
   }
 
   /** Returns the peers that the file names. */
@@ -57,6 +71,10 @@ public final class FilePlanSource implements PlanSource {
    * their interfaces with the bind address are called.
    */
   public static Event.PlanChanged plan(ExtendedConfig extended) {
+    return plan(extended, Peering.NONE);
+  }
+
+  private static Event.PlanChanged plan(ExtendedConfig extended, Peering before) {
     SpeakerConfig config = extended.base();
     SortedSet<String> expected = new TreeSet<>();
     expected.add(config.node());
@@ -65,7 +83,11 @@ public final class FilePlanSource implements PlanSource {
       expected.add(peer.name());
       speakers.add(peer.address().getAddress());
     }
-    List<ServicePlan> services = config.services().stream().map(FilePlanSource::service).toList();
+    List<ServicePlan> services =
+        config.services().stream()
+            .filter(service -> extended.of(service).announce().hasOwner())
+            .map(service -> service(service, extended.of(service).announce()))
+            .toList();
     var policy =
         new LinkPolicy(
             config.node(),
@@ -81,7 +103,38 @@ public final class FilePlanSource implements PlanSource {
         /* asked= */ true,
         /* fromFile= */ true,
         placement(extended),
-        addresses(extended));
+        addresses(extended),
+        bgp(extended, before));
+  }
+
+  private static BgpPlan bgp(ExtendedConfig extended, Peering before) {
+    BgpSettings settings = extended.bgp();
+    if (!settings.enabled()) {
+      return BgpPlan.NONE;
+    }
+    SpeakerConfig config = extended.base();
+    return new BgpPlan(
+        new PeerMerge(config.node(), config.bind()).merge(settings, List.of(), List.of(), before),
+        config.services().stream()
+            .filter(service -> extended.of(service).announce().isRouted())
+            .map(service -> routed(service, extended.of(service).announce(), config.node()))
+            .toList(),
+        settings.fastWithdrawal(),
+        settings.announceDelay());
+  }
+
+  private static RoutedService routed(
+      SpeakerConfig.Service service, Announce announce, String node) {
+    Advertisement advertisement = announce.advertisement();
+    SortedSet<String> nodes = service.nodes();
+    return new RoutedService(
+        service.name(),
+        new TreeSet<>(service.ips()),
+        advertisement == null ? List.of() : List.of(advertisement),
+        announce.staticRoutes(),
+        announce.ownerOnly(),
+        service.policy() == SpeakerConfig.Policy.UNIQUE,
+        nodes == null || nodes.contains(node) ? "" : "nodeNotListed");
   }
 
   private static Map<String, AddressMode> addresses(ExtendedConfig config) {
@@ -111,13 +164,12 @@ public final class FilePlanSource implements PlanSource {
         .reduce(ServiceHealth.HEALTHY, ServiceHealth::worst);
   }
 
-  private static ServicePlan service(SpeakerConfig.Service service) {
+  private static ServicePlan service(SpeakerConfig.Service service, Announce announce) {
+    String link = announce.l2() ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
     return ServicePlan.alike(
         service.name(),
         new TreeSet<>(service.ips()),
-        service.interfaces().isEmpty()
-            ? new TreeSet<>(List.of(ServicePlan.ANY_LINK))
-            : service.interfaces(),
+        service.interfaces().isEmpty() ? new TreeSet<>(List.of(link)) : service.interfaces(),
         service.nodes(),
         service.policy() == SpeakerConfig.Policy.UNIQUE);
   }

@@ -51,7 +51,10 @@ class SettingsTest {
         String full =
             setting.key().startsWith(Settings.KUBERNETES)
                 ? KubernetesConfigTest.FULL
-                : ConfigFileTest.FULL + ChecksConfigTest.FULL + PlacementConfigTest.FULL;
+                : ConfigFileTest.FULL
+                    + ChecksConfigTest.FULL
+                    + PlacementConfigTest.FULL
+                    + BgpConfigTest.FULL;
         assertThat(full).contains(name + ":");
       }
     }

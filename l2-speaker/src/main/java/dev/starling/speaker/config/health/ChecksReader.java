@@ -2,6 +2,7 @@ package dev.starling.speaker.config.health;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.starling.speaker.config.Fields;
 import dev.starling.speaker.config.Section;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;

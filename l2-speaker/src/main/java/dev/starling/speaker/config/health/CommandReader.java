@@ -1,5 +1,6 @@
 package dev.starling.speaker.config.health;
 
+import dev.starling.speaker.config.Fields;
 import dev.starling.speaker.config.Section;
 import dev.starling.speaker.config.Setting;
 import dev.starling.speaker.config.Values;

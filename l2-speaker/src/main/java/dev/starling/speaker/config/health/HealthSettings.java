@@ -81,11 +81,11 @@ public final class HealthSettings {
   static final Setting USER =
       row(PREFIX + "user", Kind.NAME, "the speaker's user", 1, 65)
           .saying("For `exec`: `user` or `user:group` to run as. The speaker must run as root.");
-  static final Setting ON_CLAIM =
+  public static final Setting ON_CLAIM =
       row("services[].onClaim", Kind.ARGUMENTS, "none", 1, ARGUMENTS_MAX)
           .saying(
               "[Command](commands.md) that runs after this node has claimed IPs of the service.");
-  static final Setting ON_RELEASE =
+  public static final Setting ON_RELEASE =
       row("services[].onRelease", Kind.ARGUMENTS, "none", 1, ARGUMENTS_MAX)
           .saying("Command that runs after this node has released them, or starts as a standby.");
   static final Setting COMMAND_TIMEOUT =

@@ -12,6 +12,7 @@ import static dev.starling.speaker.config.health.HealthSettings.USER;
 import static dev.starling.speaker.config.health.HealthSettings.VERIFY;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.Fields;
 import dev.starling.speaker.config.Setting;
 import dev.starling.speaker.config.Values;
 import dev.starling.speaker.config.health.Probe.Endpoint;

@@ -1,0 +1,36 @@
+package dev.starling.speaker.config.bgp;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings {@code bgp.frr} and {@code bgp.guardTimeout}. Once BGP has been on, only a restart
+ * changes them.
+ *
+ * @param programs the absolute path of the folder with FRR's daemons
+ * @param sockets the absolute path of the folder for sockets; null for one that the speaker chooses
+ * @param external whether the guard runs in another container; {@code sockets} is then given
+ */
+public record FrrSettings(
+    String programs, @Nullable String sockets, boolean external, Duration guardTimeout) {
+  /** The environment variable that gives {@code sockets} and {@code external}, and enables BGP. */
+  public static final String SOCKETS_VARIABLE = "STARLING_FRR_SOCKETS";
+
+  /** The defaults. */
+  public static final FrrSettings DEFAULT =
+      new FrrSettings("/usr/lib/frr", null, false, Duration.ofMillis(500));
+
+  /** Returns the keys whose values differ in {@code next}. */
+  public List<String> restartNeeded(FrrSettings next) {
+    return Stream.of(
+            guardTimeout.equals(next.guardTimeout) ? "" : BgpTable.GUARD_TIMEOUT.key(),
+            programs.equals(next.programs) ? "" : BgpTable.PROGRAMS.key(),
+            Objects.equals(sockets, next.sockets) ? "" : BgpTable.SOCKETS.key(),
+            external == next.external ? "" : BgpTable.EXTERNAL.key())
+        .filter(key -> !key.isEmpty())
+        .toList();
+  }
+}
