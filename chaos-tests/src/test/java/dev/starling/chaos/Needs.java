@@ -3,6 +3,7 @@ package dev.starling.chaos;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import java.io.IOException;
@@ -21,6 +22,12 @@ public final class Needs {
     Path home = namespaces();
     need(Files.isExecutable(home.resolve("bin/starling")), "bin/starling is missing");
     return home;
+  }
+
+  /** The project's folder, given that a lab with BIRD and FRR can be built here. */
+  public static Path routers() {
+    need(Router.isInstalled(), "bird2 or frr is missing; bin/setup --bgp installs them");
+    return lab();
   }
 
   /** The project's folder. */
