@@ -7,10 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /** FRR's daemons under a guard. Each start of a daemon is without configuration. Thread-safe. */
 public interface Daemons extends AutoCloseable {
-  /** Has exactly these daemons run from now on. Does not wait for them. */
-  void require(Set<Daemon> daemons);
+  /**
+   * Has exactly these daemons run from now on. Does not wait for them. Adding or removing zebra
+   * restarts the other daemons, and a new port restarts bgpd.
+   *
+   * @param listenPort where bgpd accepts connections; 0 for nowhere
+   */
+  void require(Set<Daemon> daemons, int listenPort);
 
-  /** Returns the vty socket of a daemon, which need not exist yet. */
+  /** Returns the vty socket of a daemon, which need not exist yet. The path can change. */
   Path socket(Daemon daemon);
 
   /** Returns why a required daemon does not run, with the remedy; null if no cause is known. */
