@@ -69,8 +69,16 @@ public record FrrState(
       long downEvents,
       long packetsSent,
       long packetsReceived) {
+    /** The diagnostic of a session that the router has switched off. */
+    public static final String SHUT_DOWN_BY_PEER = "shut down by the peer";
+
     public boolean isUp() {
       return state.equals("up");
+    }
+
+    /** Whether either side has switched the session off, which is no failure (RFC 5882). */
+    public boolean isShutDown() {
+      return state.equals("shutdown") || diagnostic.equals(SHUT_DOWN_BY_PEER);
     }
   }
 }

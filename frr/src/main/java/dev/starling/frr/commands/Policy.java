@@ -1,0 +1,62 @@
+package dev.starling.frr.commands;
+
+import dev.starling.frr.model.Community;
+import dev.starling.frr.model.Export;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What one neighbor gets of one class: an entry of its outbound route map.
+ *
+ * @param sets the commands that set the attributes
+ */
+record Policy(boolean permit, List<String> sets) {
+  /** The most communities of each kind on one prefix. More do not fit in a command. */
+  static final int COMMUNITIES_MAX = 90;
+
+  /** Merges the exports that name the neighbor. Its address families filter the rest. */
+  static Policy of(Set<Export> exports, String neighbor) {
+    List<Export> reaching =
+        exports.stream()
+            .filter(export -> export.peers().isEmpty() || export.peers().contains(neighbor))
+            .toList();
+    List<String> sets = new ArrayList<>();
+    for (boolean large : List.of(false, true)) {
+      List<Community> communities = communities(reaching, large);
+      if (!communities.isEmpty()) {
+        sets.add(
+            (large ? "set large-community " : "set community ")
+                + communities.stream().map(Community::numbers).collect(Collectors.joining(" ")));
+      }
+    }
+    reaching.stream()
+        .map(Export::localPref)
+        .filter(Objects::nonNull)
+        .max(Long::compare)
+        .ifPresent(highest -> sets.add("set local-preference " + highest));
+    return new Policy(!reaching.isEmpty(), List.copyOf(sets));
+  }
+
+  /** Whether the communities of all exports together are within the limit. */
+  static boolean fits(Set<Export> exports) {
+    List<Export> all = List.copyOf(exports);
+    return communities(all, false).size() <= COMMUNITIES_MAX
+        && communities(all, true).size() <= COMMUNITIES_MAX;
+  }
+
+  private static List<Community> communities(List<Export> exports, boolean large) {
+    return exports.stream()
+        .flatMap(export -> export.communities().stream())
+        .filter(community -> community.isLarge() == large)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  String action() {
+    return permit ? "permit" : "deny";
+  }
+}

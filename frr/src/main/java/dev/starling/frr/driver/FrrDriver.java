@@ -1,0 +1,277 @@
+package dev.starling.frr.driver;
+
+import dev.starling.frr.commands.BfdDiffer;
+import dev.starling.frr.commands.BgpDiffer;
+import dev.starling.frr.commands.Needs;
+import dev.starling.frr.commands.ZebraDiffer;
+import dev.starling.frr.daemon.Daemons;
+import dev.starling.frr.model.Daemon;
+import dev.starling.frr.model.Router;
+import dev.starling.frr.model.Routing;
+import dev.starling.frr.state.FrrState;
+import dev.starling.frr.state.FrrState.BfdState;
+import dev.starling.frr.state.FrrState.SessionState;
+import dev.starling.frr.state.Liveness;
+import dev.starling.frr.vty.Replies;
+import java.io.IOException;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Brings FRR to the latest desired state, and reports its state. One thread runs it. */
+public final class FrrDriver {
+  /** Hears the state after each turn, on the driver's thread. */
+  public interface Listener {
+    /**
+     * Takes a state, which may equal the last one.
+     *
+     * @param routing the desired state that {@code state} refers to
+     * @param working the names of the neighbors whose sessions work
+     */
+    void report(Routing routing, FrrState state, Set<String> working);
+  }
+
+  /** Long, since a bgpd that misses it is replaced, which resets every session. */
+  private static final Duration PATIENCE = Duration.ofSeconds(4);
+
+  private static final long POLL_NANOS = 1_000_000_000L;
+  private static final long QUICK_POLL_NANOS = 100_000_000L;
+
+  /** How long after a change a session that is down is polled quickly. */
+  private static final long QUICK_PERIOD_NANOS = 10_000_000_000L;
+
+  private static final int REFUSED_MAX = 20;
+
+  private final Daemons daemons;
+  private final Supplier<Routing> desired;
+  private final Listener listener;
+  private final Selector selector;
+  private final DaemonLink bgpd;
+  private final DaemonLink bfdd;
+  private final DaemonLink zebra;
+  private final List<DaemonLink> links;
+  private final Liveness liveness = new Liveness();
+  private Set<Daemon> required = Set.of();
+  private Map<String, SessionState> sessions = Map.of();
+  private Map<String, BfdState> bfd = Map.of();
+  private Set<String> working = Set.of();
+  private long pollNanos = System.nanoTime();
+  private long changedNanos = pollNanos;
+  private volatile boolean stopped;
+
+  /**
+   * Makes a driver that does nothing before {@link #run}.
+   *
+   * @param desired returns the same object until the state changes; call {@link #wake} then
+   */
+  public FrrDriver(
+      Daemons daemons, BfdDiffer.Sources sources, Supplier<Routing> desired, Listener listener)
+      throws IOException {
+    this(daemons, sources, desired, listener, PATIENCE);
+  }
+
+  FrrDriver(
+      Daemons daemons,
+      BfdDiffer.Sources sources,
+      Supplier<Routing> desired,
+      Listener listener,
+      Duration patience)
+      throws IOException {
+    this.daemons = daemons;
+    this.desired = desired;
+    this.listener = listener;
+    selector = Selector.open();
+    // A withdrawal may have to wait for the other daemons, so they get less time.
+    Duration shorter = patience.dividedBy(2);
+    bgpd = new DaemonLink(Daemon.BGPD, daemons, patience, _ -> new BgpDiffer());
+    bfdd = new DaemonLink(Daemon.BFDD, daemons, shorter, _ -> new BfdDiffer(sources));
+    zebra = new DaemonLink(Daemon.ZEBRA, daemons, shorter, ZebraDiffer::new);
+    links = List.of(bgpd, bfdd, zebra);
+  }
+
+  /** Has the driver look at the desired state and report. For any thread; does not block. */
+  public void wake() {
+    selector.wakeup();
+  }
+
+  /** Ends {@link #run} after its turn, and leaves the daemons as they are. For any thread. */
+  public void stop() {
+    stopped = true;
+    wake();
+  }
+
+  /** Drives FRR until {@link #stop}. A failure of a daemon is reported, and not thrown. */
+  public void run() throws IOException {
+    try (selector) {
+      while (!stopped) {
+        if (turn(desired.get())) {
+          // Also releases the sockets of closed connections.
+          selector.selectNow(_ -> {});
+        } else {
+          selector.select(_ -> {}, restMillis());
+        }
+      }
+    } finally {
+      links.forEach(DaemonLink::disconnect);
+    }
+  }
+
+  /** Sends at most one batch to each daemon, and returns whether more may be due. */
+  private boolean turn(Routing routing) {
+    require(routing);
+    boolean busy = false;
+    for (DaemonLink link : links) {
+      link.connect(selector);
+      busy |= advance(link, routing);
+    }
+    long now = System.nanoTime();
+    if (busy) {
+      changedNanos = now;
+      pollNanos = now + Math.min(pollNanos - now, QUICK_POLL_NANOS);
+    }
+    if (pollNanos - now <= 0) {
+      busy |= poll(routing.router());
+    }
+    require(routing);
+    busy |= judge(routing.router());
+    listener.report(routing, state(routing), working);
+    return busy;
+  }
+
+  /** A daemon that is no longer needed first closes its sessions in order. */
+  private void require(Routing routing) {
+    Set<Daemon> needed = Needs.of(routing.router());
+    if (zebra.connection() != null && needed.contains(Daemon.BGPD)) {
+      // The end of zebra would disturb the sessions that stay.
+      needed.add(Daemon.ZEBRA);
+    }
+    Set<Daemon> running = EnumSet.noneOf(Daemon.class);
+    for (DaemonLink link : links) {
+      Connection connection = link.connection();
+      link.want(
+          needed.contains(link.daemon()) || (connection != null && !connection.isIdle(routing)));
+      if (link.mayRun()) {
+        running.add(link.daemon());
+      }
+    }
+    if (!running.equals(required)) {
+      required = running;
+      daemons.require(Set.copyOf(running));
+    }
+  }
+
+  private static boolean advance(DaemonLink link, Routing routing) {
+    Connection connection = link.connection();
+    try {
+      return connection != null && connection.advance(routing);
+    } catch (IOException e) {
+      link.fail(e);
+      return false;
+    }
+  }
+
+  /** Returns whether a differ must be asked again. */
+  private boolean poll(Router router) {
+    Connection toBgpd = bgpd.connection();
+    try {
+      if (toBgpd != null) {
+        sessions = Replies.sessions(toBgpd.require("show bgp neighbors json"));
+      }
+    } catch (IOException e) {
+      bgpd.fail(e);
+    }
+    Connection toBfdd = bfdd.connection();
+    try {
+      if (toBfdd != null) {
+        String peers = toBfdd.require("show bfd peers json");
+        bfd = Replies.bfd(peers, toBfdd.require("show bfd peers counters json"));
+      }
+    } catch (IOException e) {
+      bfdd.fail(e);
+    }
+    long now = System.nanoTime();
+    pollNanos = now + (isChanging(router, now) ? QUICK_POLL_NANOS : POLL_NANOS);
+    if (toBfdd != null && !toBfdd.differ().omissions().isEmpty()) {
+      // The missing route may exist by now.
+      toBfdd.replan();
+      return true;
+    }
+    return false;
+  }
+
+  private boolean isChanging(Router router, long now) {
+    long quiet = now - changedNanos;
+    boolean down =
+        working.size() < router.neighbors().size()
+            || bfd.values().stream().anyMatch(each -> !each.isUp() && !each.isShutDown());
+    // bgpd sends its updates some time after the command.
+    return quiet < (down ? QUICK_PERIOD_NANOS : POLL_NANOS / 2);
+  }
+
+  /** Returns whether a session must be reset. */
+  private boolean judge(Router router) {
+    Connection toBgpd = bgpd.connection();
+    if (toBgpd == null) {
+      sessions = Map.of();
+    }
+    if (bfdd.connection() == null) {
+      bfd = Map.of();
+    }
+    Liveness.Verdict verdict = liveness.judge(router.neighbors(), sessions, bfd);
+    if (!verdict.working().equals(working)) {
+      working = verdict.working();
+      changedNanos = System.nanoTime();
+      pollNanos = changedNanos + Math.min(pollNanos - changedNanos, QUICK_POLL_NANOS);
+    }
+    if (toBgpd != null && toBgpd.differ() instanceof BgpDiffer differ && !verdict.reset().isEmpty()) {
+      verdict.reset().forEach(differ::reset);
+      toBgpd.replan();
+      return true;
+    }
+    return false;
+  }
+
+  private FrrState state(Routing routing) {
+    Set<Daemon> needed = Needs.of(routing.router());
+    List<FrrState.DaemonState> states = new ArrayList<>();
+    List<String> refused = new ArrayList<>();
+    boolean converged = true;
+    long errors = 0;
+    for (DaemonLink link : links) {
+      Connection connection = link.connection();
+      if (needed.contains(link.daemon())) {
+        states.add(link.state());
+      }
+      if (connection != null) {
+        refused.addAll(connection.problems());
+      }
+      converged &= connection == null ? !link.isWanted() : connection.isIdle(routing);
+      errors += link.errors();
+    }
+    return new FrrState(
+        List.copyOf(states),
+        sessions,
+        bfd,
+        refused.stream().distinct().limit(REFUSED_MAX).toList(),
+        converged && refused.isEmpty(),
+        errors);
+  }
+
+  /** Returns 0 for no limit. */
+  private long restMillis() {
+    if (links.stream().noneMatch(DaemonLink::isWanted)) {
+      return 0;
+    }
+    long now = System.nanoTime();
+    long rest = pollNanos - now;
+    for (DaemonLink link : links) {
+      rest = Math.min(rest, link.restNanos(now));
+    }
+    return Math.max(0, Duration.ofNanos(rest).toMillis()) + 1;
+  }
+}
