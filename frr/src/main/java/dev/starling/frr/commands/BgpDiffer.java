@@ -139,8 +139,8 @@ public final class BgpDiffer implements Differ {
   /** A new instance resets every session, so the old one stays while it can serve all peers. */
   private List<Step> replaceInstance(Routing desired) {
     Router router = desired.router();
-    if (instanceAs(router) == as
-        || (!sessions.isEmpty() && router.neighbors().stream().allMatch(this::fitsInstance))) {
+    boolean serves = !sessions.isEmpty() && router.neighbors().stream().allMatch(this::fitsInstance);
+    if (serves || (instanceAs(router) == as && !router.neighbors().isEmpty())) {
       return List.of();
     }
     return List.of(Step.of(List.of(), "no router bgp " + as, this::forgetInstance));

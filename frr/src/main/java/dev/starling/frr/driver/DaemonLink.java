@@ -6,6 +6,7 @@ import dev.starling.frr.model.Daemon;
 import dev.starling.frr.state.FrrState.DaemonState;
 import dev.starling.frr.vty.Replies;
 import dev.starling.frr.vty.Vty;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class DaemonLink {
   /** Whether the running daemon must end before the next connection. */
   private boolean ending;
 
+  private boolean restartExpected;
   private long sinceNanos;
   private long retryNanos;
   private String version = "";
@@ -65,6 +67,11 @@ final class DaemonLink {
     return wanted;
   }
 
+  /** Whether the daemon is wanted and has been able to start. */
+  boolean hasRun() {
+    return wanted && !version.isEmpty();
+  }
+
   boolean mayRun() {
     return wanted && !ending;
   }
@@ -77,6 +84,7 @@ final class DaemonLink {
     if (value != wanted) {
       wanted = value;
       error = "";
+      version = "";
       // A daemon that is wanted again at once may still be the old one.
       begin(ending || connection != null);
       disconnect();
@@ -141,14 +149,22 @@ final class DaemonLink {
     error = "";
   }
 
-  /** Gives up the connection, and has the daemon replaced. */
+  /** Notes that the guard is about to restart the daemon, which is then no failure. */
+  void expectRestart() {
+    restartExpected = connection != null;
+  }
+
+  /** Gives up the connection, and has the daemon replaced if it still runs. */
   void fail(IOException cause) {
-    errors++;
-    if (connection != null) {
-      restarts++;
+    boolean ended = cause instanceof EOFException;
+    if (!(ended && restartExpected)) {
+      errors++;
+      restarts += connection == null ? 0 : 1;
+      error = daemon.word() + " failed: " + cause.getMessage();
     }
-    error = "restarting " + daemon.word() + ": " + cause.getMessage();
-    begin(true);
+    restartExpected = false;
+    // zebra has no routes of ours, and its end would restart the other daemons.
+    begin(!ended && daemon != Daemon.ZEBRA);
     if (connection == null) {
       retryNanos += SLOW_RETRY_NANOS;
     }

@@ -57,6 +57,7 @@ public final class FrrDriver {
   private final List<DaemonLink> links;
   private final Liveness liveness = new Liveness();
   private Set<Daemon> required = Set.of();
+  private int listenPort;
   private Map<String, SessionState> sessions = Map.of();
   private Map<String, BfdState> bfd = Map.of();
   private Set<String> working = Set.of();
@@ -146,8 +147,8 @@ public final class FrrDriver {
   /** A daemon that is no longer needed first closes its sessions in order. */
   private void require(Routing routing) {
     Set<Daemon> needed = Needs.of(routing.router());
-    if (zebra.connection() != null && needed.contains(Daemon.BGPD)) {
-      // The end of zebra would disturb the sessions that stay.
+    if (zebra.hasRun() && !needed.isEmpty()) {
+      // The end of zebra would restart the other daemons, and so reset the sessions that stay.
       needed.add(Daemon.ZEBRA);
     }
     Set<Daemon> running = EnumSet.noneOf(Daemon.class);
@@ -159,9 +160,19 @@ public final class FrrDriver {
         running.add(link.daemon());
       }
     }
-    if (!running.equals(required)) {
+    if (needed.isEmpty() && required.contains(Daemon.ZEBRA) && !running.isEmpty()) {
+      running.add(Daemon.ZEBRA);
+    }
+    int port = needed.contains(Daemon.BGPD) ? routing.router().listenPort() : listenPort;
+    if (running.contains(Daemon.ZEBRA) != required.contains(Daemon.ZEBRA)) {
+      links.forEach(DaemonLink::expectRestart);
+    } else if (port != listenPort) {
+      bgpd.expectRestart();
+    }
+    if (!running.equals(required) || port != listenPort) {
       required = running;
-      daemons.require(Set.copyOf(running));
+      listenPort = port;
+      daemons.require(Set.copyOf(running), port);
     }
   }
 

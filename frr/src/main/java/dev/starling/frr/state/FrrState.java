@@ -25,6 +25,11 @@ public record FrrState(
   public static final FrrState NONE =
       new FrrState(List.of(), Map.of(), Map.of(), List.of(), true, 0);
 
+  /** Returns this state as seen from a later desired state, which FRR does not have yet. */
+  public FrrState behind() {
+    return new FrrState(daemons, sessions, bfd, refused, false, errors);
+  }
+
   /**
    * One daemon.
    *

@@ -19,6 +19,7 @@ import java.util.List;
 /**
  * A connection to a daemon's vty socket, for one thread. A command ends with a NUL; its reply ends
  * with three NULs and a status byte. No exception names a command, which may have a password.
+ * An {@link EOFException} means that the daemon has closed the connection.
  */
 public final class Vty implements AutoCloseable {
   /** FRR drops a command of about 3,600 bytes without a reply. */
@@ -118,7 +119,7 @@ public final class Vty implements AutoCloseable {
     long deadline = System.nanoTime() + patience.toNanos();
     while (replies.size() < count) {
       if (output.hasRemaining()) {
-        channel.write(output);
+        write(output);
       }
       // Before the read, so that a pause of this process is not blamed on the daemon.
       long left = deadline - System.nanoTime();
@@ -137,11 +138,33 @@ public final class Vty implements AutoCloseable {
     return replies;
   }
 
-  private boolean read(List<Reply> replies, int count) throws IOException {
-    int length = channel.read(input.clear());
-    if (length < 0) {
-      throw new EOFException("it closed the connection");
+  private void write(ByteBuffer output) throws EOFException {
+    try {
+      channel.write(output);
+    } catch (IOException e) {
+      throw ended();
     }
+  }
+
+  private int fill() throws EOFException {
+    int length;
+    try {
+      length = channel.read(input.clear());
+    } catch (IOException e) {
+      throw ended();
+    }
+    if (length < 0) {
+      throw ended();
+    }
+    return length;
+  }
+
+  private static EOFException ended() {
+    return new EOFException("it closed the connection");
+  }
+
+  private boolean read(List<Reply> replies, int count) throws IOException {
+    int length = fill();
     byte[] bytes = input.array();
     int start = 0;
     for (int i = 0; i < length; i++) {

@@ -1,22 +1,192 @@
 package dev.starling.speaker.bgp;
 
+import dev.starling.frr.daemon.Daemons;
+import dev.starling.frr.driver.FrrDriver;
+import dev.starling.frr.driver.KernelSources;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.bgp.BgpStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Takes the core's routes from the loop's thread. */
+/** Runs {@link FrrDriver} on the thread "frr", which starts with the core's first request. */
 public final class BgpWorker {
-  private volatile Effect.SetRoutes last = new Effect.SetRoutes(Routing.NONE, BgpStatus.NONE);
+  private static final Logger LOG = LoggerFactory.getLogger(BgpWorker.class);
+
+  /** How long bgpd may take to send the last withdrawal. */
+  private static final Duration WITHDRAWAL_LIMIT = Duration.ofMillis(700);
+
+  /** How long a router takes to act on it, while this node still serves. */
+  private static final Duration ROUTER_DELAY = Duration.ofMillis(250);
+
+  /** The longest that {@link #awaitStop} waits after {@link #beginStop}. */
+  private static final Duration STOP_LIMIT = Duration.ofMillis(1_400);
+
+  private final Supplier<Daemons> daemonSource;
+  private final Consumer<Event> events;
+  private final Consumer<Throwable> broken;
+  private final List<Consumer<BgpReport>> listeners = new CopyOnWriteArrayList<>();
+  private final CountDownLatch withdrawn = new CountDownLatch(1);
+  private volatile Effect.@Nullable SetRoutes last;
+  private volatile @Nullable BgpReport report;
+  private volatile @Nullable FrrDriver driver;
+  private volatile @Nullable Daemons daemons;
+  private volatile boolean stopping;
+  private @Nullable Thread stopper;
+  private long stopNanos;
+
+  // Only the driver's thread uses these.
+  private BgpStatus takenStatus = BgpStatus.NONE;
+  private Set<String> posted = Set.of();
+
+  /**
+   * Makes a worker without a thread.
+   *
+   * @param daemonSource asked once, on the worker's thread
+   * @param broken hears of what ends the thread, and must end the speaker
+   */
+  public BgpWorker(
+      Supplier<Daemons> daemonSource, Consumer<Event> events, Consumer<Throwable> broken) {
+    this.daemonSource = daemonSource;
+    this.events = events;
+    this.broken = broken;
+  }
+
+  /** Adds a listener for each new report. It runs on the worker's thread, and must not block. */
+  public void listen(Consumer<BgpReport> listener) {
+    listeners.add(listener);
+    wake();
+  }
 
   /** Replaces the desired state. Does not block. */
-  public void apply(Effect.SetRoutes request) {
+  public synchronized void apply(Effect.SetRoutes request) {
+    if (stopping) {
+      return;
+    }
+    boolean first = last == null;
     last = request;
+    if (first) {
+      Thread.ofPlatform().daemon().name("frr").start(this::run);
+    }
+    wake();
   }
 
   /** Returns the latest state, on any thread. */
+  @SuppressWarnings("ReferenceEquality") // The core passes the same object until it changes.
   public BgpReport report() {
+    BgpReport known = report;
     Effect.SetRoutes request = last;
-    return new BgpReport(request.status(), request.routing(), FrrState.NONE);
+    if (request == null) {
+      return BgpReport.NONE;
+    }
+    FrrState state = known == null ? FrrState.NONE : known.frr();
+    boolean current = known != null && known.routing() == request.routing();
+    return new BgpReport(request.status(), request.routing(), current ? state : state.behind());
+  }
+
+  private void wake() {
+    FrrDriver running = driver;
+    if (running != null) {
+      running.wake();
+    }
+  }
+
+  private void run() {
+    try {
+      Daemons started = daemonSource.get();
+      daemons = started;
+      FrrDriver made = new FrrDriver(started, new KernelSources(), this::take, this::publish);
+      driver = made;
+      made.run();
+    } catch (IOException | RuntimeException | Error e) {
+      broken.accept(e);
+    }
+  }
+
+  private Routing take() {
+    Effect.SetRoutes request = last;
+    takenStatus = request == null ? BgpStatus.NONE : request.status();
+    return request == null ? Routing.NONE : request.routing();
+  }
+
+  private void publish(Routing routing, FrrState state, Set<String> working) {
+    BgpReport made = new BgpReport(takenStatus, routing, state);
+    report = made;
+    if (!working.equals(posted) && !stopping) {
+      posted = working;
+      events.accept(new Event.SessionsChanged(working));
+    }
+    listeners.forEach(listener -> listener.accept(made));
+    if (stopping && isWithdrawn(routing, state)) {
+      withdrawn.countDown();
+    }
+  }
+
+  private static boolean isWithdrawn(Routing routing, FrrState state) {
+    boolean applied =
+        state.converged()
+            || !state.refused().isEmpty()
+            || state.daemons().stream().anyMatch(daemon -> !daemon.connected());
+    return routing.routes().isEmpty()
+        && !routing.serving()
+        && applied
+        && state.sessions().values().stream().allMatch(session -> session.prefixesSent() == 0);
+  }
+
+  /** Withdraws whatever is left, and then ends the daemons, in the background. */
+  public synchronized void beginStop() {
+    Effect.SetRoutes request = last;
+    stopping = true;
+    if (request != null && stopper == null) {
+      last = new Effect.SetRoutes(request.routing().withdrawn(), request.status());
+      wake();
+      stopNanos = System.nanoTime();
+      stopper = Thread.ofPlatform().daemon().name("frr-end").start(this::stop);
+    }
+  }
+
+  private void stop() {
+    try {
+      if (!withdrawn.await(WITHDRAWAL_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
+        LOG.warn("FRR did not withdraw the routes in time; its guard closes the sessions");
+      } else if (!report().frr().daemons().isEmpty()) {
+        Thread.sleep(ROUTER_DELAY);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    FrrDriver running = driver;
+    if (running != null) {
+      running.stop();
+    }
+    Daemons started = daemons;
+    if (started != null) {
+      started.close();
+    }
+  }
+
+  /** Waits until no router sends to this node. The guard finishes alone if that takes too long. */
+  public void awaitStop() throws InterruptedException {
+    Thread ending;
+    Duration left;
+    synchronized (this) {
+      ending = stopper;
+      left = STOP_LIMIT.minusNanos(System.nanoTime() - stopNanos);
+    }
+    if (ending != null) {
+      ending.join(left);
+    }
   }
 }
