@@ -24,12 +24,14 @@ import java.util.regex.Pattern;
 final class ModuleRulesTest {
   private static final String ELECTION = "dev.starling.election..";
   private static final String ARP_NDP = "dev.starling.arpndp..";
+  private static final String FRR = "dev.starling.frr..";
   private static final String MEMBERSHIP = "dev.starling.membership..";
 
   private static final String[] PURE = {
     ELECTION,
     "dev.starling.arpndp.wire",
     "dev.starling.arpndp.responder",
+    "dev.starling.frr.commands",
     "dev.starling.frr.model",
     "dev.starling.frr.state",
     "dev.starling.membership",
@@ -71,6 +73,35 @@ final class ModuleRulesTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(ELECTION, ARP_NDP, "dev.starling.speaker..");
+
+  @ArchTest
+  static final ArchRule FRR_KNOWS_ONLY_ITSELF_AND_THE_ELECTION =
+      noClasses()
+          .that()
+          .resideInAPackage(FRR)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(ARP_NDP, MEMBERSHIP, "dev.starling.speaker..");
+
+  @ArchTest
+  static final ArchRule THE_COMMANDS_FOR_FRR_USE_ONLY_THE_LANGUAGE_AND_THE_MODEL =
+      pure(
+          "dev.starling.frr.commands",
+          "dev.starling.frr.commands",
+          "dev.starling.frr.model",
+          ELECTION);
+
+  @ArchTest
+  static final ArchRule THE_CORE_AND_KUBERNETES_KNOW_ONLY_THE_MODEL_AND_STATE_OF_FRR =
+      noClasses()
+          .that()
+          .resideInAnyPackage("dev.starling.speaker.core..", "dev.starling.speaker.kube..")
+          .should()
+          .dependOnClassesThat(
+              Predicates.resideInAPackage(FRR)
+                  .and(
+                      Predicates.resideOutsideOfPackages(
+                          "dev.starling.frr.model", "dev.starling.frr.state")));
 
   @ArchTest
   static final ArchRule THE_ELECTION_USES_ONLY_THE_LANGUAGE =

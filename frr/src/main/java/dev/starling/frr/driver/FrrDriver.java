@@ -147,21 +147,16 @@ public final class FrrDriver {
   /** A daemon that is no longer needed first closes its sessions in order. */
   private void require(Routing routing) {
     Set<Daemon> needed = Needs.of(routing.router());
-    if (zebra.hasRun() && !needed.isEmpty()) {
-      // The end of zebra would restart the other daemons, and so reset the sessions that stay.
-      needed.add(Daemon.ZEBRA);
-    }
     Set<Daemon> running = EnumSet.noneOf(Daemon.class);
     for (DaemonLink link : links) {
       Connection connection = link.connection();
-      link.want(
-          needed.contains(link.daemon()) || (connection != null && !connection.isIdle(routing)));
+      boolean closing = connection != null && !connection.isIdle(routing);
+      // The end of zebra would restart the other daemons, and so reset the sessions that stay.
+      boolean kept = link.equals(zebra) && zebra.hasRun() && (bgpd.isWanted() || bfdd.isWanted());
+      link.want(needed.contains(link.daemon()) || closing || kept);
       if (link.mayRun()) {
         running.add(link.daemon());
       }
-    }
-    if (needed.isEmpty() && required.contains(Daemon.ZEBRA) && !running.isEmpty()) {
-      running.add(Daemon.ZEBRA);
     }
     int port = needed.contains(Daemon.BGPD) ? routing.router().listenPort() : listenPort;
     if (running.contains(Daemon.ZEBRA) != required.contains(Daemon.ZEBRA)) {

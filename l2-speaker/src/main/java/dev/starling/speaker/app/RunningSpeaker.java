@@ -1,5 +1,8 @@
 package dev.starling.speaker.app;
 
+import dev.starling.frr.daemon.Daemons;
+import dev.starling.frr.daemon.GuardOptions;
+import dev.starling.frr.daemon.GuardedDaemons;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
@@ -11,6 +14,7 @@ import dev.starling.speaker.address.AddressWorker;
 import dev.starling.speaker.bgp.BgpWorker;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Speaker;
@@ -70,6 +74,9 @@ final class RunningSpeaker {
   private static final long DRAIN_LIMIT_MILLIS = 1_500;
   private static final Duration LEAVE_LIMIT = Duration.ofMillis(1_500);
 
+  /** A loop that has not turned for this long controls no route, so the guard's lease ends. */
+  private static final long LOOP_STALL_NANOS = 2_000_000_000L;
+
   private final CountDownLatch left = new CountDownLatch(1);
   private final FatalErrorHandler fatalErrors;
   private final EventQueue queue;
@@ -84,7 +91,7 @@ final class RunningSpeaker {
   private final MulticastGroups groups;
   private final LinkWorker links;
   private final AddressWorker addresses;
-  private final BgpWorker bgp = new BgpWorker();
+  private final BgpWorker bgp;
   private final PlanSource plans;
   private final Applications applications;
   private final ProgressDeadline deadline;
@@ -92,6 +99,7 @@ final class RunningSpeaker {
   private final SystemdNotifier systemd;
   private @Nullable ConfigReloader reloader;
   private @Nullable HttpEndpoint http;
+  private volatile ExtendedConfig inForce;
   private volatile @Nullable RealTime realTime;
 
   /**
@@ -113,6 +121,8 @@ final class RunningSpeaker {
     SpeakerConfig config = extended.base();
     this.fatalErrors = fatalErrors;
     queue = new EventQueue(System::nanoTime, fatalErrors);
+    inForce = extended;
+    bgp = new BgpWorker(this::startDaemons, queue::post, fatalErrors);
     var joined = new CompletableFuture<Boolean>();
     membership = membership(config, keys, new MembershipEvents(queue, () -> joined.complete(true)));
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
@@ -151,6 +161,14 @@ final class RunningSpeaker {
         SystemdNotifier.of(
             System.getenv(),
             new SystemdNotifier.Sources(loop::isSettled, loop::turnNanos, this::statusLine));
+  }
+
+  private Daemons startDaemons() {
+    FrrSettings frr = inForce.frr();
+    Path sockets = frr.sockets() == null ? null : Path.of(frr.sockets());
+    return GuardedDaemons.start(
+        new GuardOptions(Path.of(frr.programs()), sockets, frr.external(), frr.guardTimeout()),
+        () -> System.nanoTime() - loop.turnNanos() < LOOP_STALL_NANOS);
   }
 
   private String statusLine() {
@@ -255,6 +273,7 @@ final class RunningSpeaker {
   }
 
   private void reconfigure(ExtendedConfig changed) {
+    inForce = changed;
     plans.reconfigure(changed);
     addresses.configure(changed);
     applications.reconfigure(changed);
@@ -339,11 +358,13 @@ final class RunningSpeaker {
     ports.silence();
     watchdog.close();
     loop.stop();
+    bgp.beginStop();
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
     Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
     if (!leaving.join(LEAVE_LIMIT)) {
       LOG.warn("the group did not let this speaker leave in time; it will be found missing");
     }
+    bgp.awaitStop();
     addresses.close();
     if (reloader != null) {
       reloader.close();
