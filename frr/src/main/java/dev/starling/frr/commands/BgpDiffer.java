@@ -139,7 +139,8 @@ public final class BgpDiffer implements Differ {
   /** A new instance resets every session, so the old one stays while it can serve all peers. */
   private List<Step> replaceInstance(Routing desired) {
     Router router = desired.router();
-    boolean serves = !sessions.isEmpty() && router.neighbors().stream().allMatch(this::fitsInstance);
+    boolean serves =
+        !sessions.isEmpty() && router.neighbors().stream().allMatch(this::fitsInstance);
     if (serves || (instanceAs(router) == as && !router.neighbors().isEmpty())) {
       return List.of();
     }
@@ -232,7 +233,8 @@ public final class BgpDiffer implements Differ {
       }
     }
     return obsolete.keySet().stream()
-        .map(each -> Step.of(instance(), NeighborCommands.remove(each), () -> sessions.remove(each)))
+        .map(
+            each -> Step.of(instance(), NeighborCommands.remove(each), () -> sessions.remove(each)))
         .toList();
   }
 
@@ -244,7 +246,8 @@ public final class BgpDiffer implements Differ {
         List<String> commands = NeighborCommands.session(neighbor, as);
         List<String> undo = List.of(instance().getFirst(), NeighborCommands.remove(address));
         steps.add(
-            new Step(instance(), commands, undo, () -> sessions.put(address, new Session(commands))));
+            new Step(
+                instance(), commands, undo, () -> sessions.put(address, new Session(commands))));
       }
     }
     return steps;

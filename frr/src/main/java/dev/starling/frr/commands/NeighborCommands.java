@@ -75,7 +75,9 @@ final class NeighborCommands {
   }
 
   static String remove(PeerAddress address) {
-    return "no neighbor " + address.text() + (address instanceof PeerAddress.Link ? " interface" : "");
+    return "no neighbor "
+        + address.text()
+        + (address instanceof PeerAddress.Link ? " interface" : "");
   }
 
   static String family(boolean ipv6) {

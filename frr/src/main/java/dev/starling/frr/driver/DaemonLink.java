@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the connection to one daemon. After any failure the daemon's configuration is unknown, so
- * a daemon that still runs is replaced by an empty one.
+ * Keeps the connection to one daemon. After any failure the daemon's configuration is unknown, so a
+ * daemon that still runs is replaced by an empty one.
  */
 final class DaemonLink {
   private static final Logger LOG = LoggerFactory.getLogger(DaemonLink.class);

@@ -234,7 +234,9 @@ public final class FrrDriver {
       changedNanos = System.nanoTime();
       pollNanos = changedNanos + Math.min(pollNanos - changedNanos, QUICK_POLL_NANOS);
     }
-    if (toBgpd != null && toBgpd.differ() instanceof BgpDiffer differ && !verdict.reset().isEmpty()) {
+    if (toBgpd != null
+        && toBgpd.differ() instanceof BgpDiffer differ
+        && !verdict.reset().isEmpty()) {
       verdict.reset().forEach(differ::reset);
       toBgpd.replan();
       return true;

@@ -18,8 +18,8 @@ import java.util.List;
 
 /**
  * A connection to a daemon's vty socket, for one thread. A command ends with a NUL; its reply ends
- * with three NULs and a status byte. No exception names a command, which may have a password.
- * An {@link EOFException} means that the daemon has closed the connection.
+ * with three NULs and a status byte. No exception names a command, which may have a password. An
+ * {@link EOFException} means that the daemon has closed the connection.
  */
 public final class Vty implements AutoCloseable {
   /** FRR drops a command of about 3,600 bytes without a reply. */
