@@ -12,6 +12,7 @@ import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.speaker.address.AddressWorker;
 import dev.starling.speaker.bgp.BgpWorker;
+import dev.starling.speaker.bgp.observe.BgpMonitor;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.bgp.FrrSettings;
@@ -92,6 +93,7 @@ final class RunningSpeaker {
   private final LinkWorker links;
   private final AddressWorker addresses;
   private final BgpWorker bgp;
+  private final BgpMonitor bgpMonitor;
   private final PlanSource plans;
   private final Applications applications;
   private final ProgressDeadline deadline;
@@ -156,11 +158,12 @@ final class RunningSpeaker {
     deadline =
         new ProgressDeadline(
             membership::activity, loop::transientState, config.settle(), System::nanoTime);
+    bgpMonitor = new BgpMonitor(bgp::report, loop::isSettled);
     problems = new ProblemMonitor(problemSources(config));
     systemd =
         SystemdNotifier.of(
             System.getenv(),
-            new SystemdNotifier.Sources(loop::isSettled, loop::turnNanos, this::statusLine));
+            new SystemdNotifier.Sources(bgpMonitor::isReady, loop::turnNanos, this::statusLine));
   }
 
   private Daemons startDaemons() {
@@ -172,7 +175,8 @@ final class RunningSpeaker {
   }
 
   private String statusLine() {
-    return StatusLine.of(loop.status(Duration.ofMillis(100)), problems.current());
+    return StatusLine.of(
+        loop.status(Duration.ofMillis(100)), bgpMonitor.summary(), problems.current());
   }
 
   private List<Supplier<List<Problem>>> problemSources(SpeakerConfig config) {
@@ -180,7 +184,8 @@ final class RunningSpeaker {
         deadline,
         () -> loop.diagnosis().problems(),
         new BindLinkProblems(config.bind(), membership::problems),
-        addresses::problems);
+        addresses::problems,
+        bgpMonitor::poll);
   }
 
   /**
@@ -246,7 +251,8 @@ final class RunningSpeaker {
                 notifications,
                 this::scheduling,
                 deadline::overruns,
-                () -> plans.report(links.withheld())),
+                () -> plans.report(links.withheld()),
+                bgpMonitor::pending),
             identity.version(),
             identity.executed(),
             System::nanoTime);
@@ -258,6 +264,7 @@ final class RunningSpeaker {
             statusProvider::subnets,
             applications::status);
     metrics.countAddressErrors(addresses::errors);
+    metrics.readBgp(bgp::report);
     reporter.count(metrics);
     refusals.count(metrics);
     http =
@@ -269,7 +276,8 @@ final class RunningSpeaker {
                     problems.current(),
                     loop.diagnosis().links(),
                     addresses.report(),
-                    applications.status()));
+                    applications.status(),
+                    bgp.report()));
   }
 
   private void reconfigure(ExtendedConfig changed) {

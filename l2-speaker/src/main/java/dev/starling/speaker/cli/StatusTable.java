@@ -1,6 +1,7 @@
 package dev.starling.speaker.cli;
 
 import dev.starling.membership.DropReason;
+import dev.starling.speaker.core.ServicePlan;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,6 +32,7 @@ final class StatusTable {
     peers(status.object("membership"));
     links(status);
     ips(status);
+    new BgpTables(status.object("bgp")).tables().forEach(this::section);
     checks(status);
     commands(status);
     failovers(status);
@@ -101,6 +103,7 @@ final class StatusTable {
       line("problem", problem);
     }
     group(status.object("membership"));
+    new BgpTables(status.object("bgp")).summary(this::line);
   }
 
   private void refusal(JsonTree config) {
@@ -230,6 +233,9 @@ final class StatusTable {
                   ? "draining"
                   : member.flag("settled") ? "settled" : "settling";
       explained("LIFE", "the id of a speaker's process; it changes with each restart");
+      if (member.texts("usableLinks").contains(ServicePlan.ROUTED)) {
+        explained(ServicePlan.ROUTED, "as a usable link: the node can reach a router");
+      }
       table.row(
           member.text("node") + markIf(member.flag("self")),
           member.text("member"),
@@ -281,7 +287,7 @@ final class StatusTable {
     for (JsonTree ip : status.objects("ips")) {
       String state =
           ip.flag("answering")
-              ? "answering"
+              ? answering(ip)
               : !ip.text("silence").isEmpty()
                   ? ip.text("silence")
                   : ip.flag("owned")
@@ -302,6 +308,12 @@ final class StatusTable {
           managed ? address(ip) : "");
     }
     section(table);
+  }
+
+  private String answering(JsonTree ip) {
+    return ip.texts("links").contains(ServicePlan.ROUTED)
+        ? explained("routed", "this node owns the IP, and announces it to routers only")
+        : "answering";
   }
 
   private static boolean isManaged(JsonTree ip) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.address.AddressReport;
+import dev.starling.speaker.bgp.observe.BgpFields;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
@@ -60,6 +61,9 @@ public final class StatusJson {
       view(json, speaker.view());
       links(json, speaker, findings.links());
       ips(json, speaker, findings.addresses());
+      if (BgpFields.isInUse(findings.bgp())) {
+        value(json, "bgp", BgpFields.of(findings.bgp()));
+      }
       applications(json, findings.applications());
       failovers(json, speaker);
       json.writeFieldName("membership");

@@ -22,6 +22,15 @@
  * ips          [{ip, service, policy, owner (or null), owned, answering, silence (or null),
  *              candidates [], excluded {node: reason}, links [], sinceMillis, and on hosts
  *              address (the setting), addressOn [] (this host's links that have the IP)}]
+ * bgp          only with BGP or static BFD: {localAs, routerId (both null without a peer),
+ *              listenPort, converged, refused [], daemons [{name, connected, version, error,
+ *              restarts}], peers [{name, address, origin, state, established, uptimeMillis,
+ *              prefixesSent, drops, lastError, bfd (null or {state, uptimeMillis, diagnostic}),
+ *              settings {name: {value, source}}}], serving, staticBfd [{address, source, multihop,
+ *              profile, state, uptimeMillis, diagnostic}], fastWithdrawal {state (off, waiting or
+ *              active), waitingFor [], med}, rejectedCount, rejected [{object, reason, detail,
+ *              fault}], routes [{ip, service, announced, delivered (over a session that is up),
+ *              reason (or empty), why, prefixes [], static, peers []}]}
  * checks       only with health checks: [{service, name, state (untested, passing or failing),
  *              ageMillis, onFailure, passes, failures, tookMillis, lastError (or empty),
  *              lastErrorAgoMillis (or -1)}]

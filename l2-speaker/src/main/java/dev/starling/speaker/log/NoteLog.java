@@ -4,6 +4,7 @@ import dev.starling.speaker.core.Note;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -39,8 +40,13 @@ public final class NoteLog {
 
   /** Writes the line of a note, or counts it. */
   public void write(Note note, long nowNanos) {
+    write(NoteLine.of(note), nowNanos);
+  }
+
+  /** Writes a line that is no note of the core, or counts it. */
+  @Internal
+  public void write(NoteLine line, long nowNanos) {
     settle(nowNanos);
-    NoteLine line = NoteLine.of(note);
     if (!logger.isEnabledForLevel(line.level())) {
       return;
     }

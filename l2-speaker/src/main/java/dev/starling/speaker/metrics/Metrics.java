@@ -1,6 +1,7 @@
 package dev.starling.speaker.metrics;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The table of metrics: names, labels and {@code docs/metrics.md} all come from here. */
 public final class Metrics {
@@ -176,7 +177,7 @@ public final class Metrics {
           "starling_kubernetes_watching",
           Metric.Type.GAUGE,
           List.of("kind"),
-          "1 while the watch of this kind works. This and the following metrics need Kubernetes.");
+          "1 while the watch of this kind works. The `starling_kubernetes` metrics need Kubernetes.");
   static final Metric KUBERNETES_OBJECTS =
       new Metric(
           "starling_kubernetes_objects",
@@ -262,7 +263,7 @@ public final class Metrics {
 
   /** Every metric, in the order of the page's table. */
   public static final List<Metric> ALL =
-      List.of(
+      withBgp(
           STATE,
           STATE_CHANGES,
           PROBLEMS,
@@ -312,4 +313,8 @@ public final class Metrics {
           NOT_ANNOUNCED);
 
   private Metrics() {}
+
+  private static List<Metric> withBgp(Metric... others) {
+    return Stream.concat(Stream.of(others), BgpMetrics.ALL.stream()).toList();
+  }
 }

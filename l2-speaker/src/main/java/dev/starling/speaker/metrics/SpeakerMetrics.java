@@ -2,6 +2,7 @@ package dev.starling.speaker.metrics;
 
 import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
+import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
@@ -40,6 +41,7 @@ public final class SpeakerMetrics {
   private final FlightQueue flights = new FlightQueue();
   private @Nullable Exposition exposition;
   private volatile LongSupplier addressErrors = () -> 0;
+  private volatile Supplier<BgpReport> bgp = () -> BgpReport.NONE;
 
   /** Reads from {@code sources} at each scrape. */
   public SpeakerMetrics(MetricSources sources) {
@@ -77,6 +79,12 @@ public final class SpeakerMetrics {
   @Internal
   public void countAddressErrors(LongSupplier source) {
     addressErrors = source;
+  }
+
+  /** Reads the state of BGP and BFD from {@code source} at each scrape. */
+  @Internal
+  public void readBgp(Supplier<BgpReport> source) {
+    bgp = source;
   }
 
   /** Counts a note. */
@@ -119,6 +127,7 @@ public final class SpeakerMetrics {
     ips(sample, status, needed);
     links(sample, status, needed);
     frames(sample);
+    BgpMetrics.sample(bgp.get(), sample);
     applications(sample, applications.get());
     sources
         .datagramsDropped()

@@ -63,7 +63,8 @@ public final class StatusProvider {
       NotificationDispatcher notifications,
       Supplier<String> scheduling,
       Supplier<List<String>> overruns,
-      Supplier<@Nullable KubernetesReport> kubernetes) {}
+      Supplier<@Nullable KubernetesReport> kubernetes,
+      Supplier<String> pendingRoutes) {}
 
   public StatusProvider(Parts parts, String version, Instant executed, LongSupplier clock) {
     this.parts = parts;
@@ -176,10 +177,11 @@ public final class StatusProvider {
     return refusals;
   }
 
-  /** Whether the speaker has settled. */
+  /** Whether the speaker has settled, and the routers have had their time to learn its routes. */
   Health readiness() {
     if (parts.loop.isSettled()) {
-      return Health.good();
+      String pending = parts.pendingRoutes.get();
+      return pending.isEmpty() ? Health.good() : Health.of(List.of(pending));
     }
     KubernetesReport report = parts.kubernetes.get();
     String cluster = report == null ? "" : report.problem();

@@ -17,15 +17,23 @@ public final class StatusLine {
 
   /** Returns one line without control characters. */
   public static String of(SpeakerStatus status, List<Problem> problems) {
+    return of(status, "", problems);
+  }
+
+  /** Returns the line with a summary of BGP, which is empty for a speaker without it. */
+  public static String of(SpeakerStatus status, String bgp, List<Problem> problems) {
     var line = new StringBuilder(status.state().name().toLowerCase(Locale.ROOT).replace('_', ' '));
     SpeakerStatus.ViewStatus view = status.view();
     if (view != null) {
       line.append(", members: ").append(view.members().size());
       line.append(" of ").append(status.expected());
     }
-    if (status.ips().size() <= COUNTED_IPS_MAX) {
+    if (status.ips().size() <= COUNTED_IPS_MAX && (bgp.isEmpty() || !status.ips().isEmpty())) {
       long answered = status.ips().stream().filter(SpeakerStatus.IpStatus::answering).count();
       line.append(", IPs answered: ").append(answered).append(" of ").append(status.ips().size());
+    }
+    if (!bgp.isEmpty()) {
+      line.append(", ").append(bgp);
     }
     if (!problems.isEmpty()) {
       line.append(", problems: ").append(problems.size());

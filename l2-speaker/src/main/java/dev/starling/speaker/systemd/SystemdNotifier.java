@@ -36,7 +36,7 @@ public final class SystemdNotifier {
   /**
    * The speaker's state.
    *
-   * @param settled whether the speaker takes part in the election
+   * @param settled whether the speaker is ready, as {@code /readyz} says
    * @param turnNanos when the event loop last ran
    * @param status one line for {@code systemctl status}
    */

@@ -93,7 +93,7 @@ class StatusTableTest {
         """);
   }
 
-  private static StatusReport report() {
+  static StatusReport report() {
     return new StatusReport(
         "0.1.0",
         2_100,

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.bgp.observe.BgpSamples;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.metrics.KubernetesNumbers;
 import dev.starling.speaker.metrics.MetricSources;
@@ -52,6 +53,7 @@ class MetricsSurfaceTest {
                 () -> 1,
                 () -> kubernetes));
     Examples.notes().forEach(metrics::note);
+    metrics.readBgp(BgpSamples::full);
     Baseline.assertKept("metrics.txt", Lines.series(metrics.scrape()));
   }
 

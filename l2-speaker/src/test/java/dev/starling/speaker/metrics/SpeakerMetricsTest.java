@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.PageTable;
 import dev.starling.speaker.Samples;
+import dev.starling.speaker.bgp.BgpReport;
+import dev.starling.speaker.bgp.observe.BgpSamples;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.hooks.ApplicationSamples;
@@ -57,6 +59,26 @@ class SpeakerMetricsTest {
           () -> applications);
 
   @Test
+  void bgpHasItsSeriesUntilItsPeersAreRemoved() {
+    assertThat(metrics.scrape()).doesNotContain("starling_bgp", "starling_bfd", "starling_frr");
+    metrics.readBgp(BgpSamples::full);
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_bgp_session_up{peer=\"192.0.2.1\"} 1.0",
+            "starling_bgp_session_up{peer=\"2001:db8::1\"} 0.0",
+            "starling_bgp_prefixes_sent{peer=\"192.0.2.1\"} 1.0",
+            "starling_bfd_session_up{peer=\"192.0.2.2\"} 1.0",
+            "starling_bgp_ip_announced{ip=\"198.51.100.1\",service=\"web\"} 1.0",
+            "starling_bgp_ip_announced{ip=\"2001:db8:1::1\",service=\"web\"} 0.0",
+            "starling_bgp_routes_announced 3.0",
+            "starling_bgp_routes_withheld{reason=\"unhealthy\"} 1.0",
+            "starling_bgp_rejected{reason=\"unsupportedField\"} 1.0");
+
+    metrics.readBgp(() -> BgpReport.NONE);
+    assertThat(metrics.scrape()).doesNotContain("starling_bgp", "starling_bfd", "starling_frr");
+  }
+
+  @Test
   void checksAndCommandsHaveTheirSeries() {
     applications = ApplicationSamples.failing();
     assertThat(metrics.scrape())
@@ -69,6 +91,7 @@ class SpeakerMetricsTest {
   @Test
   void theTableAndTheRegistryAgree() {
     applications = ApplicationSamples.failing();
+    metrics.readBgp(BgpSamples::full);
     Samples.NOTES.forEach(metrics::note);
     String scraped = metrics.scrape();
     SortedMap<String, String> types = new TreeMap<>();

@@ -66,6 +66,7 @@ class StatusProviderTest {
           permit,
           Runnable::run);
   private List<String> overruns = List.of();
+  private String pendingRoutes = "";
   private long watched;
   private long linksTicked;
   private @Nullable KubernetesReport report;
@@ -84,7 +85,8 @@ class StatusProviderTest {
               notifications,
               () -> "normal",
               () -> overruns,
-              () -> report),
+              () -> report,
+              () -> pendingRoutes),
           "test",
           Instant.now(),
           this::now);

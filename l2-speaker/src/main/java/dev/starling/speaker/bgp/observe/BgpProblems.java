@@ -1,0 +1,211 @@
+package dev.starling.speaker.bgp.observe;
+
+import dev.starling.frr.model.Daemon;
+import dev.starling.frr.model.Neighbor;
+import dev.starling.frr.model.PeerAddress;
+import dev.starling.frr.model.StaticBfdPeer;
+import dev.starling.frr.state.FrrState;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.bgp.BgpReport;
+import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.core.bgp.plan.Rejection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Diagnoses BGP and BFD. It reports a cause and not its consequences. For one thread. */
+final class BgpProblems {
+  /** A start, a reconnect or a rolling restart ends within this time. */
+  static final Duration GRACE = Duration.ofSeconds(5);
+
+  private static final int LISTED_MAX = 8;
+
+  private Map<List<String>, Long> sinceNanos = Map.of();
+  private BgpStatus searched = BgpStatus.NONE;
+  private List<Problem> unsent = List.of();
+
+  /** Returns the problems that hold now, most important first. */
+  List<Problem> check(BgpReport report, long nowNanos) {
+    List<Problem> found = new ArrayList<>();
+    daemons(report.frr(), found);
+    sessions(report, found);
+    staticBfd(report, found);
+    found.addAll(unsent(report));
+    fastWithdrawal(report.status(), found);
+    List<Problem> problems = lasting(found, nowNanos);
+    rejected(report.status().plan().peering().rejected(), problems);
+    return problems;
+  }
+
+  private List<Problem> lasting(List<Problem> found, long nowNanos) {
+    Map<List<String>, Long> next = new HashMap<>();
+    List<Problem> lasting = new ArrayList<>();
+    for (Problem problem : found) {
+      List<String> key = List.of(problem.cause(), problem.peer());
+      long since = sinceNanos.getOrDefault(key, nowNanos);
+      next.put(key, since);
+      if (nowNanos - since >= GRACE.toNanos()) {
+        lasting.add(problem);
+      }
+    }
+    sinceNanos = next;
+    return lasting;
+  }
+
+  private static void daemons(FrrState frr, List<Problem> out) {
+    for (FrrState.DaemonState daemon : frr.daemons()) {
+      if (!daemon.connected()) {
+        String name = daemon.daemon().word();
+        String error = daemon.error().isEmpty() ? "it does not answer" : daemon.error();
+        out.add(
+            new Problem(
+                "frr_daemon_missing",
+                name,
+                "FRR's " + name + " is not available: " + sentence(error),
+                "Check that FRR is installed and may start; on Kubernetes, read the log of the"
+                    + " Pod's FRR container."));
+      }
+    }
+    if (!frr.refused().isEmpty()) {
+      out.add(
+          new Problem(
+              "frr_command_refused",
+              "",
+              "FRR refuses " + sentence(frr.refused().getFirst() + more(frr.refused().size() - 1)),
+              "Correct the setting that the command names, or use a supported version of FRR."));
+    }
+  }
+
+  private static void sessions(BgpReport report, List<Problem> out) {
+    var recipients = new Recipients(report);
+    if (isMissing(report, Daemon.BGPD)) {
+      return;
+    }
+    for (Neighbor peer : report.routing().router().neighbors()) {
+      String address = peer.address().text();
+      FrrState.SessionState session = report.frr().sessions().get(address);
+      if (!recipients.isEstablished(peer)) {
+        SessionDiagnosis diagnosis =
+            session == null
+                ? new SessionDiagnosis(
+                    "FRR does not have it", "Look for a command that FRR refuses.")
+                : SessionDiagnosis.of(peer, session);
+        out.add(
+            new Problem(
+                "bgp_session_down",
+                address,
+                "The BGP session with " + title(peer) + " is down: " + diagnosis.cause() + ".",
+                diagnosis.remedy()));
+      } else if (peer.bfd() != null) {
+        bfd(
+            report,
+            peer.address(),
+            peer.multihop(),
+            "a failure takes the hold time to detect",
+            out);
+      }
+    }
+  }
+
+  private static void staticBfd(BgpReport report, List<Problem> out) {
+    if (report.routing().serving()) {
+      for (StaticBfdPeer peer : report.routing().router().staticBfd()) {
+        bfd(report, peer.address(), peer.multihop(), "that router does not use this node", out);
+      }
+    }
+  }
+
+  private static void bfd(
+      BgpReport report, PeerAddress peer, boolean multihop, String effect, List<Problem> out) {
+    if (!isMissing(report, Daemon.BFDD) && !new Recipients(report).isBfdUp(peer)) {
+      out.add(
+          new Problem(
+              "bfd_down",
+              peer.text(),
+              "The BFD session with " + peer.text() + " is down, so " + effect + ".",
+              "Enable BFD for this node on the router, and allow UDP port "
+                  + (multihop ? "4784" : "3784")
+                  + " in both directions."));
+    }
+  }
+
+  /** Searches the routes only when they have changed. */
+  @SuppressWarnings("ReferenceEquality")
+  private List<Problem> unsent(BgpReport report) {
+    if (report.status() != searched) {
+      searched = report.status();
+      var recipients = new Recipients(report);
+      boolean staticBfd = !report.routing().router().staticBfd().isEmpty();
+      List<BgpStatus.Route> routes =
+          searched.routes().stream()
+              .filter(route -> route.isAnnounced() && recipients.of(route).isEmpty())
+              .filter(route -> !(staticBfd && Recipients.isStatic(route.service())))
+              .toList();
+      unsent = routes.isEmpty() ? List.of() : List.of(unsent(routes));
+    }
+    return unsent;
+  }
+
+  private static Problem unsent(List<BgpStatus.Route> routes) {
+    BgpStatus.Route first = routes.getFirst();
+    return new Problem(
+        "bgp_route_unsent",
+        "",
+        "This node has no peer for %s (%s)%s."
+            .formatted(first.ip(), first.service().name(), more(routes.size() - 1)),
+        "Give this node a peer that the service selects and that carries the address family (see"
+            + " dualStack), or leave this node out of the service.");
+  }
+
+  private static void fastWithdrawal(BgpStatus status, List<Problem> out) {
+    if (status.fastWithdrawal() == BgpStatus.FastWithdrawal.WAITING) {
+      List<String> nodes = status.waitingFor();
+      out.add(
+          new Problem(
+              "fast_withdrawal_waiting",
+              "",
+              "Fast withdrawal is inactive because of "
+                  + nodes.stream().limit(LISTED_MAX).collect(Collectors.joining(", "))
+                  + more(nodes.size() - LISTED_MAX)
+                  + ".",
+              "Upgrade those speakers, and set bgp.fastWithdrawal on every node."));
+    }
+  }
+
+  private static void rejected(List<Rejection> rejected, List<Problem> out) {
+    rejected.stream()
+        .filter(Rejection::fault)
+        .limit(LISTED_MAX)
+        .map(
+            each ->
+                new Problem(
+                    "bgp_rejected",
+                    each.what(),
+                    each.what() + " is rejected: " + sentence(each.detail()),
+                    "Correct it or remove it. The other peers and objects stay in force."))
+        .forEach(out::add);
+  }
+
+  private static boolean isMissing(BgpReport report, Daemon daemon) {
+    return report.frr().daemons().stream()
+        .anyMatch(each -> each.daemon() == daemon && !each.connected());
+  }
+
+  /** Returns the peer's name, and its address if that differs. */
+  static String title(Neighbor peer) {
+    String address = peer.address().text();
+    return peer.name().equals(address) ? address : peer.name() + " (" + address + ")";
+  }
+
+  /** Returns the end of a list that leaves out {@code count} elements. */
+  static String more(int count) {
+    return count > 0 ? " and " + count + " more" : "";
+  }
+
+  private static String sentence(String text) {
+    return text.endsWith(".") ? text : text + ".";
+  }
+}

@@ -1,0 +1,195 @@
+package dev.starling.speaker.metrics;
+
+import dev.starling.frr.model.Neighbor;
+import dev.starling.frr.model.Router;
+import dev.starling.frr.model.StaticBfdPeer;
+import dev.starling.frr.state.FrrState;
+import dev.starling.speaker.bgp.BgpReport;
+import dev.starling.speaker.bgp.observe.BgpFields;
+import dev.starling.speaker.bgp.observe.Recipients;
+import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.core.bgp.plan.Rejection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The metrics of BGP and BFD. A speaker without them has no such series. */
+final class BgpMetrics {
+  private static final Metric SESSION_UP =
+      gauge(
+          "starling_bgp_session_up",
+          "1 while the BGP session is established. `peer` is its address or interface.",
+          "peer");
+  private static final Metric SESSION_DROPS =
+      counter(
+          "starling_bgp_session_drops_total", "Times that the established session ended.", "peer");
+  private static final Metric PREFIXES =
+      gauge("starling_bgp_prefixes_sent", "Prefixes that the peer has from this node.", "peer");
+  private static final Metric MESSAGES =
+      counter(
+          "starling_bgp_messages_total",
+          "BGP messages sent or received: open, update, keepalive, notification or route_refresh.",
+          "peer",
+          "direction",
+          "type");
+  private static final Metric ANNOUNCED =
+      gauge("starling_bgp_routes_announced", "Service IPs that this node announces to routers.");
+  private static final Metric WITHHELD =
+      gauge(
+          "starling_bgp_routes_withheld",
+          "Service IPs that this node does not announce to routers, by reason.",
+          "reason");
+  private static final Metric IP_ANNOUNCED =
+      gauge(
+          "starling_bgp_ip_announced",
+          "1 while this node announces the IP over a BGP or static BFD session that is up; 4096 IPs at most.",
+          "service",
+          "ip");
+  private static final Metric MED =
+      gauge(
+          "starling_bgp_med",
+          "The MED of this node's routes; 0 while fast withdrawal is inactive.");
+  private static final Metric REJECTED =
+      gauge(
+          "starling_bgp_rejected",
+          "Faulty peers and objects that have no effect, by reason.",
+          "reason");
+  private static final Metric BFD_UP =
+      gauge("starling_bfd_session_up", "1 while the BFD session is up.", "peer");
+  private static final Metric BFD_SHUTDOWN =
+      gauge(
+          "starling_bfd_session_shutdown",
+          "1 while this node keeps a static BFD session down, because it does not serve.",
+          "peer");
+  private static final Metric BFD_CHANGES =
+      counter(
+          "starling_bfd_session_changes_total",
+          "Times that the BFD session went up or down.",
+          "peer",
+          "to");
+  private static final Metric BFD_PACKETS =
+      counter(
+          "starling_bfd_packets_total",
+          "BFD control packets sent or received.",
+          "peer",
+          "direction");
+  private static final Metric DAEMON_UP =
+      gauge(
+          "starling_frr_daemon_up",
+          "1 while the speaker is connected to a daemon of FRR that it needs.",
+          "daemon");
+  private static final Metric DAEMON_RESTARTS =
+      counter(
+          "starling_frr_daemon_restarts_total",
+          "Times that the connection to the daemon was lost.",
+          "daemon");
+  private static final Metric ERRORS =
+      counter("starling_frr_errors_total", "Commands and connections to FRR that failed.");
+
+  static final List<Metric> ALL =
+      List.of(
+          SESSION_UP,
+          SESSION_DROPS,
+          PREFIXES,
+          MESSAGES,
+          ANNOUNCED,
+          WITHHELD,
+          IP_ANNOUNCED,
+          MED,
+          REJECTED,
+          BFD_UP,
+          BFD_SHUTDOWN,
+          BFD_CHANGES,
+          BFD_PACKETS,
+          DAEMON_UP,
+          DAEMON_RESTARTS,
+          ERRORS);
+
+  /** Such a Service is its owner's matter, and raises no alert on layer 2 either. */
+  private static final String NO_ENDPOINT = "noEndpoints";
+
+  private BgpMetrics() {}
+
+  /** Adds the series of a report. */
+  static void sample(BgpReport report, Sample sample) {
+    if (!BgpFields.isInUse(report)) {
+      return;
+    }
+    Router router = report.routing().router();
+    for (Neighbor peer : router.neighbors()) {
+      String address = peer.address().text();
+      session(address, report.frr().sessions().get(address), sample);
+      if (peer.bfd() != null) {
+        bfd(address, report.frr().bfd().get(address), sample);
+      }
+    }
+    for (StaticBfdPeer peer : router.staticBfd()) {
+      String address = peer.address().text();
+      bfd(address, report.frr().bfd().get(address), sample);
+      sample.set(BFD_SHUTDOWN, report.routing().serving() ? 0 : 1, address);
+    }
+    for (FrrState.DaemonState daemon : report.frr().daemons()) {
+      sample.set(DAEMON_UP, daemon.connected() ? 1 : 0, daemon.daemon().word());
+      sample.set(DAEMON_RESTARTS, daemon.restarts(), daemon.daemon().word());
+    }
+    sample.set(ERRORS, report.frr().errors());
+    sample.set(MED, report.routing().med());
+    report.status().plan().peering().rejected().stream()
+        .filter(Rejection::fault)
+        .collect(Collectors.groupingBy(Rejection::reason, Collectors.counting()))
+        .forEach((reason, count) -> sample.set(REJECTED, count, reason));
+    routes(report, sample);
+  }
+
+  private static void session(String peer, FrrState.@Nullable SessionState state, Sample sample) {
+    boolean up = state != null && state.isEstablished();
+    sample.set(SESSION_UP, up ? 1 : 0, peer);
+    sample.set(PREFIXES, state != null && up ? state.prefixesSent() : 0, peer);
+    if (state != null) {
+      sample.set(SESSION_DROPS, state.drops(), peer);
+      state.sent().forEach((type, count) -> sample.set(MESSAGES, count, peer, "sent", type));
+      state
+          .received()
+          .forEach((type, count) -> sample.set(MESSAGES, count, peer, "received", type));
+    }
+  }
+
+  private static void bfd(String peer, FrrState.@Nullable BfdState state, Sample sample) {
+    sample.set(BFD_UP, state != null && state.isUp() ? 1 : 0, peer);
+    if (state != null) {
+      sample.set(BFD_CHANGES, state.upEvents(), peer, "up");
+      sample.set(BFD_CHANGES, state.downEvents(), peer, "down");
+      sample.set(BFD_PACKETS, state.packetsSent(), peer, "sent");
+      sample.set(BFD_PACKETS, state.packetsReceived(), peer, "received");
+    }
+  }
+
+  private static void routes(BgpReport report, Sample sample) {
+    var recipients = new Recipients(report);
+    long announced = 0;
+    Map<String, Long> withheld = new HashMap<>();
+    for (BgpStatus.Route route : report.status().routes()) {
+      if (route.isAnnounced()) {
+        announced++;
+      } else {
+        withheld.merge(route.withheld(), 1L, Long::sum);
+      }
+      if (!route.withheld().equals(NO_ENDPOINT)) {
+        int delivered = recipients.isDelivered(route) ? 1 : 0;
+        sample.set(IP_ANNOUNCED, delivered, route.service().name(), route.ip().text());
+      }
+    }
+    sample.set(ANNOUNCED, announced);
+    withheld.forEach((reason, count) -> sample.set(WITHHELD, count, reason));
+  }
+
+  private static Metric gauge(String title, String doc, String... labels) {
+    return new Metric(title, Metric.Type.GAUGE, List.of(labels), doc);
+  }
+
+  private static Metric counter(String title, String doc, String... labels) {
+    return new Metric(title, Metric.Type.COUNTER, List.of(labels), doc);
+  }
+}
