@@ -78,7 +78,7 @@ class ParsersTest {
           Map.entry(MEMBERSHIP + "jgroups.SignalHeader", "HeadersFuzzTest"),
           Map.entry(MEMBERSHIP + "seal.FrameHeader", "FrameFuzzTest"),
           Map.entry(MEMBERSHIP + "seal.Opener", "FrameFuzzTest"),
-          Map.entry(SPEAKER + "cli.JsonTree", "StatusFuzzTest"),
+          Map.entry(SPEAKER + "cli.table.JsonTree", "StatusFuzzTest"),
           Map.entry(SPEAKER + "config.Addresses", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Encodings", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.ConfigFile", "ConfigFileFuzzTest"),

@@ -1,5 +1,7 @@
 package dev.starling.speaker.cli;
 
+import dev.starling.speaker.cli.table.JsonTree;
+import dev.starling.speaker.cli.table.StatusTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.address.AddressReport;
+import dev.starling.speaker.cli.table.JsonTree;
+import dev.starling.speaker.cli.table.StatusTable;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
 import dev.starling.speaker.hooks.ApplicationSamples;

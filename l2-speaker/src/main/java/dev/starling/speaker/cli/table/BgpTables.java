@@ -1,4 +1,4 @@
-package dev.starling.speaker.cli;
+package dev.starling.speaker.cli.table;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

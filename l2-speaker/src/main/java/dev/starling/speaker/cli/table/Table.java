@@ -1,4 +1,4 @@
-package dev.starling.speaker.cli;
+package dev.starling.speaker.cli.table;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Rows of text in aligned columns, fit for a terminal whatever the text. */
-final class Table {
+public final class Table {
   private static final String GAP = "  ";
 
   private final List<List<String>> rows = new ArrayList<>();
 
-  Table(String... heads) {
+  public Table(String... heads) {
     rows.add(List.of(heads));
   }
 
-  void row(String... cells) {
+  public void row(String... cells) {
     rows.add(Stream.of(cells).map(Table::shown).toList());
   }
 
   /** {@code text} with a ? for each character that a terminal would obey, or would not show. */
-  static String shown(String text) {
+  public static String shown(String text) {
     StringBuilder shown = new StringBuilder(text.length());
     text.codePoints().map(c -> isObeyed(c) ? '?' : c).forEach(shown::appendCodePoint);
     return shown.toString();
@@ -43,7 +43,7 @@ final class Table {
     return rows.size() == 1;
   }
 
-  void print(PrintWriter out) {
+  public void print(PrintWriter out) {
     int[] widths = new int[rows.getFirst().size()];
     for (List<String> row : rows) {
       for (int i = 0; i < widths.length; i++) {

@@ -1,4 +1,4 @@
-package dev.starling.speaker.cli;
+package dev.starling.speaker.cli.table;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A JSON object that is read without classes of its own: a missing field is empty, whatever form it
  * was to have. That is how a newer client reads an older speaker.
  */
-final class JsonTree {
+public final class JsonTree {
   private final Map<String, @Nullable Object> fields;
 
   private JsonTree(Map<String, @Nullable Object> fields) {
@@ -22,7 +22,7 @@ final class JsonTree {
   }
 
   /** Reads one object. */
-  static JsonTree read(byte[] json) throws IOException {
+  public static JsonTree read(byte[] json) throws IOException {
     try (JsonParser parser = new JsonFactory().createParser(json)) {
       parser.nextToken();
       return value(parser) instanceof JsonTree tree ? tree : new JsonTree(Map.of());

@@ -1,4 +1,4 @@
-package dev.starling.speaker.cli;
+package dev.starling.speaker.cli.table;
 
 import dev.starling.membership.DropReason;
 import dev.starling.speaker.core.ServicePlan;
@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A speaker's status for people. */
-final class StatusTable {
+public final class StatusTable {
   private static final int SECOND_MILLIS = 1_000;
   private static final int MINUTE_MILLIS = 60 * SECOND_MILLIS;
   private static final int HOUR_MILLIS = 60 * MINUTE_MILLIS;
@@ -22,11 +22,11 @@ final class StatusTable {
   /** The explanations of the words that the tables have used. */
   private final Set<String> legend = new LinkedHashSet<>();
 
-  StatusTable(PrintWriter out) {
+  public StatusTable(PrintWriter out) {
     this.out = out;
   }
 
-  void print(JsonTree status) {
+  public void print(JsonTree status) {
     head(status);
     members(status.object("view"));
     peers(status.object("membership"));
@@ -362,7 +362,7 @@ final class StatusTable {
   }
 
   /** A duration in the two largest units that matter. */
-  static String age(double millis) {
+  public static String age(double millis) {
     if (millis < SECOND_MILLIS) {
       return Math.round(millis) + " ms";
     }
