@@ -159,6 +159,7 @@ final class RunningSpeaker {
         new ProgressDeadline(
             membership::activity, loop::transientState, config.settle(), System::nanoTime);
     bgpMonitor = new BgpMonitor(bgp::report, loop::isSettled);
+    bgp.listen(_ -> bgpMonitor.logChanges());
     problems = new ProblemMonitor(problemSources(config));
     systemd =
         SystemdNotifier.of(

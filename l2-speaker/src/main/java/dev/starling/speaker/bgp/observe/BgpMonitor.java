@@ -22,6 +22,10 @@ public final class BgpMonitor {
   private final NoteLog log;
   private final BgpProblems problems = new BgpProblems();
   private final BgpReadiness readiness = new BgpReadiness();
+
+  /** Guards the log, so that FRR's thread never waits for a diagnosis. */
+  private final Object logging = new Object();
+
   private BgpReport logged = BgpReport.NONE;
 
   /** {@code settled} tells whether the speaker has settled. */
@@ -38,21 +42,23 @@ public final class BgpMonitor {
   }
 
   /** Logs what has changed since the last call. */
-  public synchronized void logChanges() {
-    BgpReport report = reports.get();
-    long nowNanos = clock.getAsLong();
-    log.settle(nowNanos);
-    if (BgpFields.isInUse(report) || BgpFields.isInUse(logged)) {
-      BgpEvents.between(logged, report).forEach(line -> log.write(line, nowNanos));
+  public void logChanges() {
+    synchronized (logging) {
+      BgpReport report = reports.get();
+      long nowNanos = clock.getAsLong();
+      log.settle(nowNanos);
+      if (BgpFields.isInUse(report) || BgpFields.isInUse(logged)) {
+        BgpEvents.between(logged, report).forEach(line -> log.write(line, nowNanos));
+      }
+      logged = report;
     }
-    logged = report;
   }
 
   /** Returns the problems. Call it a few times a second, since it also keeps the deadlines. */
   public synchronized List<Problem> poll() {
     logChanges();
     var _ = pending();
-    return problems.check(logged, clock.getAsLong());
+    return problems.check(reports.get(), clock.getAsLong());
   }
 
   /** Returns what a settled speaker waits for before it is ready, or an empty text. */
