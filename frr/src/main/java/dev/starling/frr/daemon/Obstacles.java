@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Turns the guard's notes into a cause and a remedy. */
 final class Obstacles {
   private static final int NOTE_LENGTH_MAX = 900;
+  private static final String WITHOUT_ZEBRA =
+      "; use peers that need no zebra: an address in place of an interface, and no dualStack";
 
   private Obstacles() {}
 
@@ -50,6 +52,15 @@ final class Obstacles {
               + detail
               + "; a node can run one BFD daemon, so"
               + " stop the other one (`ss -ulpn` names it) or remove BFD from Starling's peers";
+      case "zebra" ->
+          "another zebra runs on this node ("
+              + detail
+              + "), and two would overwrite each other's routes"
+              + WITHOUT_ZEBRA;
+      case "routes" ->
+          "zebra would delete the kernel's routes with FRR's protocol numbers, such as "
+              + detail.strip()
+              + WITHOUT_ZEBRA;
       default -> exited(name, detail, read(folder.resolve(name + ".last")));
     };
   }

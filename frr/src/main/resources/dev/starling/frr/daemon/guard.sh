@@ -21,12 +21,12 @@ readonly LEASE_LINE='^1 ([0-9a-f]{8}) ([1-9][0-9]{0,6}) (0|[1-9][0-9]{0,4})(( [a
 readonly READ_TIMED_OUT=142
 # Times are hundredths of a second.
 readonly BACKOFF_MIN=10 BACKOFF_MAX=1000 STABLE_AFTER=1000 TERM_PATIENCE=800
-readonly LOG_WINDOW=1000 LOG_LINES=30
+readonly LOG_WINDOW=1000 LOG_LINES=30 ZEBRA_CHECK_PERIOD=500
 declare -rA CAPABILITY_BIT=([setpcap]=8 [net_bind_service]=10 [net_admin]=12 [net_raw]=13
   [sys_admin]=21)
 
 declare -A pid=() started=() backoff=() retry=() mode=()
-lease='' timeout=0.5 port=0 wanted='' deadline='' now=0
+lease='' timeout=0.5 port=0 wanted='' deadline='' now=0 zebra_check=0
 
 # In the background, because a full pipe must not stop the guard.
 say() { printf 'guard: %s\n' "$*" 3<&- 4<&- 9<&- & }
@@ -53,6 +53,20 @@ find_needs() {
   esac
 }
 
+# Two zebras in one network namespace overwrite each other's routes and next hops.
+other_zebra() {
+  local sockets
+  sockets=$(grep -F /zserv /proc/net/unix | grep -v -F -m 1 " $folder/zserv") || return 1
+  obstacle="zebra ${sockets##* }"
+}
+
+# At its start zebra deletes every kernel route that has one of FRR's protocol numbers.
+frr_routes() {
+  local route
+  route=$(timeout 1 ip -N route show table all | grep -E -m 1 ' proto (11|42|18[6-9]|19[0-8]) ')
+  [[ -z $route ]] || obstacle="routes $route"
+}
+
 # Sets `obstacle` to the reason why a daemon cannot start, or to nothing.
 find_obstacle() {
   local name lacking='' sockets
@@ -63,8 +77,12 @@ find_obstacle() {
     obstacle="missing $programs/$1"
   elif ! command -v "$vtysh" >/dev/null; then
     obstacle='missing vtysh'
+  elif [[ $1 == zebra ]] && ! command -v ip >/dev/null; then
+    obstacle='missing ip'
   elif [[ -n $lacking ]]; then
     obstacle="capability$lacking"
+  elif [[ $1 == zebra ]]; then
+    other_zebra || frr_routes
   elif [[ $1 == bfdd ]]; then
     sockets=$(</proc/net/udp)
     [[ ! -e /proc/net/udp6 ]] || sockets+=$(</proc/net/udp6)
@@ -85,6 +103,8 @@ relay() {
     case $line in
       '' | */var/tmp/frr* | *'crashlog and per-thread'* | *'could chown socket'*) continue ;;
       *'failed to mkdir'* | *'failed to chown'* | *'FD Limit set'*) continue ;;
+      # FRR 10 reports to mgmtd, which does not run.
+      *BE-client:* | *NB_OP_CHANGE:*) continue ;;
     esac
     printf '%s\n' "${previous:+$previous; }${line#*\[EC *\] }" >"$1.last"
     previous=${line#*\[EC *\] }
@@ -109,8 +129,7 @@ find_flags() {
       [[ $("$programs/bfdd" --help) != *--bfdctl* ]] || flags+=(--bfdctl "$folder/bfdd.sock")
       ;;
     zebra)
-      # Without -K and -r, zebra deletes the kernel routes of another FRR as its own leftovers.
-      flags+=(-u "$user" -g frrvty -r -K2000000000)
+      flags+=(-u "$user" -g frrvty --retain)
       [[ $("$programs/zebra" --help) != *--config_file* ]] || flags+=(-f "$folder/empty.conf")
       ;;
   esac
@@ -195,6 +214,9 @@ keep_running() {
       reap "$1"
     elif [[ -e $1.obstacle && -S $1.vty ]]; then
       rm -f "$1.obstacle"
+    elif [[ $1 == zebra ]] && ((now >= zebra_check)); then
+      zebra_check=$((now + ZEBRA_CHECK_PERIOD))
+      ! other_zebra || stop zebra
     fi
   fi
   [[ ! -v pid[$1] ]] && ((now >= ${retry[$1]:-0})) || return 0
@@ -284,9 +306,9 @@ cd "$folder" || exit 1
 while read -r key value; do
   [[ $key != CapEff: ]] || capabilities=$value
 done </proc/self/status
-for tool in flock ln mkfifo rm setpriv timeout; do
+for tool in flock grep ln mkfifo rm setpriv timeout; do
   command -v "$tool" >/dev/null || {
-    echo "guard: $tool is missing; install util-linux and coreutils"
+    echo "guard: $tool is missing; install util-linux, coreutils and grep"
     exit 1
   }
 done
