@@ -11,8 +11,12 @@ import java.util.Set;
 public final class Needs {
   private Needs() {}
 
-  /** Returns the fewest daemons that can hold the router's sessions. */
-  public static Set<Daemon> of(Router router) {
+  /**
+   * Returns the fewest daemons that can hold the router's sessions.
+   *
+   * @param version that of bgpd; empty while it is unknown
+   */
+  public static Set<Daemon> of(Router router, String version) {
     Set<Daemon> daemons = EnumSet.noneOf(Daemon.class);
     if (!router.staticBfd().isEmpty()) {
       daemons.add(Daemon.BFDD);
@@ -22,18 +26,25 @@ public final class Needs {
       if (neighbor.bfd() != null) {
         daemons.add(Daemon.BFDD);
       }
-      if (needsZebra(neighbor)) {
+      if (needsZebra(neighbor, version)) {
         daemons.add(Daemon.ZEBRA);
       }
     }
     return daemons;
   }
 
-  /** Only zebra knows an interface's neighbor, and an IPv6 next hop for an IPv4 session. */
-  private static boolean needsZebra(Neighbor neighbor) {
+  static boolean isBefore10(String version) {
+    return version.indexOf('.') == 1;
+  }
+
+  /**
+   * Only zebra knows an interface's neighbor, and an IPv6 next hop for an IPv4 session. Without it,
+   * an old bgpd resets a dual-stack session for each route with a link-local next hop.
+   */
+  private static boolean needsZebra(Neighbor neighbor, String version) {
     return switch (neighbor.address()) {
       case PeerAddress.Link _ -> true;
-      case PeerAddress.Ip address -> neighbor.dualStack() && !address.ip().isIpv6();
+      case PeerAddress.Ip address -> neighbor.dualStack() && (!address.ip().isIpv6() || isBefore10(version));
     };
   }
 }

@@ -28,6 +28,12 @@ public record Step(
     return commands.size() == 1 && undo.isEmpty();
   }
 
+  /** Whether a command has taken effect although FRR reports an error. */
+  public static boolean tookEffect(String command, String reply) {
+    // bgpd fails only to pass this one on to zebra.
+    return command.endsWith(" graceful-restart") && reply.contains("configuration changed");
+  }
+
   /** Whether the command has a password, which FRR's reply may repeat. */
   public static boolean isSecret(String command) {
     return command.contains(PASSWORD);

@@ -11,7 +11,7 @@ public final class ZebraDiffer implements Differ {
 
   /** From FRR 10 on this is the default, and only mgmtd takes the commands. */
   public ZebraDiffer(String version) {
-    done = !version.matches("[0-9]\\..*");
+    done = !Needs.isBefore10(version);
   }
 
   @Override

@@ -121,7 +121,7 @@ final class Connection {
   private boolean sendAll(List<String> commands, List<Step> affected) throws IOException {
     for (String command : commands) {
       Vty.Reply reply = vty.send(command);
-      if (!reply.accepted()) {
+      if (!reply.accepted() && !Step.tookEffect(command, reply.text())) {
         affected.forEach(step -> refuse(step, command, reply));
         return false;
       }

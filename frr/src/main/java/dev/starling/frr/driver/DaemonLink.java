@@ -76,6 +76,10 @@ final class DaemonLink {
     return wanted && !ending;
   }
 
+  String version() {
+    return version;
+  }
+
   long errors() {
     return errors;
   }

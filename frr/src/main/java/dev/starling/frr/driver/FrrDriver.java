@@ -146,7 +146,7 @@ public final class FrrDriver {
 
   /** A daemon that is no longer needed first closes its sessions in order. */
   private void require(Routing routing) {
-    Set<Daemon> needed = Needs.of(routing.router());
+    Set<Daemon> needed = Needs.of(routing.router(), bgpd.version());
     Set<Daemon> running = EnumSet.noneOf(Daemon.class);
     for (DaemonLink link : links) {
       Connection connection = link.connection();
@@ -245,7 +245,7 @@ public final class FrrDriver {
   }
 
   private FrrState state(Routing routing) {
-    Set<Daemon> needed = Needs.of(routing.router());
+    Set<Daemon> needed = Needs.of(routing.router(), bgpd.version());
     List<FrrState.DaemonState> states = new ArrayList<>();
     List<String> refused = new ArrayList<>();
     boolean converged = true;
