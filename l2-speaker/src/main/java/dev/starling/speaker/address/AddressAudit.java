@@ -94,9 +94,13 @@ public final class AddressAudit {
   }
 
   private void unmanaged(Service service) throws IOException {
+    boolean layer2 = config.of(service).announce().l2();
     Collection<String> names = service.interfaces().isEmpty() ? bindLinks() : service.interfaces();
+    // The kernel's ARP matters only on the links on which the speaker answers.
     List<Device> used =
-        now.devices().values().stream().filter(device -> names.contains(device.name())).toList();
+        now.devices().values().stream()
+            .filter(device -> layer2 && names.contains(device.name()))
+            .toList();
     for (ServiceIp ip : service.ips()) {
       List<Address> found = now.of(ip);
       List<Device> cards = now.foreign(ip).stream().filter(Device::resolves).toList();
@@ -105,7 +109,7 @@ public final class AddressAudit {
       } else if (lookups++ >= LOOKUPS_MAX) {
         continue;
       } else if (!host.isLocal(ip.address())) {
-        findings.add(AddressFindings.MISSING, ip);
+        findings.add(layer2 ? AddressFindings.MISSING : AddressFindings.MISSING_ROUTED, ip);
         continue;
       }
       if (cards.stream().anyMatch(used::contains)) {

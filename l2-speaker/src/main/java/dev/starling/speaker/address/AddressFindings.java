@@ -37,6 +37,12 @@ final class AddressFindings {
           ", so the kernel drops its packets unless nftables or IPVS takes them.",
           "Set address: owner for the service, or put the IP on lo. Ignore this if the host"
               + " redirects the packets.");
+  static final Kind MISSING_ROUTED =
+      new Kind(
+          MISSING.cause,
+          "Routers send the traffic for ",
+          " to this host, which has no such address and drops it or sends it back.",
+          MISSING.remedy);
   static final Kind GATEWAY =
       new Kind(
           "address_is_gateway",

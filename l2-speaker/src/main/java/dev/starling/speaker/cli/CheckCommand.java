@@ -4,18 +4,24 @@ import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
+import dev.starling.speaker.cli.routing.RoutingSummary;
+import dev.starling.speaker.cli.routing.RoutingWarnings;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.bgp.PasswordFile;
+import dev.starling.speaker.config.bgp.PeerEntry;
 import dev.starling.speaker.exec.ProgramAudit;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +58,8 @@ final class CheckCommand implements Command {
         .description(
             "Each fault is a line on standard error:",
             "  file:line:column: setting: what is wrong; what would be right",
-            "An interface or a bind address that this host lacks is a warning, not a fault.")
+            "An interface or a bind address that this host lacks is a warning, not a fault.",
+            "With BGP it also prints this node's sessions and routes.")
         .footer(
             "", "Exit codes: 0 good (also with warnings), 1 the file cannot be read, 2 faults.");
     spec.addPositional(
@@ -92,27 +99,51 @@ final class CheckCommand implements Command {
     if (fault != null) {
       console.err().println(name + ": keyFile: " + fault);
     }
-    SpeakerConfig config =
-        reading.result() instanceof ConfigResult.Good good ? good.config() : null;
-    if (config != null) {
-      warnings.addAll(hostWarnings(config));
-    }
-    ExtendedConfig extended = reading.config();
-    String unsafe = extended == null ? null : ProgramAudit.fault(Path.of(name), extended);
-    if (unsafe != null) {
-      console.err().println(name + ": " + unsafe);
-    }
-    if (extended != null) {
-      warnings.addAll(ProgramAudit.warnings(extended));
-      warnings.addAll(CheckWarnings.about(Path.of(name), extended));
-      warnings.addAll(AddressWarnings.about(extended));
-    }
+    ExtendedConfig config = reading.config();
+    List<String> faults = config == null ? List.of() : review(Path.of(name), config, warnings);
+    faults.forEach(each -> console.err().println(name + ": " + each));
     warnings.forEach(warning -> console.err().println(name + ": warning: " + warning));
-    if (config == null || fault != null || unsafe != null) {
+    if (config == null || fault != null || !faults.isEmpty()) {
       return ExitCode.USAGE;
     }
-    console.out().println(name + ": good: " + summary(config));
+    console.out().println(name + ": good: " + summary(config.base()));
+    RoutingSummary.lines(config).forEach(console.out()::println);
     return ExitCode.OK;
+  }
+
+  /** Compares good settings with this host, and returns the faults. */
+  private static List<String> review(Path file, ExtendedConfig config, List<String> warnings) {
+    warnings.addAll(hostWarnings(config));
+    warnings.addAll(ProgramAudit.warnings(config));
+    warnings.addAll(CheckWarnings.about(file, config));
+    warnings.addAll(AddressWarnings.about(config));
+    warnings.addAll(RoutingWarnings.about(config));
+    List<String> faults = new ArrayList<>();
+    Optional.ofNullable(ProgramAudit.fault(file, config)).ifPresent(faults::add);
+    for (PeerEntry peer : config.bgpSection().peersOf(config.base().node())) {
+      String name = peer.passwordFile();
+      PasswordFile found = name == null ? null : password(file, name, warnings);
+      if (found != null && found.password() == null) {
+        faults.add(found.faultOf(peer));
+      }
+    }
+    return faults;
+  }
+
+  private static PasswordFile password(Path settings, String name, List<String> warnings) {
+    Path file = ConfigText.keyFile(settings, name);
+    try (InputStream in = Files.newInputStream(file)) {
+      String exposed =
+          "passwordFile: other users can read or change the password; run 'chmod g-w,o= "
+              + file
+              + "'";
+      if (isExposed(file) && !warnings.contains(exposed)) {
+        warnings.add(exposed);
+      }
+      return PasswordFile.of(name, in.readNBytes(PasswordFile.BYTES_MAX + 1));
+    } catch (IOException e) {
+      return PasswordFile.unreadable(name, ConfigText.reason(e));
+    }
   }
 
   private String fileName(ParseResult arguments) {
@@ -129,7 +160,7 @@ final class CheckCommand implements Command {
         : defaultFile.require(arguments, "FILE").toString();
   }
 
-  private static List<String> hostWarnings(SpeakerConfig config) {
+  private static List<String> hostWarnings(ExtendedConfig config) {
     try {
       return HostWarnings.ofThisHost().about(config);
     } catch (IOException e) {

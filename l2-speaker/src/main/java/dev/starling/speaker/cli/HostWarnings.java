@@ -2,6 +2,8 @@ package dev.starling.speaker.cli;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.speaker.cli.routing.RoutingHost;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.config.SpeakerConfig;
@@ -64,7 +66,10 @@ record HostWarnings(
   }
 
   /** One line for each address or interface that the file names and this host lacks. */
-  List<String> about(SpeakerConfig config) {
+  List<String> about(ExtendedConfig extended) {
+    SpeakerConfig config = extended.base();
+    List<SpeakerConfig.Service> onLayer2 =
+        config.services().stream().filter(each -> extended.of(each).announce().l2()).toList();
     List<String> warnings = new ArrayList<>();
     InetAddress bind = config.bind();
     // Linux answers for all of 127.0.0.0/8.
@@ -87,12 +92,12 @@ record HostWarnings(
     }
     if (addresses.contains(bind)) {
       List<String> misplaced =
-          config.services().stream().flatMap(each -> misplaced(each, config).stream()).toList();
+          onLayer2.stream().flatMap(each -> misplaced(each, config).stream()).toList();
       misplaced.stream().limit(MAX_LISTED).forEach(warnings::add);
       if (misplaced.size() > MAX_LISTED) {
         warnings.add("services: the same holds for " + (misplaced.size() - MAX_LISTED) + " more");
       }
-      outsideSubnets(config).ifPresent(warnings::add);
+      outsideSubnets(onLayer2, config).ifPresent(warnings::add);
       config.witness().stream()
           .map(ServiceIp::new)
           .filter(ip -> homesOf(ip).isEmpty())
@@ -101,7 +106,14 @@ record HostWarnings(
                   warnings.add(
                       "witness: " + ip + " is in no subnet of this host, so it may never answer"));
     }
+    List<Subnet> all = subnets.values().stream().flatMap(List::stream).toList();
+    var routing = new RoutingHost(interfaces, addresses, all, HostWarnings::isProgram);
+    warnings.addAll(routing.warnings(extended));
     return warnings;
+  }
+
+  private static boolean isProgram(String file) {
+    return Files.isRegularFile(Path.of(file)) && Files.isExecutable(Path.of(file));
   }
 
   /**
@@ -123,9 +135,10 @@ record HostWarnings(
   }
 
   /** One line for all IPs that are in no subnet of this host. */
-  private Optional<String> outsideSubnets(SpeakerConfig config) {
+  private Optional<String> outsideSubnets(
+      List<SpeakerConfig.Service> services, SpeakerConfig config) {
     List<String> outside = new ArrayList<>();
-    for (SpeakerConfig.Service service : config.services()) {
+    for (SpeakerConfig.Service service : services) {
       // A missing interface and lo have their own warnings.
       if ((service.nodes() == null || service.nodes().contains(config.node()))
           && usedBy(service, config).stream()

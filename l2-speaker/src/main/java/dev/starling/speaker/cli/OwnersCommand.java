@@ -30,7 +30,8 @@ final class OwnersCommand implements Command {
         .header("Print who may claim an IP, in order.")
         .description(
             "Print the nodes in the order in which they may claim an IP, one a line, the owner"
-                + " first. With several IPs each line begins with the IP.")
+                + " first. With several IPs each line begins with the IP.",
+            "A service that is announced only to routers has no owner, unless it is ownerOnly.")
         .footer("", "Example: starling owners --nodes n1,n2,n3 --ip 10.0.0.1");
     spec.addOption(
         OptionSpec.builder("--nodes")

@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.bgp.InlinePasswords;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.Mistakes;
 import dev.starling.speaker.config.yaml.YamlNode;
@@ -70,9 +71,25 @@ public final class ConfigFile {
         root == null
             ? bad(faults.inOrder())
             : new ConfigReader(faults, host, frrSockets).read(root);
-    Fault other =
-        reading.result() instanceof ConfigResult.Bad ? Mistakes.otherFormat(content) : null;
-    return other == null ? reading : bad(List.of(other));
+    if (!(reading.result() instanceof ConfigResult.Bad(List<Fault> found))) {
+      return reading;
+    }
+    Fault other = Mistakes.otherFormat(content);
+    var shown = new ConfigResult.Bad(InlinePasswords.hidden(found, content));
+    return other == null
+        ? new Reading(shown, reading.keyFile(), reading.kubernetes(), null)
+        : bad(List.of(other));
+  }
+
+  /** Returns the names in {@code peers}, even of a file with faults. */
+  @ApiStatus.Internal
+  public static List<String> nodeNames(byte[] content) {
+    Faults ignored = new Faults();
+    YamlNode root =
+        content.length > Settings.MAX_FILE_BYTES
+            ? null
+            : YamlTree.parse(Encodings.decode(content), false, ignored);
+    return root == null ? List.of() : PeersReader.namesIn(new Section(root, "", "", ignored));
   }
 
   private static boolean isValid(byte[] content) {

@@ -1,11 +1,15 @@
 package dev.starling.speaker.config;
 
 import dev.starling.frr.model.Password;
+import dev.starling.frr.model.Router;
 import dev.starling.speaker.config.bgp.BgpSection;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
+import dev.starling.speaker.core.bgp.plan.PeerMerge;
+import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.placement.Preference;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -33,6 +37,12 @@ public record ExtendedConfig(
   /** Returns the section {@code bgp} as it applies to this node. */
   public BgpSettings bgp() {
     return bgpSection.settingsOf(base.node());
+  }
+
+  /** Returns the sessions that the file alone gives this node. */
+  public Router router() {
+    PeerMerge merge = new PeerMerge(base.node(), base.bind());
+    return merge.merge(bgp(), List.of(), List.of(), Peering.NONE).router();
   }
 
   /** Returns how FRR's daemons are run. */

@@ -80,6 +80,19 @@ class AddressAuditTest {
   }
 
   @Test
+  void aRoutedIpMustBeOnTheHostButArpDoesNotMatter() throws IOException {
+    String routed = "ips: [" + IP + "], announce: static}]\nbgp.staticBfd: [{address: 192.0.2.254";
+
+    assertThat(audit(routed, true))
+        .extracting(Problem::message)
+        .singleElement()
+        .asString()
+        .startsWith("Routers send the traffic for " + IP + " to this host");
+    host.configure(IP, FakeHost.CARD);
+    assertThat(audit(routed, true)).isEmpty();
+  }
+
+  @Test
   void aLocalRouteCountsAsAnAddress() throws IOException {
     host.localRoutes.add(InetAddress.ofLiteral(IP));
     assertThat(causes("")).isEqualTo("address_answered");

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
-import dev.starling.speaker.config.SpeakerConfig;
-import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.loop.Configs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -93,7 +91,7 @@ class HostWarningsTest {
     return HOST.about(config(bind, service, ""));
   }
 
-  private static SpeakerConfig config(String bind, String service, String more) {
+  private static ExtendedConfig config(String bind, String service, String more) {
     String yaml =
         """
         bind: %s
@@ -102,7 +100,6 @@ class HostWarningsTest {
         services: [{name: web, ips: [10.0.0.80], %s}]
         """
             .formatted(bind, service);
-    ConfigResult result = ConfigFile.parse(yaml + more, Surroundings.named("n1"));
-    return ((ConfigResult.Good) result).config();
+    return Configs.extended("node: n1\n" + yaml + more);
   }
 }

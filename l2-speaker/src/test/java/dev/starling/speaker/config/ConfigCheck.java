@@ -3,17 +3,23 @@ package dev.starling.speaker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.cli.routing.RoutingSummary;
+import dev.starling.speaker.cli.routing.RoutingWarnings;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
 import dev.starling.speaker.config.SpeakerConfig.Service;
 import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.source.FilePlanSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** What must hold of a configuration file, whatever its bytes. */
 final class ConfigCheck {
@@ -32,12 +38,22 @@ final class ConfigCheck {
         assertThat(ConfigFile.parse(yaml, Surroundings.named("other")))
             .isEqualTo(new ConfigResult.Good(config));
         limits(config);
+        hasAPlan(ConfigFile.read(bytes, Surroundings.named("host")).config());
       }
       case ConfigResult.Bad(List<Fault> faults) -> {
         assertThat(faults).isNotEmpty().hasSizeLessThanOrEqualTo(Faults.MAX_TOLD + 1);
         faults.forEach(fault -> isToldWell(fault, bytes.length));
       }
     }
+  }
+
+  /** The model of FRR takes whatever the reader accepts, and the merge drops no peer of it. */
+  private static void hasAPlan(@Nullable ExtendedConfig config) {
+    BgpPlan plan = FilePlanSource.plan(Objects.requireNonNull(config)).bgp();
+    assertThat(plan.peering().rejected()).isEmpty();
+    assertThat(RoutingSummary.lines(config))
+        .hasSizeGreaterThanOrEqualTo(plan.peering().peers().size());
+    assertThat(RoutingWarnings.about(config)).allMatch(warning -> warning.contains(": "));
   }
 
   private static void isToldWell(Fault fault, int length) {

@@ -17,7 +17,7 @@ public final class BgpTable {
   private static final int PATH_MAX = 4_096;
 
   /** The path of a Unix socket has at most 107 bytes. */
-  private static final int SOCKETS_MAX = 90;
+  private static final int SOCKETS_MAX = 88;
 
   private static final List<Setting> ROWS = new ArrayList<>();
 

@@ -14,6 +14,11 @@ public final class ForeignKeys {
       Pattern.compile("(?is).*?(password(?!.?(file|fiel|path))|passwd|secret|md5|bgp.?pass).*");
   private static final Pattern OPTIONS = Pattern.compile(".*\\[]\\.bgp\\.");
 
+  static final Advice PASSWORD =
+      new Advice(
+          "a password does not belong in this file",
+          "put it in a file of its own, and name that in the peer's passwordFile");
+
   /** For each section: the key or the advice, by the foreign key in lower-case letters. */
   private static final Map<String, Map<String, String>> MEANT =
       Map.of(
@@ -75,9 +80,7 @@ public final class ForeignKeys {
     boolean ofBgp = options || prefix.startsWith("bgp.");
     // The key is not shown: without a space after the colon, the password is a part of it.
     if (ofBgp && SECRET.matcher(key).matches()) {
-      return new Advice(
-          "a password does not belong in this file",
-          "put it in a file of its own, and name that in the peer's passwordFile");
+      return PASSWORD;
     }
     String letters = key.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
     String problem = "unknown key " + Faults.shown(key);

@@ -74,7 +74,8 @@ final class SessionRules {
 
   /** Checks every node that the file names. */
   void check(BgpSection section) {
-    SortedSet<String> nodes = new TreeSet<>(Set.of(speakers.node()));
+    SortedSet<String> nodes =
+        new TreeSet<>(Objects.requireNonNullElse(speakers.names(), Set.of(speakers.node())));
     Stream.concat(
             section.peers().stream().map(PeerEntry::nodes),
             section.staticBfd().stream().map(StaticEntry::nodes))
