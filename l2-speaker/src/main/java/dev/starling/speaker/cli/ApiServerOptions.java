@@ -6,6 +6,8 @@ import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.manifest.ApiServerRouters;
+import dev.starling.speaker.manifest.ApiServerRouters.Session;
 import dev.starling.speaker.manifest.ApiServerSettings;
 import dev.starling.speaker.manifest.ApiServerSettings.ClientCertificate;
 import dev.starling.speaker.manifest.ApiServerSettings.Ingress;
@@ -17,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -31,9 +34,28 @@ final class ApiServerOptions {
   private static final String CLIENT_KEY = "--client-key";
   private static final String INGRESS_IP = "--ingress-ip";
   private static final String INGRESS_CHECK = "--ingress-check";
+  private static final String BGP_PEER = "--bgp-peer";
+  private static final String BGP_AS = "--bgp-as";
+  private static final String BGP_PEER_AS = "--bgp-peer-as";
+  private static final String BGP_PASSWORD_FILE = "--bgp-password-file";
+  private static final String BFD = "--bfd";
+  private static final String ALSO_L2 = "--also-l2";
 
   static final List<String> NAMES =
-      List.of(IP, PEERS, API_PORT, CLIENT_CERT, CLIENT_KEY, INGRESS_IP, INGRESS_CHECK);
+      List.of(
+          IP,
+          PEERS,
+          API_PORT,
+          CLIENT_CERT,
+          CLIENT_KEY,
+          INGRESS_IP,
+          INGRESS_CHECK,
+          BGP_PEER,
+          BGP_AS,
+          BGP_PEER_AS,
+          BGP_PASSWORD_FILE,
+          BFD,
+          ALSO_L2);
 
   private static final Pattern SEPARATORS = Pattern.compile("[,\\s\\h]+");
   private static final int DEFAULT_API_PORT = 6443;
@@ -61,6 +83,13 @@ final class ApiServerOptions {
     spec.addOption(list(INGRESS_IP, "IP", "An address for an ingress controller on these nodes."));
     spec.addOption(
         single(INGRESS_CHECK, "URL|PORT", "Its health, such as http://127.0.0.1:10254/healthz."));
+    spec.addOption(list(BGP_PEER, "[NODE=]IP", "Announce by BGP to this router; may be repeated."));
+    spec.addOption(single(BGP_AS, "AS", "The AS number of the nodes."));
+    spec.addOption(single(BGP_PEER_AS, "AS", "That of the routers, or internal or external."));
+    spec.addOption(single(BGP_PASSWORD_FILE, "FILE", "The file with the sessions' password."));
+    spec.addOption(OptionSpec.builder(BFD).description("Run BFD with the routers.").build());
+    spec.addOption(
+        OptionSpec.builder(ALSO_L2).description("Announce on layer 2 as well as by BGP.").build());
   }
 
   static OptionSpec single(String name, String label, String description) {
@@ -100,7 +129,8 @@ final class ApiServerOptions {
                     : null,
                 hasPair(INGRESS_IP, INGRESS_CHECK)
                     ? new Ingress(addresses(INGRESS_IP), value(INGRESS_CHECK))
-                    : null)
+                    : null,
+                routers(peers))
             .text();
     if (ConfigFile.parse(text, Surroundings.named(peers.getFirst().name()))
         instanceof ConfigResult.Bad(List<Fault> faults)) {
@@ -124,6 +154,14 @@ final class ApiServerOptions {
   }
 
   private static String optionOf(String path) {
+    if (path.startsWith("bgp.") || path.endsWith(".announce")) {
+      return switch (path.substring(path.lastIndexOf('.') + 1)) {
+        case "localAs" -> BGP_AS;
+        case "as" -> BGP_PEER_AS;
+        case "passwordFile" -> BGP_PASSWORD_FILE;
+        default -> BGP_PEER;
+      };
+    }
     if (path.startsWith("services[0]")) {
       return path.endsWith("certFile") ? CLIENT_CERT : path.endsWith("keyFile") ? CLIENT_KEY : IP;
     }
@@ -150,19 +188,62 @@ final class ApiServerOptions {
     return peers;
   }
 
+  private @Nullable ApiServerRouters routers(List<Peer> peers) {
+    if (!hasPair(BGP_PEER, BGP_AS) || !hasPair(BGP_PEER, BGP_PEER_AS)) {
+      refuse(List.of(BGP_PEER_AS, BGP_PASSWORD_FILE, BFD, ALSO_L2), "needs " + BGP_PEER);
+      return null;
+    }
+    List<Session> sessions = words(BGP_PEER).stream().map(word -> session(word, peers)).toList();
+    for (Peer peer : peers) {
+      if (sessions.stream()
+          .noneMatch(each -> each.node() == null || peer.name().equals(each.node()))) {
+        throw wrong(BGP_PEER + ": " + peer.name() + " has no router; add " + peer.name() + "=IP");
+      }
+    }
+    return new ApiServerRouters(
+        value(BGP_AS),
+        value(BGP_PEER_AS),
+        sessions,
+        arguments.hasMatchedOption(BGP_PASSWORD_FILE) ? value(BGP_PASSWORD_FILE) : null,
+        arguments.matchedOptionValue(BFD, false),
+        arguments.matchedOptionValue(ALSO_L2, false));
+  }
+
+  private Session session(String word, List<Peer> peers) {
+    // kube-vip's form, ADDRESS:AS:PASSWORD:MULTIHOP, is not shown.
+    if (word.matches("([^=]*=)?([0-9.]+\\.[0-9]+|\\[.*]):.*")) {
+      throw wrong(
+          BGP_PEER
+              + ": give the address alone, and the rest as "
+              + BGP_PEER_AS
+              + " and "
+              + BGP_PASSWORD_FILE);
+    }
+    int at = word.indexOf('=');
+    String node = at < 0 ? null : word.substring(0, at);
+    if (node != null && peers.stream().noneMatch(peer -> peer.name().equals(node))) {
+      throw wrong(BGP_PEER + ": '" + node + "' is no node of " + PEERS + "; give IP or NODE=IP");
+    }
+    return new Session(node, parse(BGP_PEER, word.substring(at + 1)));
+  }
+
   private List<ServiceIp> addresses(String option) {
     return words(option).stream().map(word -> address(option, word)).toList();
   }
 
   private ServiceIp address(String option, String word) {
+    ServiceIp ip = parse(option, word);
+    requireNew(option, "the address " + ip);
+    return ip;
+  }
+
+  private ServiceIp parse(String option, String word) {
     Consumer<String> refusal =
         problem -> {
           // The remedy of the settings file names a setting that is another port here.
           throw wrong(option + ": " + problem.replace(", and the port as the setting port", ""));
         };
-    ServiceIp ip = Objects.requireNonNull(CommandValues.address(word, refusal));
-    requireNew(option, "the address " + ip);
-    return ip;
+    return Objects.requireNonNull(CommandValues.address(word, refusal));
   }
 
   private void requireNew(String option, String what) {

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param ips the addresses of the API server
  * @param apiPort the port of the API server on each node
  * @param client for an API server that refuses anonymous requests
+ * @param routers null without BGP
  */
 public record ApiServerSettings(
     List<Peer> peers,
     List<ServiceIp> ips,
     int apiPort,
     @Nullable ClientCertificate client,
-    @Nullable Ingress ingress) {
+    @Nullable Ingress ingress,
+    @Nullable ApiServerRouters routers) {
   /** A control-plane node. */
   public record Peer(String name, ServiceIp address) {}
 
@@ -54,12 +56,17 @@ public record ApiServerSettings(
           "  - {name: %s, address: %s}\n"
               .formatted(quoted(peer.name()), quoted(peer.address().text())));
     }
-    text.append(
-        """
-        # Each move breaks open connections, so a recovered node waits before it takes an IP back.
-        failback: 30s
-        services:
-        """);
+    if (routers != null) {
+      text.append(routers.text());
+    }
+    if (hasOwners()) {
+      text.append(
+          """
+          # Each move breaks open connections, so a recovered node waits before it takes an IP back.
+          failback: 30s
+          """);
+    }
+    text.append("services:\n");
     text.append(service("api-server", ips, apiCheck()));
     if (ingress != null) {
       String check =
@@ -84,11 +91,22 @@ public record ApiServerSettings(
             "keyFile: " + quoted(client.keyFile()));
   }
 
-  private static String service(String name, List<ServiceIp> ips, List<String> check) {
+  private boolean hasOwners() {
+    return routers == null || routers.layer2();
+  }
+
+  private String placement() {
+    if (routers == null) {
+      return "together: true";
+    }
+    return hasOwners() ? "announce: [l2, bgp]\n    together: true" : "announce: [bgp]";
+  }
+
+  private String service(String name, List<ServiceIp> ips, List<String> check) {
     return """
           - name: %s
             ips: [%s]
-            together: true
+            %s
             address: healthy
             checks:
               - %s
@@ -96,10 +114,11 @@ public record ApiServerSettings(
         .formatted(
             name,
             ips.stream().map(ip -> quoted(ip.text())).collect(Collectors.joining(", ")),
+            placement(),
             String.join("\n        ", check));
   }
 
-  private static String quoted(String text) {
+  static String quoted(String text) {
     return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
   }
 }

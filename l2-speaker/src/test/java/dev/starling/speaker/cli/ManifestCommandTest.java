@@ -3,6 +3,7 @@ package dev.starling.speaker.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.frr.model.Neighbor;
 import dev.starling.membership.KeyFile;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ExtendedConfig;
@@ -28,6 +29,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 class ManifestCommandTest {
   private static final String FLAGS = " --ip 192.0.2.10 --peers a=192.0.2.1,b=192.0.2.2";
+  private static final String BGP = " --bgp-as 65001 --bgp-peer-as external --bgp-peer";
 
   @TempDir Path folder;
   private StringWriter out = new StringWriter();
@@ -99,9 +101,21 @@ class ManifestCommandTest {
           settings FLAGS --ingress-ip 192.0.2.20 | --ingress-ip needs --ingress-check
           settings FLAGS --ingress-ip 192.0.2.20 --ingress-check 99999 | --ingress-check:
           settings FLAGS --ingress-ip 192.0.2.20 --ingress-check /healthz | --ingress-check:
+          settings FLAGS --bgp-peer 192.0.2.254 | --bgp-peer needs --bgp-as
+          settings FLAGS --bgp-peer 192.0.2.254 --bgp-as 1 | --bgp-peer needs --bgp-peer-as
+          settings FLAGS --bfd | --bfd needs --bgp-peer
+          settings FLAGS --bgp-peer 192.0.2.254 --bgp-as 1.1 --bgp-peer-as 2 | --bgp-as: "1.1" is in
+          settings FLAGS --bgp-peer 192.0.2.254 --bgp-as 1 --bgp-peer-as x | --bgp-peer-as: "x"
+          settings FLAGS BGP 192.0.2.254:2:word:false | --bgp-peer: give the address alone
+          settings FLAGS BGP c=192.0.2.254 | 'c' is no node of --peers
+          settings FLAGS BGP a=192.0.2.254 | b has no router
+          settings FLAGS BGP 192.0.2.2 | would peer with itself
+          settings FLAGS BGP 192.0.2.254 --ip 2001:db8::10 | add a peer with an IPv6 address
+          static-pod --frr-image a | --frr-image needs settings with BGP
+          static-pod --config a FLAGS | --ip goes into the settings
           """)
   void aWrongCommandLineNamesItsCause(String line, String cause) {
-    assertThat(run(line.replace(" FLAGS", FLAGS))).isEqualTo(2);
+    assertThat(run(line.replace(" FLAGS", FLAGS).replace(" BGP", BGP))).isEqualTo(2);
     assertThat(err.toString()).contains(cause);
     assertThat(out.toString()).isEmpty();
   }
@@ -135,6 +149,80 @@ class ManifestCommandTest {
 
     assertThat(run("static-pod --output-dir " + file + FLAGS)).isEqualTo(1);
     assertThat(err.toString()).contains("cannot write below " + file).hasLineCount(1);
+  }
+
+  @Test
+  void eachNodeAnnouncesToItsOwnRouters() {
+    String ingress = " --ingress-ip 198.51.100.20 --ingress-check 10254";
+    run("settings" + FLAGS + ingress + BGP + " a=10.0.1.1,b=10.0.2.1 --bgp-peer 10.0.0.1 --bfd");
+
+    assertThat(settingsOf("b").router().neighbors())
+        .allMatch(peer -> peer.bfd() != null && peer.localAs() == 65_001)
+        .extracting(Neighbor::name)
+        .containsExactly("10.0.2.1", "10.0.0.1");
+    assertThat(settingsOf("a").services().values())
+        .hasSize(2)
+        .allMatch(it -> it.announce().words().equals(List.of("bgp")));
+
+    run("settings --ip 192.0.2.10 --peers a=192.0.2.1 --also-l2" + BGP + " 192.0.2.254");
+    assertThat(settingsOf("a").base().oneNodeCluster()).isTrue();
+    assertThat(settingsOf("a").services().values())
+        .allMatch(it -> it.together() && it.announce().words().equals(List.of("l2", "bgp")));
+  }
+
+  @Test
+  void withBgpThePodHasFrrWithoutCapabilities() throws IOException {
+    String options = " --image example.com:5000/starling:1 --bgp-password-file tor";
+    assertThat(run("static-pod --output-dir " + folder + FLAGS + options + BGP + " 192.0.2.254"))
+        .isZero();
+
+    assertThat(out.toString()).contains("password in /etc/kubernetes/starling/tor");
+    assertThat(err.toString()).isEmpty();
+    String pod = Files.readString(folder.resolve("manifests/starling-api.yaml"));
+    assertThat(new Load(LoadSettings.builder().build()).loadFromString(pod).toString())
+        .containsSubsequence(
+            "{name=speaker,",
+            "{name=STARLING_FRR_SOCKETS, value=/run/starling-frr}], ports=",
+            "{name=frr, mountPath=/run/starling-frr}]}",
+            "{name=frr, image=example.com:5000/starling-frr:1,",
+            "drop=[ALL], add=[]",
+            "{name=frr, mountPath=/run/starling-frr}]}], volumes=[{name=frr, emptyDir=")
+        .doesNotContain("@");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          as: 2 | as: 2, bfd: true | 0 | add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SETPCAP, SYS_
+          localAs: 1 | localAs: 1, listenPort: 179 | 0 | add: [NET_BIND_SERVICE]
+          port: 7000 | port: 7001 | 0 | hostPort: 7001, protocol: UDP
+          port: 7000 | '' | 0 | warning: the DaemonSet's speakers have the same port
+          as: 2 | as: two | 2 | own.yaml:5:
+          port: 7000 | node: a | 2 | all nodes get this file
+          keyFile: key | keyFile: /etc/starling/key | 2 | write keyFile: key
+          port: 7000 | http.address: 192.0.2.1 | 2 | probes ask 127.0.0.1
+          as: 2 | as: 2, passwordFile: /etc/tor | 2 | the Pod sees only
+          localAs: 1 | localAs: 1, frr.sockets: /run/a | 2 | its own container for FRR
+          """)
+  void thePodFollowsAGivenFile(String was, String is, int code, String told) throws IOException {
+    String own =
+        """
+        port: 7000
+        http.port: 7100
+        keyFile: key
+        peers: [{name: a, address: 192.0.2.1}, {name: b, address: 192.0.2.2}]
+        bgp: {localAs: 1, peers: [{address: 192.0.2.254, nodes: b, as: 2}]}
+        """;
+    Path file = Files.writeString(folder.resolve("own.yaml"), own.replace(was, is));
+
+    assertThat(run("static-pod --config " + file)).as(err.toString()).isEqualTo(code);
+    assertThat(out.toString() + err).contains(told);
+    assertThat(run("static-pod --config " + file + " --output-dir " + folder)).isEqualTo(code);
+    if (code == 0) {
+      assertThat(folder.resolve("starling/starling.yaml")).hasSameBinaryContentAs(file);
+    }
   }
 
   private ExtendedConfig settingsOf(String node) {

@@ -35,7 +35,7 @@ public record RoutingHost(
     SpeakerConfig base = config.base();
     Router router = config.router();
     List<String> missing =
-        Needs.of(router).stream()
+        Needs.of(router, "").stream()
             .map(Daemon::word)
             .filter(name -> !isProgram.test(config.frr().programs() + "/" + name))
             .toList();

@@ -65,7 +65,7 @@ public final class RoutingSummary {
     if (config.bgp().fastWithdrawal()) {
       parts.add("fast withdrawal");
     }
-    List<String> daemons = Needs.of(router).stream().map(Daemon::word).toList();
+    List<String> daemons = Needs.of(router, "").stream().map(Daemon::word).toList();
     if (!daemons.isEmpty()) {
       parts.add("needs " + String.join(" and ", daemons));
     }
