@@ -23,7 +23,7 @@ class ReleaseIT {
         """
         git tag v1.2.0-rc1
         mkdir -p stub layer target/release; touch layer/file environment calls
-        echo 'echo skopeo "$@" >>calls; cp -r "${4#oci:}" pushed' >stub/skopeo
+        echo 'echo skopeo "$@" >>calls; cp -r "${4#oci:}" pushed-${4##*/}' >stub/skopeo
         echo 'echo gh "$@" >>calls' >stub/gh
         chmod +x stub/*
         echo '  image: localhost/starling:dev' >target/release/starling-static-pod.yaml
@@ -32,6 +32,10 @@ class ReleaseIT {
           ARCH=$arch NAME=starling:1 TIME=2020-01-01 SOURCE_DATE_EPOCH=1 VERSION=1 REVISION=1 \\
             bin/lib/image-oci $PWD/target/release/starling-image-1.2.0-rc1-$arch.tar \\
             $PWD/environment $PWD/layer
+          ARCH=$arch NAME=frr:1 TIME=2020-01-01 SOURCE_DATE_EPOCH=1 VERSION=1 REVISION=1 \\
+            OCI_TITLE=FRR bin/lib/image-oci \\
+            $PWD/target/release/starling-frr-image-1.2.0-rc1-$arch.tar $PWD/environment $PWD/layer
+          echo $arch >target/release/starling-frr-sources-1.2.0-rc1-$arch.tar
         done
         """);
   }
@@ -39,21 +43,29 @@ class ReleaseIT {
   @Test
   void theManifestsNameTheImageThatWasPushedForBothArchitectures() {
     shell.run(RELEASE, IMAGE, "publish", "v1.2.0-rc1");
-    String digest = shell.run("jq -r '.manifests[].digest' pushed/index.json");
-    String index = "pushed/blobs/" + digest.replace(':', '/');
+    String speaker = IMAGE + ":1.2.0-rc1@" + digestOfPushed("pushed-speaker");
+    String frr = IMAGE + "-frr:1.2.0-rc1@" + digestOfPushed("pushed-frr");
+    assertThat(shell.run("grep -h ' image: ' target/release/*.yaml").lines())
+        .hasSizeGreaterThan(2)
+        .allMatch(line -> line.endsWith(speaker) || line.endsWith(frr));
+    assertThat(shell.run("cat target/release/starling-bgp.yaml")).contains(speaker, frr);
+    assertThat(shell.run("cd target/release; sha256sum --check SHA256SUMS"))
+        .contains("arm64.deb", "amd64.tar.gz", "starling.yaml", "starling-frr-sources");
+    assertThat(shell.run("cat calls").lines())
+        .satisfiesExactly(
+            call -> assertThat(call).startsWith("skopeo").endsWith(IMAGE + "-frr:1.2.0-rc1"),
+            call -> assertThat(call).startsWith("skopeo").endsWith(IMAGE + ":1.2.0-rc1"),
+            call -> assertThat(call).contains("create v1.2.0-rc1", "--prerelease", "arm64.deb"));
+  }
+
+  private String digestOfPushed(String layout) {
+    String digest = shell.run("jq -r '.manifests[].digest' $1/index.json", layout);
+    String index = layout + "/blobs/" + digest.replace(':', '/');
     assertThat("sha256:" + shell.run("sha256sum <$1", index)).startsWith(digest);
     assertThat(shell.run("jq -r '.manifests[].platform.architecture' $1", index))
         .isEqualTo("amd64\narm64");
-    shell.run("jq -r '.manifests[].digest' $1 | tr : / | (cd pushed/blobs; xargs ls)", index);
-    assertThat(shell.run("grep -h ' image: ' target/release/*.yaml").lines())
-        .hasSizeGreaterThan(2)
-        .allMatch(line -> line.endsWith(IMAGE + ":1.2.0-rc1@" + digest));
-    assertThat(shell.run("cd target/release; sha256sum --check SHA256SUMS"))
-        .contains("arm64.deb", "amd64.tar.gz", "starling.yaml");
-    assertThat(shell.run("cat calls").lines())
-        .satisfiesExactly(
-            call -> assertThat(call).startsWith("skopeo").endsWith(IMAGE + ":1.2.0-rc1"),
-            call -> assertThat(call).contains("create v1.2.0-rc1", "--prerelease", "arm64.deb"));
+    shell.run("jq -r '.manifests[].digest' $1 | tr : / | (cd $2/blobs; xargs ls)", index, layout);
+    return digest;
   }
 
   @Test
@@ -62,6 +74,8 @@ class ReleaseIT {
     assertRefused("starling", "v1.2.0-rc1", "must be HOST/PATH");
     assertRefused(IMAGE + ":1", "v1.2.0-rc1", "without a tag");
     assertRefused(IMAGE, "v1.2.0", "these sources are 1.2.0~rc1, not v1.2.0");
+    shell.run("rm target/release/starling-frr-sources-*-arm64.tar");
+    assertRefused(IMAGE, "v1.2.0-rc1", "starling-frr-sources-1.2.0-rc1-arm64.tar is missing");
     shell.run("rm target/release/*arm64.deb");
     assertRefused(IMAGE, "v1.2.0-rc1", "run bin/release build on arm64");
     assertThat(shell.run("cat calls")).isEmpty();
