@@ -24,7 +24,14 @@ final class PackageFiles {
 
   /** The names of what a user builds. */
   static final List<String> OVERLAYS =
-      List.of("auto-rotate", "beside-metallb-controller", "dev", "monitoring");
+      List.of(
+          "auto-rotate",
+          "beside-metallb-controller",
+          "bgp",
+          "bgp-beside-metallb-controller",
+          "bgp-bfd",
+          "dev",
+          "monitoring");
 
   private static final ObjectMapper JSON = new ObjectMapper();
 

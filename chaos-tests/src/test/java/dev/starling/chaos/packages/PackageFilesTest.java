@@ -204,7 +204,8 @@ final class PackageFilesTest {
 
   @Test
   void noRuleIsWiderThanItSaysAndEachSaysWhy() throws IOException {
-    for (String file : List.of("base/rbac.yaml", "components/auto-rotate/rbac.yaml")) {
+    for (String file :
+        List.of("base/rbac.yaml", "components/auto-rotate/rbac.yaml", "components/bgp/rbac.yaml")) {
       Path path = PackageFiles.HOME.resolve("kustomize").resolve(file);
       List<String> lines = Files.readAllLines(path);
       for (int i = 0; i < lines.size(); i++) {
@@ -221,7 +222,9 @@ final class PackageFilesTest {
   private static void isNarrow(JsonNode rule) {
     assertThat(rule.toString()).doesNotContain("*");
     if (PackageFiles.texts(rule.path("resources")).contains("secrets")) {
-      assertThat(PackageFiles.texts(rule.path("resourceNames"))).containsExactly("memberlist");
+      assertThat(PackageFiles.texts(rule.path("resourceNames")))
+          .singleElement()
+          .isIn("memberlist", "bgp-password");
       assertThat(PackageFiles.texts(rule.path("verbs")))
           .doesNotContain("list", "create", "delete", "deletecollection");
     }

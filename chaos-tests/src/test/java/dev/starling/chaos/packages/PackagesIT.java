@@ -27,7 +27,14 @@ final class PackagesIT extends PackageCase {
       Pattern.compile("patch daemonset speaker --type (\\w+) \\\\\\s+-p '([^']+)'");
 
   @ParameterizedTest
-  @ValueSource(strings = {"auto-rotate", "beside-metallb-controller", "dev", "monitoring"})
+  @ValueSource(
+      strings = {
+        "auto-rotate",
+        "beside-metallb-controller",
+        "bgp-beside-metallb-controller",
+        "dev",
+        "monitoring"
+      })
   void anOverlayIsAcceptedWithoutAWordAndThenTheSame(String name) {
     String folder = overlay(name).toString();
 
@@ -50,6 +57,23 @@ final class PackagesIT extends PackageCase {
     assertThat(PackageFiles.documents(manifests.resolve("starling-beside-metallb-controller.yaml")))
         .as("bin/manifests writes it")
         .isEqualTo(build(overlay("beside-metallb-controller")));
+    for (String name : List.of("bgp", "bgp-beside-metallb-controller")) {
+      assertThat(PackageFiles.documents(manifests.resolve("starling-" + name + ".yaml")))
+          .as("bin/manifests writes it")
+          .isEqualTo(build(overlay(name)));
+    }
+  }
+
+  /** Users' patches address the speaker as container 0. */
+  @Test
+  void theSpeakerStaysTheFirstContainer() {
+    for (String name : List.of("bgp", "bgp-bfd")) {
+      assertThat(
+              PackageFiles.only(build(overlay(name)), "DaemonSet")
+                  .at("/spec/template/spec/containers"))
+          .extracting(container -> container.path("name").asText())
+          .containsExactly("speaker", "frr");
+    }
   }
 
   @Test

@@ -44,7 +44,8 @@ public final class Needs {
   private static boolean needsZebra(Neighbor neighbor, String version) {
     return switch (neighbor.address()) {
       case PeerAddress.Link _ -> true;
-      case PeerAddress.Ip address -> neighbor.dualStack() && (!address.ip().isIpv6() || isBefore10(version));
+      case PeerAddress.Ip address ->
+          neighbor.dualStack() && (!address.ip().isIpv6() || isBefore10(version));
     };
   }
 }
