@@ -41,9 +41,9 @@ final class ModuleRulesTest {
     "dev.starling.speaker.config..",
     "dev.starling.speaker.core..",
     "dev.starling.speaker.keepalived",
-    "dev.starling.speaker.kube.inputs",
+    "dev.starling.speaker.kube.inputs..",
     "dev.starling.speaker.kube.model..",
-    "dev.starling.speaker.kube.plan",
+    "dev.starling.speaker.kube.plan..",
     "dev.starling.speaker.kube.writes.."
   };
 
@@ -193,8 +193,10 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_PLANNER_FOR_KUBERNETES_USES_ONLY_THE_LANGUAGE_AND_PURE_PACKAGES =
       pure(
-          "dev.starling.speaker.kube.plan",
-          "dev.starling.speaker.kube.plan",
+          "dev.starling.speaker.kube.plan..",
+          "dev.starling.speaker.kube.plan..",
+          "java.math",
+          "java.net",
           "java.util.regex",
           "dev.starling.speaker.kube.model..",
           "dev.starling.speaker.kube.writes..",
@@ -205,8 +207,8 @@ final class ModuleRulesTest {
   @ArchTest
   static final ArchRule THE_INPUTS_OF_KUBERNETES_USE_ONLY_THE_LANGUAGE_THE_MODEL_AND_JSON =
       pure(
-          "dev.starling.speaker.kube.inputs",
-          "dev.starling.speaker.kube.inputs",
+          "dev.starling.speaker.kube.inputs..",
+          "dev.starling.speaker.kube.inputs..",
           "dev.starling.speaker.kube.model..",
           "com.fasterxml.jackson.core..",
           "java.io",

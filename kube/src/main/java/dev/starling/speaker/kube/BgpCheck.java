@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns once at start-up if MetalLB has BGPAdvertisements, whose routes need MetalLB's speaker. A
- * missing permission or CRD ends the check silently.
+ * Warns a speaker without BGP once at start-up if MetalLB has BGPAdvertisements. A missing
+ * permission or CRD ends the check silently.
  */
 @Internal
 public final class BgpCheck implements AutoCloseable {
@@ -57,8 +57,8 @@ public final class BgpCheck implements AutoCloseable {
         LOG.atWarn()
             .addKeyValue("event", "bgp-advertisements")
             .log(
-                "namespace {} has BGPAdvertisements, and Starling does not speak BGP: keep MetalLB's"
-                    + " speaker running for them, or their routes are withdrawn or go stale",
+                "namespace {} has BGPAdvertisements, and BGP is off in this speaker: add the"
+                    + " kustomize component bgp, or keep MetalLB's speaker running for them",
                 namespace);
       }
       return true;

@@ -7,6 +7,7 @@ import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import dev.starling.speaker.kube.inputs.WatchEvent;
+import dev.starling.speaker.kube.store.CarefulReader;
 import dev.starling.speaker.kube.store.ObjectSink;
 import java.io.IOException;
 import java.io.InputStream;

@@ -7,6 +7,7 @@ import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
 import dev.starling.speaker.config.bgp.BgpReader;
 import dev.starling.speaker.config.bgp.BgpSection;
+import dev.starling.speaker.config.bgp.PoolRoutesReader;
 import dev.starling.speaker.config.bgp.Speakers;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
@@ -61,7 +62,8 @@ final class ConfigReader {
     int port = integer(file, Settings.PORT);
     String cluster = name(file, Settings.CLUSTER);
     boolean oneNodeCluster = flag(file, Settings.ONE_NODE_CLUSTER);
-    KubernetesConfig kubernetes = new KubernetesReader(faults, host.namespace()).read(file);
+    var routes = new PoolRoutesReader(faults, file.section("bgp") != null || frrSockets != null);
+    KubernetesConfig kubernetes = new KubernetesReader(faults, host.namespace(), routes).read(file);
     PeersReader peersReader = new PeersReader(faults, new PeersReader.Self(node, bind, port));
     List<Peer> peers = byFile ? peersReader.read(file, oneNodeCluster) : List.of();
     Map<InetAddress, String> hosts = byFile ? hosts(bind, peers) : Map.of();
@@ -103,7 +105,8 @@ final class ConfigReader {
             http),
         defaults,
         servicesReader.options(),
-        bgp);
+        bgp,
+        routes.pools());
   }
 
   private ConfigResult bad() {

@@ -5,6 +5,7 @@ import dev.starling.frr.model.Router;
 import dev.starling.speaker.config.bgp.BgpSection;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.bgp.plan.PeerMerge;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.placement.Preference;
@@ -22,13 +23,15 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  *
  * @param defaults the settings {@code prefer} and {@code failback} at the top of the file
  * @param services the options of each service of {@code base}, by its name
+ * @param routedPools those of {@code kubernetes.pools} that routers reach, by name
  */
 @Internal
 public record ExtendedConfig(
     SpeakerConfig base,
     Preference defaults,
     SortedMap<String, ServiceOptions> services,
-    BgpSection bgpSection) {
+    BgpSection bgpSection,
+    Map<String, ClusterSettings.Pool> routedPools) {
   /** Copies the map. */
   public ExtendedConfig {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
@@ -45,6 +48,24 @@ public record ExtendedConfig(
     return merge.merge(bgp(), List.of(), List.of(), Peering.NONE).router();
   }
 
+  /** Returns the settings for BGP that need Kubernetes. */
+  public ClusterSettings clusterBgp() {
+    return bgpSection.clusterOf(base.node(), routedPools);
+  }
+
+  /** Returns the settings for BGP on Kubernetes that differ and decide what is watched. */
+  public List<String> watchesChanged(ExtendedConfig next) {
+    if (base.kubernetes() == null) {
+      return List.of();
+    }
+    if (bgp().enabled() != next.bgp().enabled()) {
+      return List.of("bgp");
+    }
+    return clusterBgp().annotations().equals(next.clusterBgp().annotations())
+        ? List.of()
+        : List.of("bgp.autodiscovery[].fromAnnotations");
+  }
+
   /** Returns how FRR's daemons are run. */
   public FrrSettings frr() {
     return bgpSection.frr();
@@ -52,7 +73,8 @@ public record ExtendedConfig(
 
   /** Returns these settings with the contents of this node's password files, by file name. */
   public ExtendedConfig withPasswords(Map<String, Password> passwords) {
-    return new ExtendedConfig(base, defaults, services, bgpSection.withPasswords(passwords));
+    return new ExtendedConfig(
+        base, defaults, services, bgpSection.withPasswords(passwords), routedPools);
   }
 
   /** Returns the options of a service of {@link #base}. */

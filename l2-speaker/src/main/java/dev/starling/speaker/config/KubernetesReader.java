@@ -3,6 +3,7 @@ package dev.starling.speaker.config;
 import dev.starling.speaker.config.KubernetesConfig.NodeStates;
 import dev.starling.speaker.config.KubernetesConfig.Pool;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
+import dev.starling.speaker.config.bgp.PoolRoutesReader;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import java.time.Duration;
@@ -20,13 +21,15 @@ final class KubernetesReader {
   private final Faults faults;
   private final Values values;
   private final @Nullable String namespace;
+  private final PoolRoutesReader routes;
 
   /**
    * A reader.
    *
    * @param namespace the one that the speaker runs in, or null
    */
-  KubernetesReader(Faults faults, @Nullable String namespace) {
+  KubernetesReader(Faults faults, @Nullable String namespace, PoolRoutesReader routes) {
+    this.routes = routes;
     this.faults = faults;
     this.values = new Values(faults);
     this.namespace = namespace;
@@ -159,6 +162,7 @@ final class KubernetesReader {
             Faults.shown(name) + " is given twice",
             "keep one of them");
       }
+      routes.read(name, pool, KubernetesSettings.POOL_INTERFACES);
       pools.add(
           new Pool(
               name,

@@ -3,6 +3,7 @@ package dev.starling.speaker.config;
 import dev.starling.speaker.config.Setting.Kind;
 import dev.starling.speaker.config.bgp.AnnounceTable;
 import dev.starling.speaker.config.bgp.BgpTable;
+import dev.starling.speaker.config.bgp.ClusterTable;
 import dev.starling.speaker.config.health.HealthSettings;
 import java.util.List;
 import java.util.stream.Stream;
@@ -196,6 +197,7 @@ public final class Settings {
               HealthSettings.ALL.stream(),
               AnnounceTable.SERVICES.all().stream(),
               BgpTable.ALL.stream(),
+              ClusterTable.ALL.stream(),
               Stream.of(
                   PlacementSettings.PREFER,
                   PlacementSettings.FAILBACK,
@@ -208,7 +210,8 @@ public final class Settings {
                   REALTIME,
                   HTTP_ADDRESS,
                   HTTP_PORT),
-              KubernetesSettings.ALL.stream())
+              KubernetesSettings.ALL.stream(),
+              ClusterTable.OF_POOL.stream())
           .flatMap(settings -> settings)
           .toList();
 

@@ -255,6 +255,9 @@ public final class FileSource {
     if (frrInUse != null && next.bgp().enabled()) {
       fixed.addAll(frrInUse.restartNeeded(next.frr()));
     }
+    if (extended != null) {
+      fixed.addAll(extended.watchesChanged(next));
+    }
     return fixed;
   }
 

@@ -1,6 +1,7 @@
 package dev.starling.speaker.source;
 
 import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.BgpCheck;
 import dev.starling.speaker.kube.KubeAccess;
@@ -12,6 +13,8 @@ import dev.starling.speaker.kube.KubeWrites;
 import dev.starling.speaker.kube.SecretWatch;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.bgp.BgpObjects;
+import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
 import dev.starling.speaker.kube.writer.WriterPlace;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.Members;
@@ -24,6 +27,9 @@ import dev.starling.speaker.loop.GuardedExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +56,8 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private final Listeners listeners;
   private final GuardedExecutor thread;
   private final SnapshotFallback known;
+  private final SortedSet<String> annotations;
+  private @Nullable BgpFeed bgp;
   private final Object life = new Object();
   private boolean told;
   private boolean closed;
@@ -61,7 +69,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private record Parts(
       ApiConnection api,
       KubeSource source,
-      BgpCheck bgp,
+      @Nullable BgpCheck bgpCheck,
       @Nullable SecretWatch secret,
       @Nullable KubeWrites writes) {}
 
@@ -97,8 +105,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     this.config = config;
     this.access = access;
     this.listeners = listeners;
+    annotations = new TreeSet<>(ClusterPlanner.rules(config).annotations());
     String file = config.cacheFile();
-    known = new SnapshotFallback(file == null ? null : Path.of(file), listeners.snapshots);
+    known = new SnapshotFallback(file == null ? null : Path.of(file), this::deliver);
     thread = new GuardedExecutor("kube", listeners.broken);
   }
 
@@ -117,6 +126,19 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     return name == null || uid == null ? null : new OwnerPod(name, uid);
   }
 
+  /** Also watches the objects for BGP. Call it before {@link #start}. */
+  void enableBgp(ClusterSettings settings, Consumer<BgpObjects> listener) {
+    annotations.addAll(BgpPlanner.annotations(settings));
+    bgp = new BgpFeed(node, config, listener);
+  }
+
+  private void deliver(Snapshot snapshot) {
+    if (bgp != null) {
+      bgp.awaitFirst();
+    }
+    listeners.snapshots.accept(snapshot);
+  }
+
   /** Begins. */
   void start() {
     known.start();
@@ -125,7 +147,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   }
 
   private void loadCacheIfNeeded() {
-    if (!known.loadIfUnanswered(status())) {
+    if (!known.loadIfUnanswered(sourceStatus())) {
       thread.schedule(this::loadCacheIfNeeded, CACHE_AFTER_MILLIS);
     }
   }
@@ -154,7 +176,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
             config.namespace(),
             config.metallbNamespace(),
             config.podSelector(),
-            ClusterPlanner.rules(config).annotations(),
+            annotations,
             KubeTimes.DEFAULTS);
     KubeSource source = new KubeSource(api, settings, known::accept, listeners.broken);
     SecretWatch secret = config.secret().isEmpty() ? null : secretWatch(api);
@@ -166,9 +188,14 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     if (writes != null) {
       begin(writes);
     }
-    BgpCheck bgp = new BgpCheck(api, config.metallbNamespace(), KubeTimes.DEFAULTS);
-    bgp.start();
-    return new Parts(api, source, bgp, secret, writes);
+    BgpCheck check = null;
+    if (bgp == null) {
+      check = new BgpCheck(api, config.metallbNamespace(), KubeTimes.DEFAULTS);
+      check.start();
+    } else {
+      bgp.connect(api);
+    }
+    return new Parts(api, source, check, secret, writes);
   }
 
   private SecretWatch secretWatch(ApiConnection api) {
@@ -235,6 +262,13 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     }
   }
 
+  @Override
+  public void needSecrets(Set<ObjectName> secrets) {
+    if (bgp != null) {
+      bgp.needSecrets(secrets);
+    }
+  }
+
   /** How the writes do; null where nothing is written. */
   @Nullable WriterStatus writerStatus() {
     Parts running = parts;
@@ -243,6 +277,11 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
 
   /** How well the cluster is known; null before there is a way to it. */
   @Nullable KubeStatus status() {
+    KubeStatus status = sourceStatus();
+    return status == null || bgp == null ? status : bgp.addedTo(status);
+  }
+
+  private @Nullable KubeStatus sourceStatus() {
     Parts running = parts;
     return running == null ? null : running.source.status();
   }
@@ -262,11 +301,16 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
       running.writes.close();
     }
     known.close();
+    if (bgp != null) {
+      bgp.close();
+    }
     if (running != null) {
       if (running.secret != null) {
         running.secret.close();
       }
-      running.bgp.close();
+      if (running.bgpCheck != null) {
+        running.bgpCheck.close();
+      }
       running.source.close();
       running.api.close();
     }

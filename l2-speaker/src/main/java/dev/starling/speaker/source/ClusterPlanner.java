@@ -9,8 +9,9 @@ import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.placement.PlacementRules;
-import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.kube.model.NodeRules;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.OwnPool;
@@ -18,6 +19,7 @@ import dev.starling.speaker.kube.model.Resolution;
 import dev.starling.speaker.kube.model.Resolver;
 import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import dev.starling.speaker.kube.plan.Absence;
 import dev.starling.speaker.kube.plan.CheckedSnapshot;
 import dev.starling.speaker.kube.plan.OwnershipRecord;
@@ -26,6 +28,7 @@ import dev.starling.speaker.kube.plan.Planned;
 import dev.starling.speaker.kube.plan.Planner;
 import dev.starling.speaker.kube.plan.Self;
 import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.Ownership;
@@ -34,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -67,7 +71,11 @@ final class ClusterPlanner {
   private final Executor thread;
   private final AtomicReference<@Nullable Snapshot> arrived = new AtomicReference<>();
   private SpeakerConfig config;
-  private Preference defaults;
+  private ExtendedConfig extended;
+  private final BgpPlanner bgpPlanner = new BgpPlanner();
+  private volatile BgpObjects bgpObjects = BgpObjects.NONE;
+  private @Nullable BgpObjects plannedObjects;
+  private Set<ObjectName> withoutLayer2 = Set.of();
   private @Nullable Snapshot snapshot;
   private @Nullable Planned last;
   private Event.@Nullable PlanChanged posted;
@@ -81,13 +89,16 @@ final class ClusterPlanner {
   private volatile String problem = "";
   private String countingPools = "";
 
-  /** Takes what is to be written to the API server. */
+  /** Takes what is to be written to the API server, or read from it. */
   interface Records {
     /** Who lives, and who announces which Service. */
     void owners(Members members, Ownership ownership);
 
     /** A stranger claims an IP of {@code service}. */
     void conflict(ObjectName service, Conflict conflict);
+
+    /** The password Secrets that this node needs now. */
+    void needSecrets(Set<ObjectName> secrets);
   }
 
   /**
@@ -105,7 +116,7 @@ final class ClusterPlanner {
       Executor thread,
       LongSupplier clock) {
     this.config = config.base();
-    defaults = config.defaults();
+    extended = config;
     this.targets = targets;
     this.located = located;
     this.records = records;
@@ -118,7 +129,7 @@ final class ClusterPlanner {
     thread.execute(
         () -> {
           config = next.base();
-          defaults = next.defaults();
+          extended = next;
           plan();
         });
   }
@@ -132,6 +143,17 @@ final class ClusterPlanner {
           Snapshot latest = arrived.getAndSet(null);
           if (latest != null) {
             snapshot = check(latest);
+            plan();
+          }
+        });
+  }
+
+  /** What the cluster has for BGP now. */
+  void acceptBgp(BgpObjects next) {
+    bgpObjects = next;
+    thread.execute(
+        () -> {
+          if (!bgpObjects.equals(plannedObjects)) {
             plan();
           }
         });
@@ -189,6 +211,7 @@ final class ClusterPlanner {
     SortedMap<ObjectName, String> uids = new TreeMap<>();
     known.services().forEach((name, service) -> uids.put(name, service.uid()));
     uids.values().removeIf(String::isEmpty);
+    withoutLayer2.forEach(uids::remove);
     Ownership next = OwnershipRecord.of(planned.verdicts(), uids, now, recorded);
     recorded = next;
     records.owners(new Members(now.nodes(), now.leader()), next);
@@ -210,25 +233,47 @@ final class ClusterPlanner {
     if (known == null || kubernetes == null) {
       return;
     }
-    Resolution resolved = Resolver.resolve(known, rules(kubernetes), config.node());
+    BgpPlanner.Result result = resolve(known, kubernetes);
+    Resolution resolved = result.resolution();
     located.accept(resolved.peers());
-    Planned next =
-        Planner.plan(
-            resolved,
-            new Self(
-                config.node(),
-                config.detection().observers(),
-                new ServiceIp(config.bind()).isIpv6()));
+    Planned next = result.planned();
+    withoutLayer2 = result.withoutLayer2();
     logPoolSource(known, kubernetes);
     PlacementPlanner.Result placement =
-        PlacementPlanner.plan(known, next, defaults, CommandValues::failback);
+        PlacementPlanner.plan(known, next, extended.defaults(), CommandValues::failback);
     unplanned =
         Stream.concat(next.unplanned().stream(), placement.faults().stream()).sorted().toList();
     log.update(unplanned);
     reportAbsence(next.absence(), resolved.peers().size());
     if (begun || next.absence() == null) {
-      apply(last == null ? next : next.after(last), placement.rules(), kubernetes);
+      apply(last == null ? next : next.after(last), placement.rules(), result.bgp(), kubernetes);
     }
+  }
+
+  private BgpPlanner.Result resolve(Snapshot known, KubernetesConfig kubernetes) {
+    var self =
+        new Self(
+            config.node(), config.detection().observers(), new ServiceIp(config.bind()).isIpv6());
+    BgpSettings bgp = extended.bgp();
+    if (!bgp.enabled()) {
+      Resolution resolved = Resolver.resolve(known, rules(kubernetes), config.node());
+      return new BgpPlanner.Result(
+          resolved, Planner.plan(resolved, self), BgpPlan.NONE, Set.of(), Set.of());
+    }
+    var setup =
+        new BgpPlanner.Setup(
+            self,
+            config.bind(),
+            kubernetes.namespace(),
+            kubernetes.metallbNamespace(),
+            rules(kubernetes),
+            bgp,
+            extended.clusterBgp());
+    BgpObjects objects = bgpObjects;
+    plannedObjects = objects;
+    BgpPlanner.Result result = bgpPlanner.plan(known, objects, setup);
+    records.needSecrets(result.secrets());
+    return result;
   }
 
   /** Says which pools count, at the start and whenever that is another matter than before. */
@@ -254,7 +299,8 @@ final class ClusterPlanner {
     }
   }
 
-  private void apply(Planned next, PlacementRules placement, KubernetesConfig kubernetes) {
+  private void apply(
+      Planned next, PlacementRules placement, BgpPlan bgp, KubernetesConfig kubernetes) {
     Planned before = last;
     last = next;
     boolean peersChanged = before == null || !before.peers().equals(next.peers());
@@ -271,7 +317,13 @@ final class ClusterPlanner {
             /* reservesHostAddresses= */ true);
     var change =
         new Event.PlanChanged(
-            next.plan(), policy, /* asked= */ false, /* fromFile= */ false, placement);
+            next.plan(),
+            policy,
+            /* asked= */ false,
+            /* fromFile= */ false,
+            placement,
+            Map.of(),
+            bgp);
     if (!change.equals(posted)) {
       posted = change;
       targets.plans().accept(change);

@@ -5,6 +5,7 @@ import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.model.ObjectName;
@@ -17,6 +18,7 @@ import dev.starling.speaker.link.HostInterfaces;
 import dev.starling.speaker.loop.GuardedExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,6 +36,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private static final long PLAN_LIMIT_MILLIS = 10_000;
 
   private final SpeakerConfig first;
+  private final @Nullable ClusterSettings bgp;
   private final Consumer<Throwable> fatalErrors;
   private final GuardedExecutor planning;
   private final ClusterPlanner planner;
@@ -42,6 +45,7 @@ public final class KubernetesPlanSource implements PlanSource {
   KubernetesPlanSource(
       ExtendedConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
     first = config.base();
+    bgp = config.bgp().enabled() ? config.clusterBgp() : null;
     this.fatalErrors = fatalErrors;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
     var host = new HostInterfaces();
@@ -74,6 +78,9 @@ public final class KubernetesPlanSource implements PlanSource {
     var opened =
         new ClusterConnection(
             first.node(), kubernetes, access, ClusterConnection.pod(System.getenv()), listeners);
+    if (bgp != null) {
+      opened.enableBgp(bgp, planner::acceptBgp);
+    }
     connection = opened;
     opened.start();
   }
@@ -147,6 +154,14 @@ public final class KubernetesPlanSource implements PlanSource {
       ClusterConnection open = connection;
       if (open != null) {
         open.conflict(service, conflict);
+      }
+    }
+
+    @Override
+    public void needSecrets(Set<ObjectName> secrets) {
+      ClusterConnection open = connection;
+      if (open != null) {
+        open.needSecrets(secrets);
       }
     }
   }

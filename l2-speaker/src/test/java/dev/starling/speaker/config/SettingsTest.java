@@ -50,11 +50,12 @@ class SettingsTest {
       if (!name.equals("oneNodeCluster")) {
         String full =
             setting.key().startsWith(Settings.KUBERNETES)
-                ? KubernetesConfigTest.FULL
+                ? KubernetesConfigTest.FULL + ClusterBgpConfigTest.FULL
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
                     + PlacementConfigTest.FULL
-                    + BgpConfigTest.FULL;
+                    + BgpConfigTest.FULL
+                    + ClusterBgpConfigTest.FULL;
         assertThat(full).contains(name + ":");
       }
     }

@@ -22,6 +22,7 @@ import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.SpeakerPod;
+import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.Members;
@@ -58,6 +59,7 @@ class ClusterPlannerTest {
   private final List<List<Peer>> expected = new ArrayList<>();
   private final List<Event.PlanChanged> changes = new ArrayList<>();
   private final List<Ownership> written = new ArrayList<>();
+  private final Set<ObjectName> secrets = new HashSet<>();
   private final List<String> conflicts = new ArrayList<>();
   private final ClusterPlanner.Records records =
       new ClusterPlanner.Records() {
@@ -69,6 +71,11 @@ class ClusterPlannerTest {
         @Override
         public void conflict(ObjectName service, Conflict conflict) {
           conflicts.add(service + " " + conflict.mac());
+        }
+
+        @Override
+        public void needSecrets(Set<ObjectName> names) {
+          secrets.addAll(names);
         }
       };
 
@@ -192,6 +199,42 @@ class ClusterPlannerTest {
     planner.accept(snapshot("192.0.2.130", "n1", "n2"));
     planner.configure(config(POOLS.replace("192.0.2.128/25", "198.51.100.0/24")));
     assertThat(planner.unplanned()).extracting(Unplanned::reason).containsExactly("ipNotAllowed");
+  }
+
+  @Test
+  void aPoolOfTheSettingsIsRoutedToThePeersThatSelectThisNode() {
+    String routed =
+        POOLS.replace("/25]}", "/25], announce: [bgp]}")
+            + """
+            bgp:
+              localAs: 65001
+              peers:
+                - {address: 192.0.2.253, as: 65000, nodeSelector: "!rack"}
+                - {address: 192.0.2.254, as: 65000, nodeSelector: rack}
+              autodiscovery: {passwordSecret: md5, defaults: {address: 192.0.2.9, as: 1}}
+            """;
+    planner.configure(config(routed));
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    planner.acceptBgp(BgpObjects.NONE);
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    assertThat(changes).hasSize(1);
+    Event.PlanChanged change = changes.getFirst();
+    assertThat(change.plan().services()).isEmpty();
+    assertThat(change.bgp().services())
+        .singleElement()
+        .matches(it -> it.name().equals("default/web") && it.isEligible());
+    assertThat(change.bgp().peering().router().neighbors())
+        .extracting(it -> it.name())
+        .containsExactly("192.0.2.253");
+    assertThat(secrets).containsExactly(new ObjectName("starling-system", "md5"));
+    assertThat(planner.unplanned()).isEmpty();
+    planner.elected(
+        new Owners(new TreeMap<>(), new TreeSet<>(), change.plan(), new TreeSet<>(), true));
+    assertThat(written.getLast().services()).isEmpty();
+
+    planner.configure(config(routed.replace("[bgp]", "[l2, bgp], bgp: {nodeSelector: rack}")));
+    assertThat(changes.getLast().plan().services()).hasSize(1);
+    assertThat(changes.getLast().bgp().services()).isEmpty();
   }
 
   @Test

@@ -321,7 +321,8 @@ final class Cluster {
     endpoints("web", nodes);
   }
 
-  private void endpoints(String service, List<String> nodes) {
+  /** The same for any Service. */
+  void endpoints(String service, List<String> nodes) {
     kubectl.apply(slice(service, nodes));
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,13 @@ public final class SnapshotCodec {
     InputStream open() throws IOException;
   }
 
+  /** Writes what follows the header. It is called twice, and must write the same bytes. */
+  @Internal
+  @FunctionalInterface
+  public interface Body {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
   private SnapshotCodec() {}
 
   /**
@@ -42,16 +50,23 @@ public final class SnapshotCodec {
    */
   public static boolean write(Snapshot snapshot, OutputStream out, long bytesMax)
       throws IOException {
+    return write(WORD, body -> SnapshotWriter.write(FACTORY, snapshot, body), out, bytesMax);
+  }
+
+  /** Writes any body, after a header that begins with {@code word}. */
+  @Internal
+  public static boolean write(String word, Body body, OutputStream out, long bytesMax)
+      throws IOException {
     Digest digest = new Digest(bytesMax - HEADER_BYTES_MAX);
     try {
-      SnapshotWriter.write(FACTORY, snapshot, digest);
+      body.writeTo(digest);
     } catch (Digest.TooLongException _) {
       return false;
     }
     String header =
-        String.join(" ", WORD, VERSION, digest.hex(), Long.toString(digest.length())) + "\n";
+        String.join(" ", word, VERSION, digest.hex(), Long.toString(digest.length())) + "\n";
     out.write(header.getBytes(StandardCharsets.US_ASCII));
-    SnapshotWriter.write(FACTORY, snapshot, out);
+    body.writeTo(out);
     return true;
   }
 
@@ -81,20 +96,11 @@ public final class SnapshotCodec {
    * @throws IOException if they cannot be read
    */
   public static CacheContent decode(Source file, long bytesMax) throws IOException {
-    String header;
-    Digest digest = new Digest(bytesMax);
-    try (InputStream in = new BufferedInputStream(file.open(), BUFFER_BYTES)) {
-      header = header(in);
-      in.transferTo(digest);
-    } catch (Digest.TooLongException _) {
-      return new CacheContent.Bad(CacheFault.TOO_LARGE);
-    }
-    CacheFault fault = faultOf(header, digest);
+    CacheFault fault = verify(WORD, file, bytesMax);
     if (fault != null) {
       return new CacheContent.Bad(fault);
     }
-    try (InputStream in = new BufferedInputStream(file.open(), BUFFER_BYTES)) {
-      header(in);
+    try (InputStream in = body(file)) {
       Snapshot snapshot = read(in);
       return snapshot == null
           ? new CacheContent.Bad(CacheFault.CONTENT)
@@ -102,9 +108,36 @@ public final class SnapshotCodec {
     }
   }
 
-  private static @Nullable CacheFault faultOf(String header, Digest body) {
+  /** Checks the header of a file against its body. Returns null if they agree. */
+  @Internal
+  public static @Nullable CacheFault verify(String word, Source file, long bytesMax)
+      throws IOException {
+    Digest digest = new Digest(bytesMax);
+    try (InputStream in = new BufferedInputStream(file.open(), BUFFER_BYTES)) {
+      String header = header(in);
+      in.transferTo(digest);
+      return faultOf(word, header, digest);
+    } catch (Digest.TooLongException _) {
+      return CacheFault.TOO_LARGE;
+    }
+  }
+
+  /** Opens a file after its header. */
+  @Internal
+  public static InputStream body(Source file) throws IOException {
+    InputStream in = new BufferedInputStream(file.open(), BUFFER_BYTES);
+    try {
+      header(in);
+      return in;
+    } catch (IOException e) {
+      in.close();
+      throw e;
+    }
+  }
+
+  private static @Nullable CacheFault faultOf(String word, String header, Digest body) {
     String[] words = header.split(" ", -1);
-    if (!words[0].equals(WORD) || words.length != HEADER_WORDS) {
+    if (!words[0].equals(word) || words.length != HEADER_WORDS) {
       return CacheFault.NO_CACHE;
     }
     if (!words[1].equals(VERSION)) {

@@ -55,7 +55,8 @@ public record KubeService(
     return type.equals(LOAD_BALANCER);
   }
 
-  boolean isLocal() {
+  @Internal
+  public boolean isLocal() {
     return LOCAL.equals(externalTrafficPolicy);
   }
 }

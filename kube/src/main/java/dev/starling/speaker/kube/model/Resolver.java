@@ -5,6 +5,8 @@ import dev.starling.speaker.kube.model.ObjectFault.Kind;
 import dev.starling.speaker.kube.model.Snapshot.MetalLb;
 import dev.starling.speaker.kube.model.Verdict.Announced;
 import dev.starling.speaker.kube.model.Verdict.Withheld;
+import dev.starling.speaker.kube.model.rules.Admissions;
+import dev.starling.speaker.kube.model.rules.Admitted;
 import dev.starling.speaker.kube.model.rules.AppliedAdvertisement;
 import dev.starling.speaker.kube.model.rules.Endpoints;
 import dev.starling.speaker.kube.model.rules.Faults;
@@ -26,7 +28,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,11 +70,16 @@ public final class Resolver {
   private final Set<ServiceIp> announcedIps = new HashSet<>();
   private @Nullable NodeExclusion ownExclusion;
 
-  private Resolver(Snapshot snapshot, Rules rules, @Nullable String self) {
+  /** Collected only for BGP. */
+  private @Nullable List<Admitted> admitted;
+
+  private Resolver(
+      Snapshot snapshot, Rules rules, @Nullable String self, Predicate<String> onLayer2) {
     this.rules = rules;
     this.self = self;
     List<KubeNode> known = knownNodes(snapshot);
-    MetalLb metalLb = Objects.requireNonNullElseGet(snapshot.metalLb(), this::fromOwnPools);
+    MetalLb metalLb =
+        Objects.requireNonNullElseGet(snapshot.metalLb(), () -> fromOwnPools(onLayer2));
     pools = new Pools(metalLb.pools().values(), faults);
     advertisements =
         faults
@@ -94,7 +103,7 @@ public final class Resolver {
 
   /** The verdict on every Service of {@code snapshot}, the same on every node. */
   static Resolution resolve(Snapshot snapshot, Rules rules) {
-    return resolver(snapshot, rules, null);
+    return new Resolver(snapshot, rules, null, _ -> true).resolution(snapshot);
   }
 
   /**
@@ -103,21 +112,32 @@ public final class Resolver {
    * to hand its IPs over as in a drain, and until then goes on. All others exclude it.
    */
   public static Resolution resolve(Snapshot snapshot, Rules rules, String self) {
-    return resolver(snapshot, rules, self);
+    return new Resolver(snapshot, rules, self, _ -> true).resolution(snapshot);
   }
 
-  private static Resolution resolver(Snapshot snapshot, Rules rules, @Nullable String self) {
-    Resolver resolver = new Resolver(snapshot, rules, self);
+  /**
+   * Resolves as for {@code self}, and also returns what BGP builds on.
+   *
+   * @param onLayer2 whether a pool of {@link Rules#pools} is announced on layer 2, by its name
+   */
+  @Internal
+  public static Admissions admit(
+      Snapshot snapshot, Rules rules, String self, Predicate<String> onLayer2) {
+    Resolver resolver = new Resolver(snapshot, rules, self, onLayer2);
+    List<Admitted> services = new ArrayList<>();
+    resolver.admitted = services;
+    Resolution resolution = resolver.resolution(snapshot);
+    return new Admissions(
+        resolution, services, resolver.pools.all(), resolver.endpoints, resolver.nodes);
+  }
+
+  private Resolution resolution(Snapshot snapshot) {
     SortedMap<ObjectName, Verdict> verdicts = new TreeMap<>();
     List<KubeService> byAge = new ArrayList<>(snapshot.services().values());
     byAge.sort(KubeService.BY_AGE);
-    byAge.forEach(service -> verdicts.put(service.name(), resolver.verdictOn(service)));
+    byAge.forEach(service -> verdicts.put(service.name(), verdictOn(service)));
     return new Resolution(
-        verdicts,
-        SharedIps.in(byAge, verdicts),
-        resolver.peers,
-        resolver.ownExclusion,
-        resolver.faults.list());
+        verdicts, SharedIps.in(byAge, verdicts), peers, ownExclusion, faults.list());
   }
 
   /** The addresses that hosts answer for themselves. */
@@ -169,7 +189,7 @@ public final class Resolver {
   }
 
   /** Each pool with an advertisement of its own, for every Service and on every node. */
-  private MetalLb fromOwnPools() {
+  private MetalLb fromOwnPools(Predicate<String> onLayer2) {
     SortedMap<String, AddressPool> own = new TreeMap<>();
     SortedMap<String, Advertisement> ads = new TreeMap<>();
     for (OwnPool pool : rules.pools()) {
@@ -183,6 +203,7 @@ public final class Resolver {
           name,
           new Advertisement(name, List.of(name), none, none, none, pool.interfaces(), List.of()));
     }
+    ads.keySet().removeIf(onLayer2.negate());
     return new MetalLb(own, ads);
   }
 
@@ -222,6 +243,9 @@ public final class Resolver {
     Withheld refused = refusalOf(ips);
     if (refused == null) {
       refused = take(service, ips);
+    }
+    if (refused == null && admitted != null) {
+      admitted.add(new Admitted(service, ips, pool, isUnique(service, pool.object())));
     }
     return refused != null ? refused : verdictOn(service, ips, pool);
   }

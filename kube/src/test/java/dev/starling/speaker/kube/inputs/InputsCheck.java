@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.core.bgp.plan.Rejection;
+import dev.starling.speaker.kube.inputs.bgp.BgpCodec;
 import dev.starling.speaker.kube.model.AddressPool;
 import dev.starling.speaker.kube.model.Advertisement;
 import dev.starling.speaker.kube.model.KubeEndpoints;
@@ -12,10 +14,17 @@ import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.SpeakerPod;
+import dev.starling.speaker.kube.model.bgp.BgpObject;
+import dev.starling.speaker.kube.model.bgp.BgpObjects;
+import dev.starling.speaker.kube.plan.bgp.BgpCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +41,8 @@ final class InputsCheck {
           new PodReader(),
           new PoolReader(_ -> true),
           new AdvertisementReader(),
+          new BgpObjectReader(),
+          BgpObjectReader.ofSecrets("n1"),
           new SecretReader("secretkey"));
 
   private InputsCheck() {}
@@ -41,6 +52,11 @@ final class InputsCheck {
     READERS.forEach(reader -> ofKind(reader, bytes));
     if (SnapshotCodec.decode(bytes) instanceof CacheContent.Good(Snapshot snapshot)) {
       comesBack(snapshot);
+    }
+    try {
+      comesBack(BgpCodec.read(() -> new ByteArrayInputStream(bytes), Integer.MAX_VALUE));
+    } catch (IOException e) {
+      assertThat(e).hasMessageMatching("(?s).+");
     }
     isOneLine(ApiStatus.ofBody(FACTORY, 500, new String(bytes, StandardCharsets.UTF_8)));
   }
@@ -76,7 +92,13 @@ final class InputsCheck {
     assertThat(object.name().name()).isNotEmpty();
     assertThat(object.bytes()).isNotNegative();
     Object kept = object.kept();
-    if (kept != null && !(kept instanceof SecretReader.KeyValue)) {
+    if (kept instanceof BgpObject bgp) {
+      comesBack(new BgpObjects(new TreeMap<>(Map.of("bgppeers", List.of(bgp))), new TreeMap<>()));
+      for (Rejection rejection : BgpCluster.planWith(bgp).peering().rejected()) {
+        assertThat((rejection.what() + rejection.detail()).chars())
+            .noneMatch(Character::isISOControl);
+      }
+    } else if (kept != null && !(kept instanceof SecretReader.KeyValue)) {
       comesBack(only(kept));
     }
   }
@@ -86,6 +108,17 @@ final class InputsCheck {
     if (StandardCharsets.UTF_8.newEncoder().canEncode(snapshot.toString())) {
       assertThat(SnapshotCodec.decode(SnapshotCodec.encode(snapshot)))
           .isEqualTo(new CacheContent.Good(snapshot));
+    }
+  }
+
+  private static void comesBack(BgpObjects objects) {
+    var out = new ByteArrayOutputStream();
+    try {
+      assertThat(BgpCodec.write(objects, out, Integer.MAX_VALUE)).isTrue();
+      assertThat(BgpCodec.read(() -> new ByteArrayInputStream(out.toByteArray()), out.size()))
+          .isEqualTo(objects);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -85,7 +85,8 @@ public final class BgpReader {
             frr(section, socketsVariable),
             profiles,
             peers(fields, shared, profiles),
-            staticBfd(fields, profiles));
+            staticBfd(fields, profiles),
+            new DiscoveryReader(faults, speakers, shared, profiles).read(fields));
     rules.check(result);
     return result;
   }

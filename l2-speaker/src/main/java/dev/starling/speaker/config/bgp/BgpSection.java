@@ -3,6 +3,7 @@ package dev.starling.speaker.config.bgp;
 import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.Password;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,15 +21,18 @@ public record BgpSection(
     FrrSettings frr,
     SortedMap<String, BfdProfile> profiles,
     List<PeerEntry> peers,
-    List<StaticEntry> staticBfd) {
+    List<StaticEntry> staticBfd,
+    List<ClusterSettings.Discovery> discoveries) {
   /** A file without the section. */
   public static final BgpSection NONE =
-      new BgpSection(BgpSettings.NONE, FrrSettings.DEFAULT, new TreeMap<>(), List.of(), List.of());
+      new BgpSection(
+          BgpSettings.NONE, FrrSettings.DEFAULT, new TreeMap<>(), List.of(), List.of(), List.of());
 
   public BgpSection {
     profiles = Collections.unmodifiableSortedMap(new TreeMap<>(profiles));
     peers = List.copyOf(peers);
     staticBfd = List.copyOf(staticBfd);
+    discoveries = List.copyOf(discoveries);
   }
 
   /** Returns the BGP peers of one node. */
@@ -45,8 +49,22 @@ public record BgpSection(
         shared.listenPort(),
         shared.fastWithdrawal(),
         shared.announceDelay(),
-        peersOf(node).stream().map(PeerEntry::candidate).toList(),
+        peersOf(node).stream()
+            .filter(peer -> peer.selector().isEmpty())
+            .map(PeerEntry::candidate)
+            .toList(),
         staticBfd.stream().filter(entry -> entry.appliesTo(node)).map(StaticEntry::peer).toList());
+  }
+
+  /** Returns what only the cluster can resolve for one node. */
+  public ClusterSettings clusterOf(String node, Map<String, ClusterSettings.Pool> pools) {
+    return new ClusterSettings(
+        peersOf(node).stream()
+            .filter(peer -> !peer.selector().isEmpty())
+            .map(peer -> new ClusterSettings.SelectedPeer(peer.selector(), peer.candidate()))
+            .toList(),
+        pools,
+        discoveries);
   }
 
   /** Returns the section with the contents of password files, by {@link PeerEntry#passwordFile}. */
@@ -59,6 +77,6 @@ public record BgpSection(
                         ? peer
                         : peer.with(passwords.get(peer.passwordFile())))
             .toList();
-    return new BgpSection(shared, frr, profiles, secured, staticBfd);
+    return new BgpSection(shared, frr, profiles, secured, staticBfd, discoveries);
   }
 }

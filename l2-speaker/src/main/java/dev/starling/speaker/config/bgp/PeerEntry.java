@@ -2,7 +2,9 @@ package dev.starling.speaker.config.bgp;
 
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Password;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.bgp.plan.PeerCandidate;
+import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path such as {@code bgp.peers[2]}
  * @param nodes null for every node
+ * @param selector the labels that a Node must have; empty for any
  * @param passwordFile as the file spells it
  */
 public record PeerEntry(
     String path,
     PeerCandidate candidate,
     @Nullable SortedSet<String> nodes,
+    List<ClusterSettings.LabelTerm> selector,
     @Nullable String passwordFile) {
   public Neighbor neighbor() {
     return candidate.neighbor();
@@ -56,6 +60,7 @@ public record PeerEntry(
             candidate.origin(),
             candidate.sources()),
         nodes,
+        selector,
         passwordFile);
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one element of {@code bgp.peers}. */
 final class PeerReader {
   private static final String ORIGIN = "settings";
-  private static final int HOLD_MIN = 3;
+  static final int HOLD_MIN = 3;
 
   private final Faults faults;
   private final BgpValues values;
@@ -51,6 +51,10 @@ final class PeerReader {
     Fields fields = new Fields(section, faults);
     SortedSet<String> nodes = fields.nodes(BgpTable.NODES, speakers.names());
     String passwordFile = fields.text(BgpTable.PASSWORD_FILE, "a path");
+    var selector = new LabelReader(faults).selector(fields, ClusterTable.PEER_SELECTOR);
+    if (!speakers.onKubernetes()) {
+      fields.refuseWithout("the section kubernetes", ClusterTable.PEER_SELECTOR);
+    }
     ServiceIp routerId = routerId(fields);
     Neighbor neighbor = neighbor(fields);
     if (neighbor == null || faults.count() > before) {
@@ -58,7 +62,7 @@ final class PeerReader {
     }
     var candidate =
         new PeerCandidate(neighbor, neighbor.localAs(), routerId, ORIGIN, sources(section));
-    return new PeerEntry(path, candidate, nodes, passwordFile);
+    return new PeerEntry(path, candidate, nodes, selector, passwordFile);
   }
 
   private @Nullable Neighbor neighbor(Fields fields) {

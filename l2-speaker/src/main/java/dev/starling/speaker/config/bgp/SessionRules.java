@@ -82,7 +82,9 @@ final class SessionRules {
         .filter(Objects::nonNull)
         .forEach(nodes::addAll);
     for (String node : nodes) {
-      List<PeerEntry> own = section.peersOf(node);
+      // Which selectors hold is known only in the cluster.
+      List<PeerEntry> own =
+          section.peersOf(node).stream().filter(peer -> peer.selector().isEmpty()).toList();
       checkPeers(own, node);
       checkStatic(
           section.staticBfd().stream().filter(entry -> entry.appliesTo(node)).toList(), own, node);

@@ -35,6 +35,11 @@ public record Speakers(
     return new Speakers(node, bind, byAddress, names);
   }
 
+  /** Only there the file does not name the nodes. */
+  boolean onKubernetes() {
+    return names == null;
+  }
+
   /** Returns the node that has an address. Speakers on one host share the loopback addresses. */
   @Nullable String at(ServiceIp ip) {
     return ip.address().isLoopbackAddress() ? null : byAddress.get(ip.address());

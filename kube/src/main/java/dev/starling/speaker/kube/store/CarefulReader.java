@@ -1,4 +1,4 @@
-package dev.starling.speaker.kube;
+package dev.starling.speaker.kube.store;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -13,14 +13,14 @@ import org.slf4j.LoggerFactory;
  * Reads as another reader does. An object on which that one fails, which is a mistake of ours, is
  * passed over: it would be read by every speaker at once.
  */
-final class CarefulReader<T> implements ObjectReader<T> {
+public final class CarefulReader<T> implements ObjectReader<T> {
   private static final Logger LOG = LoggerFactory.getLogger(CarefulReader.class);
 
   private final String kind;
   private final ObjectReader<T> reader;
   private boolean told;
 
-  CarefulReader(String kind, ObjectReader<T> reader) {
+  public CarefulReader(String kind, ObjectReader<T> reader) {
     this.kind = kind;
     this.reader = reader;
   }

@@ -1,0 +1,131 @@
+package dev.starling.speaker.kube.inputs.bgp;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.inputs.BgpObjectReader;
+import dev.starling.speaker.kube.inputs.CacheFault;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.SnapshotCodec;
+import dev.starling.speaker.kube.model.bgp.BgpObject;
+import dev.starling.speaker.kube.model.bgp.BgpObjects;
+import dev.starling.speaker.kube.model.bgp.SpecValue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The objects for BGP as the bytes of a file. The header is that of {@link SnapshotCodec} with the
+ * word {@code starling-bgp}. The JSON after it has a list of objects under the key of each watch.
+ */
+public final class BgpCodec {
+  private static final String WORD = "starling-bgp";
+  private static final JsonFactory FACTORY = Json.factory();
+
+  private BgpCodec() {}
+
+  /** Writes the known objects. Returns false, and writes nothing, if they exceed the limit. */
+  public static boolean write(BgpObjects objects, OutputStream out, long bytesMax)
+      throws IOException {
+    return SnapshotCodec.write(WORD, body -> writeBody(objects, body), out, bytesMax);
+  }
+
+  /**
+   * Reads a file.
+   *
+   * @throws IOException if it cannot be read or is damaged
+   */
+  public static BgpObjects read(SnapshotCodec.Source file, long bytesMax) throws IOException {
+    CacheFault fault = SnapshotCodec.verify(WORD, file, bytesMax);
+    if (fault != null) {
+      throw new IOException(fault.name());
+    }
+    SortedMap<String, List<BgpObject>> known = new TreeMap<>();
+    try (InputStream in = SnapshotCodec.body(file);
+        JsonParser json = FACTORY.createParser(in)) {
+      expect(json, JsonToken.START_OBJECT);
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        known.put(json.currentName(), objects(json));
+      }
+    }
+    return new BgpObjects(known, new TreeMap<>());
+  }
+
+  private static List<BgpObject> objects(JsonParser json) throws IOException {
+    expect(json, JsonToken.START_ARRAY);
+    List<BgpObject> objects = new ArrayList<>();
+    while (json.nextToken() == JsonToken.START_OBJECT) {
+      ApiObject<BgpObject> read = new BgpObjectReader().read(json);
+      BgpObject object = read == null ? null : read.kept();
+      if (object != null) {
+        objects.add(object);
+      }
+    }
+    return List.copyOf(objects);
+  }
+
+  private static void expect(JsonParser json, JsonToken token) throws IOException {
+    if (json.nextToken() != token) {
+      throw new IOException(CacheFault.CONTENT.name());
+    }
+  }
+
+  private static void writeBody(BgpObjects objects, OutputStream out) throws IOException {
+    // Not closed after a failure, because closing writes more.
+    JsonGenerator json = FACTORY.createGenerator(out);
+    json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+    json.writeStartObject();
+    for (var watch : objects.known().entrySet()) {
+      json.writeArrayFieldStart(watch.getKey());
+      for (BgpObject object : watch.getValue()) {
+        writeObject(object, json);
+      }
+      json.writeEndArray();
+    }
+    json.writeEndObject();
+    json.close();
+  }
+
+  private static void writeObject(BgpObject object, JsonGenerator json) throws IOException {
+    json.writeStartObject();
+    json.writeObjectFieldStart("metadata");
+    json.writeStringField("name", object.name());
+    json.writeStringField("uid", object.uid());
+    json.writeStringField("creationTimestamp", object.created());
+    json.writeEndObject();
+    json.writeFieldName("spec");
+    writeValue(object.spec(), json);
+    json.writeEndObject();
+  }
+
+  private static void writeValue(SpecValue value, JsonGenerator json) throws IOException {
+    switch (value) {
+      case SpecValue.Text(String text) -> json.writeString(text);
+      case SpecValue.Whole(long number) -> json.writeNumber(number);
+      case SpecValue.Flag(boolean flag) -> json.writeBoolean(flag);
+      // A fraction reads back as Other.
+      case SpecValue.Other() -> json.writeNumber(0.5);
+      case SpecValue.Items(List<SpecValue> items) -> {
+        json.writeStartArray();
+        for (SpecValue item : items) {
+          writeValue(item, json);
+        }
+        json.writeEndArray();
+      }
+      case SpecValue.Members(SortedMap<String, SpecValue> byName) -> {
+        json.writeStartObject();
+        for (var member : byName.entrySet()) {
+          json.writeFieldName(member.getKey());
+          writeValue(member.getValue(), json);
+        }
+        json.writeEndObject();
+      }
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.starling.speaker.kube.plan.bgp;
+
+import dev.starling.speaker.core.bgp.plan.Advertisement;
+import dev.starling.speaker.kube.model.AddressRange;
+import dev.starling.speaker.kube.model.rules.Pools;
+import java.math.BigInteger;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Checks an aggregation length against the ranges of a pool. */
+final class Aggregation {
+  private Aggregation() {}
+
+  /** Returns the rule if it fits the pool. */
+  static RouteRule checked(RouteRule rule, Pools.Pool pool) {
+    String misfit = misfit(rule, pool);
+    if (misfit != null) {
+      throw new InvalidObjectException("aggregationTooShort", misfit);
+    }
+    return rule;
+  }
+
+  /** Returns why the rule does not fit, or null. As in MetalLB, each range must hold one prefix. */
+  static @Nullable String misfit(RouteRule rule, Pools.Pool pool) {
+    Advertisement advertisement =
+        Objects.requireNonNullElse(rule.advertisement(), Advertisement.PLAIN);
+    for (AddressRange range : pool.ranges()) {
+      boolean ipv6 = range.first().isIpv6();
+      int length = ipv6 ? advertisement.lengthV6() : advertisement.lengthV4();
+      if (!holdsPrefix(range, length)) {
+        String field = ipv6 ? "aggregationLengthV6" : "aggregationLength";
+        return "%s: no /%s fits into the range %s-%s of the pool %s"
+            .formatted(field, length, range.first(), range.last(), pool.name());
+      }
+    }
+    return null;
+  }
+
+  private static boolean holdsPrefix(AddressRange range, int length) {
+    byte[] first = range.first().address().getAddress();
+    int hostBits = first.length * Byte.SIZE - length;
+    BigInteger hostMask = BigInteger.ONE.shiftLeft(hostBits).subtract(BigInteger.ONE);
+    BigInteger endOfFirstPrefix = new BigInteger(1, first).add(hostMask).or(hostMask);
+    return endOfFirstPrefix.compareTo(new BigInteger(1, range.last().address().getAddress())) <= 0;
+  }
+}

@@ -1,0 +1,28 @@
+package dev.starling.speaker.kube.plan.bgp;
+
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
+import dev.starling.speaker.kube.model.LabelSelector;
+import dev.starling.speaker.kube.model.rules.SelectorList;
+import java.util.Collections;
+import java.util.List;
+
+/** Converts the node selectors of the settings. */
+final class NodeSelectors {
+  private NodeSelectors() {}
+
+  static SelectorList of(List<ClusterSettings.LabelTerm> terms) {
+    var selector =
+        new LabelSelector(
+            Collections.emptySortedMap(), terms.stream().map(NodeSelectors::requirement).toList());
+    return terms.isEmpty() ? RouteRule.ALL : new SelectorList(false, List.of(selector));
+  }
+
+  private static LabelSelector.Requirement requirement(ClusterSettings.LabelTerm term) {
+    String value = term.value();
+    return value == null
+        ? new LabelSelector.Requirement(
+            term.key(), term.negated() ? "DoesNotExist" : "Exists", List.of())
+        : new LabelSelector.Requirement(
+            term.key(), term.negated() ? "NotIn" : "In", List.of(value));
+  }
+}

@@ -1,0 +1,95 @@
+package dev.starling.speaker.kube.plan.bgp;
+
+import dev.starling.frr.model.BfdProfile;
+import dev.starling.speaker.core.bgp.plan.PeerCandidate;
+import dev.starling.speaker.kube.model.bgp.BgpKind;
+import dev.starling.speaker.kube.model.bgp.BgpObject;
+import dev.starling.speaker.kube.model.rules.SelectorList;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The peers that BGPPeers and BFDProfiles give this node. */
+final class ObjectPeers {
+  private static final int MILLIS_MIN = 10;
+  private static final int MILLIS_MAX = 60_000;
+
+  private final LastValid<BfdProfile> profiles = new LastValid<>();
+  private final LastValid<Selected> peers = new LastValid<>();
+
+  private record Selected(SelectorList nodes, PeerCandidate peer) {}
+
+  /** Returns the peers, the oldest first. */
+  List<PeerCandidate> of(Round round, Passwords passwords) {
+    Map<String, BfdProfile> byName = profiles(round);
+    peers.advance();
+    List<PeerCandidate> found = new ArrayList<>();
+    for (BgpObject object : round.objects().of(BgpKind.PEER)) {
+      if (isForOtherNodes(object, round)) {
+        continue;
+      }
+      String origin = round.titleOf(BgpKind.PEER, object);
+      Selected selected =
+          peers.get(
+              Round.keyOf(object),
+              () ->
+                  new Selected(
+                      Spec.of(object).selectors("nodeSelectors"),
+                      new PeerSpec(object, round.namespace(), origin).candidate(byName, passwords)),
+              origin,
+              round.rejections());
+      if (selected != null && selected.nodes.matches(round.labels())) {
+        found.add(selected.peer);
+      }
+    }
+    return found;
+  }
+
+  /** Such a peer is neither validated here nor is its Secret read. */
+  private static boolean isForOtherNodes(BgpObject object, Round round) {
+    try {
+      return !Spec.of(object).selectors("nodeSelectors").matches(round.labels());
+    } catch (InvalidObjectException _) {
+      return false;
+    }
+  }
+
+  private Map<String, BfdProfile> profiles(Round round) {
+    profiles.advance();
+    Map<String, BfdProfile> byName = new HashMap<>();
+    for (BgpObject object : round.objects().of(BgpKind.BFD_PROFILE)) {
+      BfdProfile profile =
+          round.convert(profiles, BgpKind.BFD_PROFILE, object, ObjectPeers::profile);
+      if (profile != null) {
+        byName.put(object.name(), profile);
+      }
+    }
+    return byName;
+  }
+
+  private static BfdProfile profile(Spec spec) {
+    spec.only(
+        "receiveInterval",
+        "transmitInterval",
+        "detectMultiplier",
+        "echoInterval",
+        "echoMode",
+        "passiveMode",
+        "minimumTtl");
+    BfdProfile defaults = BfdProfile.DEFAULT;
+    int ttl = (int) spec.number("minimumTtl", 1, 254, 0);
+    return new BfdProfile(
+        millis(spec, "receiveInterval", defaults.receiveMillis()),
+        millis(spec, "transmitInterval", defaults.transmitMillis()),
+        (int) spec.number("detectMultiplier", 2, 255, defaults.multiplier()),
+        spec.flag("echoMode"),
+        millis(spec, "echoInterval", defaults.echoMillis()),
+        spec.flag("passiveMode"),
+        ttl == 0 ? null : ttl);
+  }
+
+  private static int millis(Spec spec, String field, int otherwise) {
+    return (int) spec.number(field, MILLIS_MIN, MILLIS_MAX, otherwise);
+  }
+}

@@ -1,0 +1,38 @@
+package dev.starling.speaker.kube.plan.bgp;
+
+import dev.starling.speaker.kube.model.KubeNode;
+import dev.starling.speaker.kube.model.bgp.BgpKind;
+import dev.starling.speaker.kube.model.bgp.BgpObject;
+import dev.starling.speaker.kube.model.bgp.BgpObjects;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the steps of one plan have in common.
+ *
+ * @param namespace MetalLB's
+ * @param node this node's Node as last known; null if it was never seen
+ */
+record Round(BgpObjects objects, String namespace, @Nullable KubeNode node, Rejections rejections) {
+  /** An object that is deleted and created again does not inherit a last valid version. */
+  static String keyOf(BgpObject object) {
+    return object.name() + " " + object.uid();
+  }
+
+  SortedMap<String, String> labels() {
+    return node == null ? Collections.emptySortedMap() : node.labels();
+  }
+
+  String titleOf(BgpKind kind, BgpObject object) {
+    return kind.title() + " " + namespace + "/" + object.name();
+  }
+
+  /** Returns the converted spec; for an invalid one the last valid result, or null. */
+  <T> @Nullable T convert(
+      LastValid<T> memory, BgpKind kind, BgpObject object, Function<Spec, T> converter) {
+    return memory.get(
+        keyOf(object), () -> converter.apply(Spec.of(object)), titleOf(kind, object), rejections);
+  }
+}

@@ -1,0 +1,20 @@
+package dev.starling.speaker.kube.plan.bgp;
+
+import dev.starling.speaker.core.bgp.plan.Advertisement;
+import dev.starling.speaker.kube.model.rules.SelectorList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A BGPAdvertisement, or the BGP settings of a pool.
+ *
+ * @param title its kind and name
+ * @param advertisement null for a pool that routers reach by static routes
+ */
+record RouteRule(
+    String title,
+    SelectorList nodes,
+    SelectorList services,
+    @Nullable Advertisement advertisement) {
+  static final SelectorList ALL = new SelectorList(true, List.of());
+}

@@ -1,0 +1,162 @@
+package dev.starling.speaker.kube.store;
+
+import dev.starling.speaker.kube.inputs.ApiStatus;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Replaces a file atomically with the latest content, readable by its owner only. */
+public final class CacheWriter<T> implements AutoCloseable {
+  private static final long CLOSE_MILLIS = 2_000;
+
+  private final long bytesMax;
+  private final Format<T> format;
+  private final Logger log;
+  private final Path file;
+  private final long pauseMillis;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition offered = lock.newCondition();
+  private final Thread writer;
+  private @Nullable T pending;
+  private boolean closed;
+  private boolean failing;
+
+  /** Writes the content. Returns false, and writes nothing, if it exceeds the limit. */
+  @FunctionalInterface
+  public interface Format<T> {
+    boolean write(T content, OutputStream out, long bytesMax) throws IOException;
+  }
+
+  /** Creates a writer that waits at least {@code pauseMillis} between two writes. */
+  public CacheWriter(Path file, long pauseMillis, long bytesMax, Format<T> format, Logger log) {
+    this.file = file.toAbsolutePath();
+    this.pauseMillis = pauseMillis;
+    this.bytesMax = bytesMax;
+    this.format = format;
+    this.log = log;
+    writer = Thread.ofVirtual().name("kube-cache").unstarted(this::run);
+  }
+
+  /** Begins to write. */
+  public void start() {
+    writer.start();
+  }
+
+  /** The newest content. Does not wait. */
+  public void offer(T content) {
+    lock.lock();
+    try {
+      pending = content;
+      offered.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void run() {
+    try {
+      for (T next = next(); next != null; next = next()) {
+        write(next);
+        pause();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Waits for content; null if none will come. */
+  private @Nullable T next() throws InterruptedException {
+    lock.lock();
+    try {
+      while (pending == null && !closed) {
+        offered.await();
+      }
+      T next = pending;
+      pending = null;
+      return next;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Lets time pass, but not after the end. */
+  private void pause() throws InterruptedException {
+    long left = TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+    lock.lock();
+    try {
+      while (!closed && left > 0) {
+        left = offered.awaitNanos(left);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void write(T content) {
+    try {
+      replace(content);
+      if (failing) {
+        failing = false;
+        log.info("{} is written again", file);
+      }
+    } catch (IOException e) {
+      if (!failing) {
+        failing = true;
+        log.warn("{} cannot be written: {}; it stays as it is", file, reason(e));
+      }
+    }
+  }
+
+  private void replace(T content) throws IOException {
+    Path folder = file.getParent();
+    Path fresh =
+        Files.createTempFile(
+            folder,
+            "." + file.getFileName(),
+            ".new",
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try {
+      try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
+        if (!format.write(content, Channels.newOutputStream(channel), bytesMax)) {
+          throw new IOException("more than " + bytesMax + " bytes");
+        }
+        channel.force(true);
+      }
+      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(fresh);
+    }
+  }
+
+  private static String reason(IOException why) {
+    return ApiStatus.oneLine(why.toString());
+  }
+
+  /** Writes what is pending, and ends. */
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      closed = true;
+      offered.signal();
+    } finally {
+      lock.unlock();
+    }
+    try {
+      writer.join(CLOSE_MILLIS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
