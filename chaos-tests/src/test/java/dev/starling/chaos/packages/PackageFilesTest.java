@@ -131,7 +131,7 @@ final class PackageFilesTest {
     List<Path> files =
         PackageFiles.all().stream().filter(file -> file.endsWith("starling.yaml")).toList();
 
-    assertThat(files).hasSizeGreaterThanOrEqualTo(PackageFiles.OVERLAYS.size());
+    assertThat(files).hasSizeGreaterThanOrEqualTo(5);
     for (Path file : files) {
       if (!file.startsWith(PackageFiles.HOME.resolve("manifests"))) {
         JsonNode configuration = PackageFiles.documents(file).getFirst();

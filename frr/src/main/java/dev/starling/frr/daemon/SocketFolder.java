@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The folder of FRR's sockets, locked for one speaker. */
 final class SocketFolder implements AutoCloseable {
+  /** The units make this folder, by RuntimeDirectory=. */
+  private static final Path DEFAULT = Path.of("/run/starling/frr");
+
   private static final int DEFAULT_FOLDERS_MAX = 256;
 
   /** A socket's path has at most 107 bytes, of which the link and the file name take 19. */
@@ -61,13 +64,7 @@ final class SocketFolder implements AutoCloseable {
   /** Returns the folder that {@link #claim} tries first. */
   static Path preferred(GuardOptions options) {
     Path given = options.sockets();
-    if (given != null) {
-      return given.toAbsolutePath();
-    }
-    // systemd sets this for RuntimeDirectory=, with colons if there are several.
-    String runtime = System.getenv("RUNTIME_DIRECTORY");
-    boolean single = runtime != null && runtime.startsWith("/") && !runtime.contains(":");
-    return Path.of(single ? runtime : "/run/starling", "frr");
+    return given == null ? DEFAULT : given.toAbsolutePath();
   }
 
   private static void prepare(Path path, boolean external) throws IOException {
@@ -80,6 +77,10 @@ final class SocketFolder implements AutoCloseable {
         throw new IOException(Obstacles.noGuard(path));
       }
       return;
+    }
+    if (path.getParent() != null) {
+      // Only the last folder is private: a speaker of another user may need its parent.
+      Files.createDirectories(path.getParent());
     }
     Files.createDirectories(
         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
