@@ -81,6 +81,11 @@ public record FrrState(
       return state.equals("up");
     }
 
+    /** Whether the router itself took the session down, and so can still reach this node. */
+    public boolean isDownByPeer() {
+      return !isUp() && diagnostic.equals("neighbor signaled session down");
+    }
+
     /** Whether either side has switched the session off, which is no failure (RFC 5882). */
     public boolean isShutDown() {
       return state.equals("shutdown") || diagnostic.equals(SHUT_DOWN_BY_PEER);

@@ -39,7 +39,9 @@ public final class Liveness {
       }
       BfdState state = neighbor.bfd() == null ? null : bfd.get(address.text());
       boolean wasUp = Long.valueOf(session.drops()).equals(protectedSessions.get(address));
-      if (state != null && !state.isShutDown() && (wasUp || state.isUp())) {
+      // A router that signals a failure closes BGP itself. FRR also signals when it reconfigures.
+      boolean deliberate = state != null && (state.isShutDown() || state.isDownByPeer());
+      if (state != null && !deliberate && (wasUp || state.isUp())) {
         next.put(address, session.drops());
         if (!state.isUp()) {
           failed.add(address);
