@@ -8,23 +8,37 @@ import dev.starling.speaker.kube.writer.RandomKey;
 import dev.starling.speaker.kube.writer.StatusReader;
 import dev.starling.speaker.kube.writer.WriteExchange;
 import dev.starling.speaker.kube.writer.WriterPlace;
+import dev.starling.speaker.kube.writes.Members;
+import dev.starling.speaker.kube.writes.Protocol;
+import dev.starling.speaker.kube.writes.SeenStatus;
+import dev.starling.speaker.kube.writes.StatusNames;
 import dev.starling.speaker.kube.writes.WriteNote;
 import dev.starling.speaker.kube.writes.WriterRules;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that a speaker writes to its cluster: a writer, and the watches that tell it what is there
  * already.
  */
 public final class KubeWrites implements AutoCloseable {
-  private static final String STATUSES = "servicel2statuses";
+  private static final String NODE_LABEL = "metallb.io/node";
   private static final long WATCH_END_MILLIS = 50;
 
   private final KubeWriter writer;
   private final List<Reflector<?>> watches = new ArrayList<>();
+  private final Function<String, Reflector<?>> orphanWatches;
+  private final StatusSink orphanSink;
+  private final boolean seeksOrphans;
+  private @Nullable Reflector<?> orphanWatch;
+  private String orphanSelector = "";
+  private boolean closed;
 
   /**
    * Writes nothing yet.
@@ -38,25 +52,44 @@ public final class KubeWrites implements AutoCloseable {
       WriterRules rules,
       WriterPlace place,
       Consumer<WriteNote> tell) {
+    this(api, times, rules, Protocol.LAYER2, place, tell);
+  }
+
+  /**
+   * Writes nothing yet. Every node has a {@code ServiceBGPStatus} for each Service, which is too
+   * many for every speaker to keep. For BGP a speaker therefore watches only its own objects, and
+   * those that {@link #watchOrphans} selects.
+   */
+  @Internal
+  public KubeWrites(
+      ApiConnection api,
+      KubeTimes times,
+      WriterRules rules,
+      Protocol protocol,
+      WriterPlace place,
+      Consumer<WriteNote> tell) {
     WriteExchange exchange =
         new WriteExchange(
             rules.node(),
             place,
+            protocol,
             new ApiRequests(api, times),
             InstantSource.system(),
             new RandomKey());
     writer = new KubeWriter(rules, exchange, tell);
     ApiHealth health = new ApiHealth(() -> "what is written there waits");
     String namespace = KubeResource.encode(place.namespace());
+    seeksOrphans = rules.status() && protocol == Protocol.BGP;
+    orphanSink = new StatusSink(writer);
+    orphanWatches =
+        selector ->
+            new Reflector<>(
+                statuses(protocol, namespace, selector), orphanSink, api, health, times);
     if (rules.status()) {
-      String path = "/apis/metallb.io/v1beta1/namespaces/" + namespace + "/" + STATUSES;
+      String own = seeksOrphans ? NODE_LABEL + "=" + StatusNames.label(rules.node()) : "";
       watches.add(
           new Reflector<>(
-              KubeResource.optional(STATUSES, path, new StatusReader()),
-              new StatusSink(writer),
-              api,
-              health,
-              times));
+              statuses(protocol, namespace, own), new StatusSink(writer), api, health, times));
     }
     if (rules.keyPeriod() != null) {
       watches.add(
@@ -71,6 +104,47 @@ public final class KubeWrites implements AutoCloseable {
               health,
               times));
     }
+  }
+
+  private static KubeResource<SeenStatus> statuses(
+      Protocol protocol, String namespace, String selector) {
+    String path = "/apis/metallb.io/v1beta1/namespaces/" + namespace + "/" + protocol.resource();
+    String query = selector.isEmpty() ? "" : "labelSelector=" + KubeResource.encode(selector);
+    return new KubeResource<>(protocol.resource(), path, query, null, true, new StatusReader());
+  }
+
+  /**
+   * Has the leader watch the {@code ServiceBGPStatus} objects of nodes outside its view. Each
+   * change of the view costs a list, so call this every few seconds and not at each change.
+   */
+  @Internal
+  public synchronized void watchOrphans(Members members) {
+    String living =
+        members.nodes().stream().map(StatusNames::label).collect(Collectors.joining(","));
+    String selector =
+        seeksOrphans && members.leader() ? NODE_LABEL + " notin (" + living + ")" : "";
+    if (closed || selector.equals(orphanSelector)) {
+      return;
+    }
+    orphanSelector = selector;
+    closeOrphanWatch();
+    if (selector.isEmpty()) {
+      orphanSink.absent();
+    } else {
+      orphanWatch = orphanWatches.apply(selector);
+      orphanWatch.start();
+    }
+  }
+
+  private void closeOrphanWatch() {
+    try {
+      if (orphanWatch != null) {
+        orphanWatch.close(WATCH_END_MILLIS);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    orphanWatch = null;
   }
 
   /** Begins. Call once. */
@@ -93,6 +167,10 @@ public final class KubeWrites implements AutoCloseable {
   @Override
   public void close() {
     writer.close();
+    synchronized (this) {
+      closed = true;
+      closeOrphanWatch();
+    }
     try {
       for (Reflector<?> watch : watches) {
         watch.close(WATCH_END_MILLIS);

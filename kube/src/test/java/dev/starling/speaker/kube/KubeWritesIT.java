@@ -12,6 +12,7 @@ import dev.starling.speaker.kube.writes.OwnedService;
 import dev.starling.speaker.kube.writes.Owner;
 import dev.starling.speaker.kube.writes.OwnerPod;
 import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.speaker.kube.writes.Protocol;
 import dev.starling.speaker.kube.writes.ServiceEvent;
 import dev.starling.speaker.kube.writes.StatusContent;
 import dev.starling.speaker.kube.writes.Write;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -110,8 +112,12 @@ class KubeWritesIT {
   }
 
   private KubeWrites start(String node, ApiConnection api) {
+    return start(node, Protocol.LAYER2, api);
+  }
+
+  private KubeWrites start(String node, Protocol protocol, ApiConnection api) {
     WriterRules rules = new WriterRules(node, true, true, null);
-    KubeWrites writes = new KubeWrites(api, TIMES, rules, PLACE, notes::add);
+    KubeWrites writes = new KubeWrites(api, TIMES, rules, protocol, PLACE, notes::add);
     running.add(writes);
     writes.start();
     writes.writer().pod(new OwnerPod("starling-speaker-" + node, "pod-" + node));
@@ -182,6 +188,57 @@ class KubeWritesIT {
     assertThat(get(admin, EVENTS))
         .contains("\"source\":{\"component\":\"starling-speaker\",\"host\":\"n2\"}")
         .contains("announcing from node \\\"n2\\\" with protocol \\\"layer2\\\"");
+  }
+
+  @Test
+  void eachNodeRecordsItsBgpPeersAndTheLeaderRemovesThoseOfTheDead() {
+    String uid = service("routed");
+    KubeWrites first = announce("n1", uid, "tor");
+    await().until(() -> eventsOf(uid) == 1);
+    assertThat(first.writer().status().attempts()).containsOnlyKeys("event/written");
+
+    server.create(
+        "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", WriterObjects.BGP_STATUS_KIND);
+    announce("n2", uid, "tor", "spine");
+    await().ignoreExceptions().until(() -> bgpStatusOf("n1").contains("\"peers\":[\"tor\"]"));
+    await().until(() -> bgpStatusOf("n2").contains("\"peers\":[\"spine\",\"tor\"]"));
+    assertThat(bgpStatusOf("n2"))
+        .contains("\"name\":\"bgp-", "\"uid\":\"pod-n2\"", "\"serviceName\":\"routed\"");
+    await().until(() -> eventsOf(uid) == 2);
+    assertThat(get(admin, EVENTS)).contains("from node \\\"n2\\\" with protocol \\\"bgp\\\"");
+    assertThat(first.watches().getFirst().objects()).as("only its own").isEqualTo(1);
+
+    StatusContent orphan = content("n3", "routed");
+    new WriteExchange(
+            "n3",
+            PLACE,
+            Protocol.BGP,
+            new ApiRequests(speaker, TIMES),
+            InstantSource.system(),
+            () -> "")
+        .perform(Protocol.BGP.apply(orphan), 0);
+    assertThat(bgpStatusOf("n3")).contains("routed");
+    first.watchOrphans(new Members(new TreeSet<>(List.of("n1", "n2")), true));
+    first.writer().owners(new Ownership(new TreeMap<>()));
+    await().until(() -> !bgpStatusOf("n1").contains("routed"));
+    await().until(() -> !bgpStatusOf("n3").contains("routed"));
+    assertThat(bgpStatusOf("n2")).contains("routed");
+    assertThat(notes).noneMatch(WriteNote::isWarning);
+  }
+
+  private KubeWrites announce(String node, String uid, String... peers) {
+    KubeWrites writes = start(node, Protocol.BGP, speaker);
+    var service =
+        new OwnedService(
+            uid, List.of("192.0.2.1"), new TreeSet<>(List.of(peers)), new Owner.Node(node, "", ""));
+    writes
+        .writer()
+        .owners(new Ownership(new TreeMap<>(Map.of(new ObjectName("shop", "routed"), service))));
+    return writes;
+  }
+
+  private static String bgpStatusOf(String node) {
+    return get(admin, STATUSES.replace("l2", "bgp") + "?labelSelector=metallb.io/node%3D" + node);
   }
 
   @Test

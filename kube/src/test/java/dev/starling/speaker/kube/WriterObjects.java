@@ -21,13 +21,21 @@ final class WriterObjects {
             'properties':{'name':{'type':'string'}}}}}}}}}}]}}
       """;
 
+  /** The same for BGP. */
+  static final String BGP_STATUS_KIND =
+      STATUS_KIND
+          .replace("l2", "bgp")
+          .replace("L2", "BGP")
+          .replace("'interfaces':", "'peers':{'type':'array','items':{'type':'string'}},'unused':");
+
   /** What a speaker may do in its own namespace. */
   static final String ROLE =
       """
       {'metadata':{'name':'starling-speaker'},'rules':[
-       {'apiGroups':['metallb.io'],'resources':['servicel2statuses'],
+       {'apiGroups':['metallb.io'],'resources':['servicel2statuses','servicebgpstatuses'],
         'verbs':['list','watch','create','patch','delete']},
-       {'apiGroups':['metallb.io'],'resources':['servicel2statuses/status'],'verbs':['patch']},
+       {'apiGroups':['metallb.io'],'verbs':['patch'],
+        'resources':['servicel2statuses/status','servicebgpstatuses/status']},
        {'apiGroups':[''],'resources':['secrets'],'resourceNames':['memberlist'],
         'verbs':['get','watch','patch']}]}
       """;

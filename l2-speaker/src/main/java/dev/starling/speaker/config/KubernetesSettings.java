@@ -153,7 +153,8 @@ final class KubernetesSettings {
           "true",
           0,
           false,
-          "Write a ServiceL2Status for each owned Service, if the cluster knows that kind.");
+          "Write a ServiceL2Status or ServiceBGPStatus for each Service that this node announces,"
+              + " if the cluster knows that kind.");
   static final Setting EVENTS =
       optional(
           "events",

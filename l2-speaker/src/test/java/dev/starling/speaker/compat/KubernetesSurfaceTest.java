@@ -6,6 +6,7 @@ import dev.starling.speaker.kube.writer.ApiRequest;
 import dev.starling.speaker.kube.writer.WriteExchange;
 import dev.starling.speaker.kube.writer.WriterPlace;
 import dev.starling.speaker.kube.writes.OwnerPod;
+import dev.starling.speaker.kube.writes.Protocol;
 import dev.starling.speaker.kube.writes.ServiceEvent;
 import dev.starling.speaker.kube.writes.StatusContent;
 import dev.starling.speaker.kube.writes.Write;
@@ -32,6 +33,7 @@ class KubernetesSurfaceTest {
     var event =
         new ServiceEvent(SERVICE, "u2", "web.1", ServiceEvent.Reason.NODE_ASSIGNED, "text", 1, 0);
     List<String> lines = new ArrayList<>(requests("status", new Write.ApplyStatus(status)));
+    lines.addAll(requests("bgp-status", new Write.ApplyBgpStatus(status)));
     lines.addAll(requests("event", new Write.PostEvent("key", event)));
     lines.addAll(requests("secret", new Write.RotateKey("7")));
     Baseline.assertKept("kubernetes-writes.txt", lines);
@@ -80,6 +82,7 @@ class KubernetesSurfaceTest {
         new WriteExchange(
             "n1",
             new WriterPlace("starling-system", "memberlist", "secretkey"),
+            write instanceof Write.ApplyBgpStatus ? Protocol.BGP : Protocol.LAYER2,
             request -> {
               sent.add(request);
               return new ApiReply(

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the existing ServiceL2Status objects to the writer. */
+/** Passes the existing status objects to the writer. */
 public final class StatusSink implements ObjectSink<SeenStatus> {
   private final KubeWriter writer;
   private final Map<String, String> uids = new ConcurrentHashMap<>();

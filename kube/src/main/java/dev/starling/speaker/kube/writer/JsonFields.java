@@ -90,6 +90,13 @@ final class JsonFields {
     return fields.get(name) instanceof JsonFields object ? object : NONE;
   }
 
+  /** The texts in the list of a field. */
+  List<String> texts(String name) {
+    return fields.get(name) instanceof List<?> list
+        ? list.stream().filter(String.class::isInstance).map(String.class::cast).toList()
+        : List.of();
+  }
+
   /** The objects in the list of a field. */
   List<JsonFields> objects(String name) {
     List<JsonFields> objects = new ArrayList<>();

@@ -40,7 +40,8 @@ public final class KubeWriter implements AutoCloseable {
    */
   public KubeWriter(WriterRules rules, WriteExchange exchange, Consumer<WriteNote> tell) {
     long nowNanos = System.nanoTime();
-    registrar = new Registrar(rules, ThreadLocalRandom.current().nextLong(), nowNanos);
+    registrar =
+        new Registrar(rules, exchange.protocol(), ThreadLocalRandom.current().nextLong(), nowNanos);
     this.exchange = exchange;
     this.tell = tell;
     status = registrar.status(nowNanos);

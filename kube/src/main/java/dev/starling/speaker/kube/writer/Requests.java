@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.speaker.kube.writes.KeyRotation;
 import dev.starling.speaker.kube.writes.OwnerPod;
+import dev.starling.speaker.kube.writes.Protocol;
 import dev.starling.speaker.kube.writes.ServiceEvent;
 import dev.starling.speaker.kube.writes.StatusContent;
 import java.io.IOException;
@@ -29,8 +30,14 @@ final class Requests {
 
   private final String node;
   private final WriterPlace place;
+  private final Protocol protocol;
 
   Requests(String node, WriterPlace place) {
+    this(node, place, Protocol.LAYER2);
+  }
+
+  Requests(String node, WriterPlace place, Protocol protocol) {
+    this.protocol = protocol;
     this.node = node;
     this.place = place;
   }
@@ -45,13 +52,13 @@ final class Requests {
   ApiRequest applyObject(StatusContent content) {
     return new ApiRequest(
         "PATCH",
-        statusPath(content.name(), "") + applied(),
+        statusPath(protocol.objectName(content), "") + applied(),
         APPLY,
         object(
             json -> {
-              kind(json, GROUP_VERSION, "ServiceL2Status");
+              kind(json, GROUP_VERSION, protocol.kind());
               json.writeObjectFieldStart("metadata");
-              json.writeStringField("name", content.name());
+              json.writeStringField("name", protocol.objectName(content));
               json.writeStringField("namespace", place.namespace());
               json.writeObjectFieldStart("labels");
               json.writeStringField(StatusReader.NODE, content.nodeLabel());
@@ -80,20 +87,26 @@ final class Requests {
   ApiRequest applyStatus(StatusContent content) {
     return new ApiRequest(
         "PATCH",
-        statusPath(content.name(), "/status") + applied(),
+        statusPath(protocol.objectName(content), "/status") + applied(),
         APPLY,
         object(
             json -> {
-              kind(json, GROUP_VERSION, "ServiceL2Status");
+              kind(json, GROUP_VERSION, protocol.kind());
               json.writeObjectFieldStart("metadata");
-              json.writeStringField("name", content.name());
+              json.writeStringField("name", protocol.objectName(content));
               json.writeStringField("namespace", place.namespace());
               json.writeEndObject();
               json.writeObjectFieldStart("status");
               json.writeStringField("node", content.node());
               json.writeStringField("serviceName", content.service().name());
               json.writeStringField("serviceNamespace", content.service().namespace());
-              if (!content.interfaces().isEmpty()) {
+              if (protocol == Protocol.BGP) {
+                json.writeArrayFieldStart("peers");
+                for (String peer : content.interfaces()) {
+                  json.writeString(peer);
+                }
+                json.writeEndArray();
+              } else if (!content.interfaces().isEmpty()) {
                 json.writeArrayFieldStart("interfaces");
                 for (String name : content.interfaces()) {
                   json.writeStartObject();
@@ -189,7 +202,9 @@ final class Requests {
         + GROUP_VERSION
         + "/namespaces/"
         + encode(place.namespace())
-        + "/servicel2statuses/"
+        + "/"
+        + protocol.resource()
+        + "/"
         + encode(name)
         + subresource;
   }

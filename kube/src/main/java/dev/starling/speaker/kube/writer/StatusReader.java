@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code ServiceL2Status} objects, whoever has written them. */
+/** Reads {@code ServiceL2Status} and {@code ServiceBGPStatus} objects, whoever has written them. */
 public final class StatusReader implements ObjectReader<SeenStatus> {
   static final String NODE = "metallb.io/node";
   static final String SERVICE_NAME = "metallb.io/service-name";
@@ -42,10 +42,12 @@ public final class StatusReader implements ObjectReader<SeenStatus> {
   }
 
   private static SeenStatus.Told told(JsonFields status) {
+    SortedSet<String> names = texts(status, "interfaces", "name");
+    names.addAll(status.texts("peers"));
     return new SeenStatus.Told(
         new ObjectName(status.text("serviceNamespace"), status.text("serviceName")),
         status.text("node"),
-        texts(status, "interfaces", "name"));
+        names);
   }
 
   private static SortedSet<String> texts(JsonFields of, String list, String field) {

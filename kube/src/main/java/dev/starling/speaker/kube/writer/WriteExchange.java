@@ -1,6 +1,7 @@
 package dev.starling.speaker.kube.writer;
 
 import dev.starling.speaker.kube.writes.Outcome;
+import dev.starling.speaker.kube.writes.Protocol;
 import dev.starling.speaker.kube.writes.ServiceEvent;
 import dev.starling.speaker.kube.writes.StatusContent;
 import dev.starling.speaker.kube.writes.Write;
@@ -10,6 +11,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Performs writes, one at a time. */
 public final class WriteExchange {
@@ -17,9 +19,10 @@ public final class WriteExchange {
   private static final Outcome CONFLICTED = new Outcome.Conflicted("");
   private static final Outcome NOT_SERVED = new Outcome.NotServed("");
   private static final Outcome DELETED = new Outcome.Deleted();
-  private static final String STATUSES = "servicel2statuses.metallb.io";
 
   private final WriterPlace place;
+  private final Protocol protocol;
+  private final String statuses;
   private final ApiCalls api;
   private final Requests requests;
   private final InstantSource clock;
@@ -33,11 +36,29 @@ public final class WriteExchange {
    */
   public WriteExchange(
       String node, WriterPlace place, ApiCalls api, InstantSource clock, Supplier<String> newKey) {
+    this(node, place, Protocol.LAYER2, api, clock, newKey);
+  }
+
+  /** An exchange for the status objects of one protocol. */
+  @Internal
+  public WriteExchange(
+      String node,
+      WriterPlace place,
+      Protocol protocol,
+      ApiCalls api,
+      InstantSource clock,
+      Supplier<String> newKey) {
+    this.protocol = protocol;
+    statuses = protocol.resource() + ".metallb.io";
     this.place = place;
     this.api = api;
     this.clock = clock;
     this.newKey = newKey;
-    requests = new Requests(node, place);
+    requests = new Requests(node, place, protocol);
+  }
+
+  Protocol protocol() {
+    return protocol;
   }
 
   /** The time of day. */
@@ -50,6 +71,7 @@ public final class WriteExchange {
     try {
       return switch (write) {
         case Write.ApplyStatus(StatusContent content) -> apply(content);
+        case Write.ApplyBgpStatus(StatusContent content) -> apply(content);
         case Write.DeleteStatus(String name, String uid) -> delete(name, uid);
         case Write.PostEvent(_, ServiceEvent event) -> post(event, nowNanos);
         case Write.RotateKey(String resourceVersion) -> rotate(resourceVersion);
@@ -64,14 +86,14 @@ public final class WriteExchange {
     Outcome object =
         Replies.outcome(
             api.send(requests.applyObject(content)),
-            rule("create and patch " + STATUSES),
+            rule("create and patch " + statuses),
             new Replies.Meaning(NOT_SERVED, CONFLICTED));
     if (!(object instanceof Outcome.Written)) {
       return object;
     }
     return Replies.outcome(
         api.send(requests.applyStatus(content)),
-        rule("patch " + STATUSES + "/status"),
+        rule("patch " + statuses + "/status"),
         new Replies.Meaning(CONFLICTED, CONFLICTED));
   }
 
@@ -79,7 +101,7 @@ public final class WriteExchange {
     Outcome outcome =
         Replies.outcome(
             api.send(requests.deleteObject(name, uid)),
-            rule("delete " + STATUSES),
+            rule("delete " + statuses),
             new Replies.Meaning(DELETED, CONFLICTED));
     return outcome instanceof Outcome.Written ? DELETED : outcome;
   }

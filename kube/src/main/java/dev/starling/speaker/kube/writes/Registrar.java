@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,14 +57,20 @@ public final class Registrar {
    * @param seed of all chance: another one for each speaker and each life
    */
   public Registrar(WriterRules rules, long seed, long nowNanos) {
+    this(rules, Protocol.LAYER2, seed, nowNanos);
+  }
+
+  /** A registrar for the status objects and the Events of one protocol. */
+  @Internal
+  public Registrar(WriterRules rules, Protocol protocol, long seed, long nowNanos) {
     this.rules = rules;
     startNanos = nowNanos;
     statusesAwaited = rules.status();
     outbox = new Outbox(Outbox.WRITES_MAX);
     patience = new RetryBackoff(seed);
     rate = new TokenBucket(BURST, WRITE_MILLIS, nowNanos);
-    statuses = new Statuses(rules.node(), outbox, notes::add, nowNanos);
-    events = new ServiceEvents(rules.node(), outbox, seed + 1, nowNanos);
+    statuses = new Statuses(rules.node(), protocol, outbox, notes::add, nowNanos);
+    events = new ServiceEvents(rules.node(), protocol, outbox, seed + 1, nowNanos);
     rotation = rules.keyPeriod() == null ? null : new KeyRotation(rules.keyPeriod(), nowNanos);
   }
 
@@ -203,7 +210,8 @@ public final class Registrar {
       return;
     }
     switch (write) {
-      case Write.ApplyStatus _, Write.DeleteStatus _ -> statuses.answered(tried, outcome, nowNanos);
+      case Write.ApplyStatus _, Write.ApplyBgpStatus _, Write.DeleteStatus _ ->
+          statuses.answered(tried, outcome, nowNanos);
       case Write.PostEvent event -> events.answered(event, outcome, nowNanos);
       case Write.RotateKey(String version) -> rotated(version, outcome);
     }

@@ -4,10 +4,11 @@ import dev.starling.speaker.kube.model.ObjectName;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
- * A {@code ServiceL2Status} as the API server has it. A text that is missing there is empty here.
+ * A status object as the API server has it. A text that is missing there is empty here.
  *
  * @param name of the object
  * @param uid of the object
@@ -28,7 +29,7 @@ public record SeenStatus(
   /**
    * The field {@code status}.
    *
-   * @param interfaces empty for all
+   * @param interfaces empty for all; of a {@code ServiceBGPStatus}, its peers
    */
   public record Told(ObjectName service, String node, SortedSet<String> interfaces) {
     /** Copies the set. */
@@ -45,6 +46,7 @@ public record SeenStatus(
   /** Whether a speaker of ours has written it: MetalLB's have names by chance. */
   @Internal
   public boolean isOurs() {
-    return name.equals(StatusNames.name(service, nodeLabel));
+    return Stream.of(Protocol.values())
+        .anyMatch(each -> name.equals(each.objectName(service, nodeLabel)));
   }
 }

@@ -35,12 +35,19 @@ public record StatusContent(
   /** The object as it is once this is written. */
   @Internal
   public SeenStatus asSeen(String uid, String resourceVersion) {
+    return asSeen(Protocol.LAYER2, uid, resourceVersion);
+  }
+
+  /** The object of that protocol as it is once this is written. */
+  @Internal
+  public SeenStatus asSeen(Protocol protocol, String uid, String resourceVersion) {
     SortedSet<String> pods = new TreeSet<>();
     if (pod != null) {
       pods.add(pod.uid());
     }
     SeenStatus.Told told = new SeenStatus.Told(service, node, interfaces);
-    return new SeenStatus(name(), uid, resourceVersion, service, nodeLabel(), told, pods);
+    return new SeenStatus(
+        protocol.objectName(this), uid, resourceVersion, service, nodeLabel(), told, pods);
   }
 
   /** Whether {@code seen} says all of it. */

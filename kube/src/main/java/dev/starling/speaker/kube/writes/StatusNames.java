@@ -21,8 +21,11 @@ public final class StatusNames {
 
   /** The name of the object: {@code l2-} and 80 bits of a hash over Service and node. */
   public static String name(ObjectName service, String nodeLabel) {
-    String all = service.namespace() + "/" + service.name() + "/" + nodeLabel;
-    return "l2-" + digits(all, NAME_DIGITS);
+    return Protocol.LAYER2.objectName(service, nodeLabel);
+  }
+
+  static String hash(ObjectName service, String nodeLabel) {
+    return digits(service.namespace() + "/" + service.name() + "/" + nodeLabel, NAME_DIGITS);
   }
 
   /**

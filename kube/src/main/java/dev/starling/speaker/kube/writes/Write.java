@@ -1,5 +1,7 @@
 package dev.starling.speaker.kube.writes;
 
+import org.jetbrains.annotations.ApiStatus.Internal;
+
 /** One thing to do at the API server; to do it twice is as good as once. */
 public sealed interface Write {
   /** What it is about: a newer write about the same takes the place of an older one. */
@@ -13,6 +15,20 @@ public sealed interface Write {
     @Override
     public String key() {
       return statusKey(content.name());
+    }
+
+    @Override
+    public WriteKind kind() {
+      return WriteKind.STATUS;
+    }
+  }
+
+  /** Make the {@code ServiceBGPStatus} say this. */
+  @Internal
+  record ApplyBgpStatus(StatusContent content) implements Write {
+    @Override
+    public String key() {
+      return statusKey(Protocol.BGP.objectName(content));
     }
 
     @Override

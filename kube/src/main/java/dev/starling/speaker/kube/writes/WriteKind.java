@@ -2,7 +2,7 @@ package dev.starling.speaker.kube.writes;
 
 /** What is written, the most urgent first. */
 public enum WriteKind {
-  /** {@code ServiceL2Status} objects. */
+  /** {@code ServiceL2Status} and {@code ServiceBGPStatus} objects. */
   STATUS("status"),
   /** Events on Services. */
   EVENT("event"),

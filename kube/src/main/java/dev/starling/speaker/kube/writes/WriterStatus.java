@@ -1,8 +1,10 @@
 package dev.starling.speaker.kube.writes;
 
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,24 @@ public record WriterStatus(
   public WriterStatus {
     attempts = Collections.unmodifiableSortedMap(new TreeMap<>(attempts));
     dropped = Collections.unmodifiableSortedMap(new TreeMap<>(dropped));
+  }
+
+  /** Returns the sum of this writer and another. */
+  @Internal
+  public WriterStatus plus(WriterStatus other) {
+    return new WriterStatus(
+        sum(attempts, other.attempts),
+        sum(dropped, other.dropped),
+        waiting + other.waiting,
+        failing || other.failing,
+        lastError == null ? other.lastError : lastError,
+        rotation);
+  }
+
+  private static SortedMap<String, Long> sum(Map<String, Long> one, Map<String, Long> other) {
+    SortedMap<String, Long> sum = new TreeMap<>(one);
+    other.forEach((key, count) -> sum.merge(key, count, Long::sum));
+    return sum;
   }
 
   /** The same of a writer that writes nothing any more, for {@code why}. */

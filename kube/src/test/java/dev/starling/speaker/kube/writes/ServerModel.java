@@ -102,7 +102,8 @@ final class ServerModel {
   private Outcome take(String speaker, Write write) {
     story.add(speaker + ": " + write);
     return switch (write) {
-      case Write.ApplyStatus(StatusContent content) -> apply(content);
+      case Write.ApplyStatus(StatusContent content) -> apply(Protocol.LAYER2, content);
+      case Write.ApplyBgpStatus(StatusContent content) -> apply(Protocol.BGP, content);
       case Write.DeleteStatus(String name, String uid) -> delete(speaker, name, uid);
       case Write.PostEvent(_, ServiceEvent event) -> {
         events.putIfAbsent(event.name(), event);
@@ -112,8 +113,9 @@ final class ServerModel {
     };
   }
 
-  private Outcome apply(StatusContent content) {
-    SeenStatus old = objects.get(content.name());
+  private Outcome apply(Protocol protocol, StatusContent content) {
+    String name = protocol.objectName(content);
+    SeenStatus old = objects.get(name);
     if (old != null && content.isIn(old)) {
       idleApplies++;
       return new Outcome.Written(old.uid(), old.resourceVersion());
@@ -122,9 +124,9 @@ final class ServerModel {
       return new Outcome.Refused("status.node: Value is immutable");
     }
     String uid = old == null ? "u" + ++uids : old.uid();
-    SeenStatus bare = content.asSeen(uid, Long.toString(++version));
+    SeenStatus bare = content.asSeen(protocol, uid, Long.toString(++version));
     change(
-        content.name(),
+        name,
         new SeenStatus(
             bare.name(),
             uid,
@@ -133,8 +135,8 @@ final class ServerModel {
             bare.nodeLabel(),
             old == null ? new SeenStatus.Told(new ObjectName("", ""), "", World.NONE) : old.told(),
             bare.podUids()));
-    SeenStatus full = content.asSeen(uid, Long.toString(++version));
-    change(content.name(), full);
+    SeenStatus full = content.asSeen(protocol, uid, Long.toString(++version));
+    change(name, full);
     return new Outcome.Written(uid, full.resourceVersion());
   }
 

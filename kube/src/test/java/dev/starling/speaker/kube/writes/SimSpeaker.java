@@ -4,7 +4,9 @@ import dev.starling.speaker.core.time.Instants;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,8 @@ final class SimSpeaker {
   private static final int DELAY_MILLIS_MAX = 3_000;
 
   private final String node;
+  private final Protocol protocol;
+  private final Set<String> shown = new TreeSet<>();
   private final Registrar registrar;
   private final ServerModel server;
   private final SplittableRandom chance;
@@ -29,15 +33,23 @@ final class SimSpeaker {
   private @Nullable Ownership ownership;
   private Members members = new Members(World.NONE, false);
 
+  private Members watched = members;
+
   private record Heard(long atNanos, LongConsumer act) {}
 
   SimSpeaker(String node, ServerModel server, SplittableRandom chance, long nowNanos) {
+    this(node, Protocol.LAYER2, server, chance, nowNanos);
+  }
+
+  SimSpeaker(
+      String node, Protocol protocol, ServerModel server, SplittableRandom chance, long nowNanos) {
     this.node = node;
+    this.protocol = protocol;
     this.server = server;
     this.chance = chance;
     this.nowNanos = nowNanos;
     WriterRules rules = new WriterRules(node, true, true, null);
-    registrar = new Registrar(rules, chance.nextLong(), nowNanos);
+    registrar = new Registrar(rules, protocol, chance.nextLong(), nowNanos);
     server.objects().values().forEach(status -> hear(status.name(), status));
     later(registrar::statusesListed);
     server.watch(watcher);
@@ -63,13 +75,35 @@ final class SimSpeaker {
           registrar.members(view, now);
           registrar.owners(next, now);
         });
+    if (protocol == Protocol.BGP && !view.equals(watched)) {
+      watched = view;
+      listAgain();
+    }
+  }
+
+  /** As {@code KubeWrites.watchOrphans} does when the view has changed. */
+  private void listAgain() {
+    for (SeenStatus status : server.objects().values()) {
+      if (isWatched(status) != shown.contains(status.name())) {
+        hear(status.name() + " " + status.uid(), isWatched(status) ? status : null);
+      }
+    }
+  }
+
+  private boolean isWatched(SeenStatus status) {
+    return protocol == Protocol.LAYER2
+        || status.nodeLabel().equals(node)
+        || (watched.leader() && !watched.nodes().contains(status.nodeLabel()));
   }
 
   private void hear(String name, @Nullable SeenStatus status) {
     if (status == null) {
       String[] parts = name.split(" ", -1);
-      later(now -> registrar.statusGone(parts[0], parts[1], now));
-    } else {
+      if (shown.remove(parts[0])) {
+        later(now -> registrar.statusGone(parts[0], parts[1], now));
+      }
+    } else if (isWatched(status)) {
+      shown.add(status.name());
       later(now -> registrar.statusSeen(status, now));
     }
   }
@@ -124,7 +158,13 @@ final class SimSpeaker {
         throw new AssertionError(node + " deletes what is another's: " + status);
       }
     }
-    if (write instanceof Write.ApplyStatus(StatusContent content)) {
+    StatusContent content =
+        switch (write) {
+          case Write.ApplyStatus apply -> apply.content();
+          case Write.ApplyBgpStatus apply -> apply.content();
+          default -> null;
+        };
+    if (content != null) {
       OwnedService owned = ownership == null ? null : ownership.services().get(content.service());
       if (!content.node().equals(node) || owned == null || !owned.owner().is(node)) {
         throw new AssertionError(node + " does not own what it writes: " + write);

@@ -51,6 +51,11 @@ public final class BgpSamples {
 
   /** Returns a report with something of everything. */
   public static BgpReport full() {
+    return full("");
+  }
+
+  /** Returns the same with a prefix before each service's name. */
+  public static BgpReport full(String prefix) {
     var samples = new BgpSamples();
     Neighbor six = Neighbor.plain("six", ServiceIp.of("2001:db8::1"), 65000, 65001);
     samples.peers.add(new PeerCandidate(six, 65001, null, "settings", new TreeMap<>()));
@@ -59,12 +64,13 @@ public final class BgpSamples {
     samples.bfd(TOR, "up", 0);
     samples.addStaticBfd("192.0.2.2");
     samples.bfd("192.0.2.2", "up", 0);
-    samples.route("web", "198.51.100.1", "");
-    samples.route("web", "2001:db8:1::1", "");
-    samples.route("db", "198.51.100.2", "unhealthy");
+    samples.route(prefix + "web", "198.51.100.1", "");
+    samples.route(prefix + "web", "2001:db8:1::1", "");
+    samples.route(prefix + "db", "198.51.100.2", "unhealthy");
     var ip = ServiceIp.of("198.51.100.3");
     var dns =
-        new RoutedService("dns", new TreeSet<>(Set.of(ip)), List.of(), true, false, false, "");
+        new RoutedService(
+            prefix + "dns", new TreeSet<>(Set.of(ip)), List.of(), true, false, false, "");
     samples.routes.add(new BgpStatus.Route(dns, ip, ""));
     samples.rejected.add(
         new Rejection("BGPPeer lb/red", "unsupportedField", "spec.vrf is not supported", true));

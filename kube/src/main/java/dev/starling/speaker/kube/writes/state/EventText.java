@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.writes.state;
 
 import dev.starling.speaker.kube.writes.OwnedService;
 import dev.starling.speaker.kube.writes.Owner;
+import dev.starling.speaker.kube.writes.Protocol;
 import java.util.List;
 
 /** The messages of Events, for people. */
@@ -11,12 +12,14 @@ final class EventText {
   private EventText() {}
 
   /** The beginning is word for word that of MetalLB's speaker, by which tools find the node. */
-  static String assigned(OwnedService service, Owner.Node owner) {
+  static String assigned(OwnedService service, Owner.Node owner, Protocol protocol) {
     String why = owner.cause().isEmpty() ? "" : "; " + owner.cause();
     String before = owner.previous().isEmpty() ? "" : ", before on \"" + owner.previous() + "\"";
     return "announcing from node \""
         + owner.name()
-        + "\" with protocol \"layer2\" ("
+        + "\" with protocol \""
+        + protocol.word()
+        + "\" ("
         + ips(service.ips())
         + why
         + before

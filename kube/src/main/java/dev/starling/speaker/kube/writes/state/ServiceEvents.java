@@ -9,6 +9,7 @@ import dev.starling.speaker.kube.writes.Outcome;
 import dev.starling.speaker.kube.writes.OwnedService;
 import dev.starling.speaker.kube.writes.Owner;
 import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.speaker.kube.writes.Protocol;
 import dev.starling.speaker.kube.writes.ServiceEvent;
 import dev.starling.speaker.kube.writes.Write;
 import java.util.HexFormat;
@@ -41,6 +42,7 @@ public final class ServiceEvents {
   private static final long OVERALL_MILLIS = 100;
 
   private final String self;
+  private final Protocol protocol;
   private final Outbox outbox;
   private final SplittableRandom chance;
   private final TokenBucket overall;
@@ -78,8 +80,9 @@ public final class ServiceEvents {
    */
   private record LeftToOthers(String last, @Nullable String told, long sinceNanos) {}
 
-  public ServiceEvents(String self, Outbox outbox, long seed, long nowNanos) {
+  public ServiceEvents(String self, Protocol protocol, Outbox outbox, long seed, long nowNanos) {
     this.self = self;
+    this.protocol = protocol;
     this.outbox = outbox;
     chance = new SplittableRandom(seed);
     overall = new TokenBucket(OVERALL_BURST, OVERALL_MILLIS, nowNanos);
@@ -149,9 +152,14 @@ public final class ServiceEvents {
         if (node.name().equals(story.told)) {
           outbox.cancel(ownerKey(name), DropReason.REVERTED);
         } else {
-          String message = EventText.assigned(service, node);
+          String message = EventText.assigned(service, node, protocol);
           put(name, story, ServiceEvent.Reason.NODE_ASSIGNED, message, nowNanos);
         }
+      }
+      case Owner.Nobody _ when protocol == Protocol.BGP -> {
+        // A withdrawal has no Event: every node would post one for every Service at each drain.
+        story.told = story.told == null ? null : "";
+        outbox.cancel(ownerKey(name), DropReason.REVERTED);
       }
       case Owner.Nobody nobody -> {
         String last = before instanceof Owner.Node node ? node.name() : "";

@@ -8,6 +8,7 @@ import dev.starling.speaker.kube.writes.OwnedService;
 import dev.starling.speaker.kube.writes.Owner;
 import dev.starling.speaker.kube.writes.OwnerPod;
 import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.speaker.kube.writes.Protocol;
 import dev.starling.speaker.kube.writes.SeenStatus;
 import dev.starling.speaker.kube.writes.StatusContent;
 import dev.starling.speaker.kube.writes.StatusNames;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one ServiceL2Status for each Service that this speaker owns, and deletes its others. It
+ * Keeps one status object for each Service that this speaker owns, and deletes its others. It
  * compares desired and actual state for each object, so it repeats no write after an outage of the
  * API server.
  */
@@ -42,6 +43,7 @@ public final class Statuses {
   private static final int OBJECTS_MAX = 100_000;
 
   private final String self;
+  private final Protocol protocol;
   private final String selfLabel;
   private final long startNanos;
   private final Outbox outbox;
@@ -70,8 +72,10 @@ public final class Statuses {
   private boolean synced;
   private boolean leaving;
 
-  public Statuses(String self, Outbox outbox, Consumer<WriteNote> tell, long nowNanos) {
+  public Statuses(
+      String self, Protocol protocol, Outbox outbox, Consumer<WriteNote> tell, long nowNanos) {
     this.self = self;
+    this.protocol = protocol;
     this.selfLabel = StatusNames.label(self);
     this.outbox = outbox;
     this.tell = tell;
@@ -79,12 +83,15 @@ public final class Statuses {
     orphans = new Orphans(self);
   }
 
-  /** Whether an earlier life of this speaker, and nobody else, has announced the Service. */
+  /**
+   * Whether an earlier life of this speaker, and on layer 2 nobody else, has announced the Service.
+   */
   public boolean isInherited(StatusContent content) {
-    return inherited.contains(content.name())
-        && seen.values().stream()
-            .filter(status -> status.service().equals(content.service()))
-            .allMatch(status -> status.nodeLabel().equals(selfLabel));
+    return inherited.contains(protocol.objectName(content))
+        && (protocol == Protocol.BGP
+            || seen.values().stream()
+                .filter(status -> status.service().equals(content.service()))
+                .allMatch(status -> status.nodeLabel().equals(selfLabel)));
   }
 
   public void pod(OwnerPod of, long nowNanos) {
@@ -106,7 +113,7 @@ public final class Statuses {
               (service, owned) -> {
                 if (owned.owner().is(self)) {
                   StatusContent content = new StatusContent(service, self, owned.interfaces(), pod);
-                  contents.put(content.name(), content);
+                  contents.put(protocol.objectName(content), content);
                 }
               });
     }
@@ -129,7 +136,7 @@ public final class Statuses {
             (service, before) -> {
               OwnedService now = next.services().get(service);
               if (now == null || !now.uid().equals(before.uid())) {
-                inherited.remove(StatusNames.name(service, selfLabel));
+                inherited.remove(protocol.objectName(service, selfLabel));
               }
             });
   }
@@ -265,6 +272,8 @@ public final class Statuses {
   public void answered(Outbox.Entry tried, Outcome outcome, long nowNanos) {
     switch (tried.write()) {
       case Write.ApplyStatus(StatusContent content) -> applied(tried, content, outcome, nowNanos);
+      case Write.ApplyBgpStatus(StatusContent content) ->
+          applied(tried, content, outcome, nowNanos);
       case Write.DeleteStatus(String name, String uid) -> {
         if (outcome instanceof Outcome.Refused) {
           outbox.putBack(tried, Instants.after(nowNanos, REFUSED_MILLIS));
@@ -279,10 +288,10 @@ public final class Statuses {
   private void applied(Outbox.Entry tried, StatusContent content, Outcome outcome, long nowNanos) {
     switch (outcome) {
       case Outcome.Written(String uid, String resourceVersion) -> {
-        String name = content.name();
+        String name = protocol.objectName(content);
         written.put(name, content);
         deletedUids.remove(name);
-        SeenStatus now = content.asSeen(uid, resourceVersion);
+        SeenStatus now = content.asSeen(protocol, uid, resourceVersion);
         SeenStatus known = seen.get(name);
         if (known == null || !isOlder(now, known)) {
           seen.put(name, now);
@@ -345,8 +354,8 @@ public final class Statuses {
   }
 
   private void mend(StatusContent want, long nowNanos) {
-    String name = want.name();
-    Write write = new Write.ApplyStatus(want);
+    String name = protocol.objectName(want);
+    Write write = protocol.apply(want);
     if (write.equals(outbox.waiting(write.key()))) {
       return;
     }

@@ -1,0 +1,56 @@
+package dev.starling.speaker.kube.writes;
+
+import dev.starling.speaker.kube.model.ObjectName;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * The way of announcing that a {@link Registrar} records. For BGP, {@code interfaces} holds the
+ * names of the peers, and each speaker is the owner of the Services that it announces itself.
+ */
+@Internal
+public enum Protocol {
+  LAYER2("layer2", "ServiceL2Status", "servicel2statuses", "l2-"),
+  BGP("bgp", "ServiceBGPStatus", "servicebgpstatuses", "bgp-");
+
+  private final String word;
+  private final String kind;
+  private final String resource;
+  private final String prefix;
+
+  Protocol(String word, String kind, String resource, String prefix) {
+    this.word = word;
+    this.kind = kind;
+    this.resource = resource;
+    this.prefix = prefix;
+  }
+
+  /** Returns MetalLB's word for it in an Event. */
+  public String word() {
+    return word;
+  }
+
+  /** Returns the kind of its status objects. */
+  public String kind() {
+    return kind;
+  }
+
+  /** Returns the name of that kind in paths and roles. */
+  public String resource() {
+    return resource;
+  }
+
+  /** Returns the name of the status object of a Service and a node. */
+  public String objectName(ObjectName service, String nodeLabel) {
+    return prefix + StatusNames.hash(service, nodeLabel);
+  }
+
+  /** Returns the name of the status object with this content. */
+  public String objectName(StatusContent content) {
+    return objectName(content.service(), content.nodeLabel());
+  }
+
+  /** Returns the write that gives a status object this content. */
+  public Write apply(StatusContent content) {
+    return this == BGP ? new Write.ApplyBgpStatus(content) : new Write.ApplyStatus(content);
+  }
+}
