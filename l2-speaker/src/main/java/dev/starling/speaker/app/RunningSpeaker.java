@@ -238,6 +238,7 @@ final class RunningSpeaker {
         new ConfigReloader(source, first, stretching, targets, InstantSource.system());
     reloader = reloading;
     reloading.start();
+    bgp.listen(plans::routesChanged);
     plans.watch(reloading::secretChanged, () -> isKeySettled(reloading));
     StatusProvider statusProvider =
         new StatusProvider(

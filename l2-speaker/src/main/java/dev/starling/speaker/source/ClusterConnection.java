@@ -1,5 +1,6 @@
 package dev.starling.speaker.source;
 
+import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.kube.ApiConnection;
@@ -20,16 +21,19 @@ import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.OwnerPod;
 import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.speaker.kube.writes.Protocol;
 import dev.starling.speaker.kube.writes.WriteNote;
 import dev.starling.speaker.kube.writes.WriterRules;
 import dev.starling.speaker.kube.writes.WriterStatus;
 import dev.starling.speaker.loop.GuardedExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +62,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private final SnapshotFallback known;
   private final SortedSet<String> annotations;
   private @Nullable BgpFeed bgp;
+  private @Nullable RouteRecorder routes;
   private final Object life = new Object();
   private boolean told;
   private boolean closed;
@@ -130,6 +135,14 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   void enableBgp(ClusterSettings settings, Consumer<BgpObjects> listener) {
     annotations.addAll(BgpPlanner.annotations(settings));
     bgp = new BgpFeed(node, config, listener);
+    routes = config.status() || config.events() ? new RouteRecorder(node, thread) : null;
+  }
+
+  /** Records which Services this node announces by BGP. Does not block. */
+  void routesChanged(BgpReport report) {
+    if (routes != null) {
+      routes.report(report);
+    }
   }
 
   private void deliver(Snapshot snapshot) {
@@ -137,6 +150,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
       bgp.awaitFirst();
     }
     listeners.snapshots.accept(snapshot);
+    if (routes != null) {
+      routes.snapshot(snapshot);
+    }
   }
 
   /** Begins. */
@@ -180,13 +196,16 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
             KubeTimes.DEFAULTS);
     KubeSource source = new KubeSource(api, settings, known::accept, listeners.broken);
     SecretWatch secret = config.secret().isEmpty() ? null : secretWatch(api);
-    KubeWrites writes = isWriting() ? writes(api) : null;
+    KubeWrites writes = isWriting() ? writes(api, Protocol.LAYER2) : null;
     source.start();
     if (secret != null) {
       secret.start();
     }
     if (writes != null) {
       begin(writes);
+    }
+    if (routes != null) {
+      routes.start(writes(api, Protocol.BGP), pod);
     }
     BgpCheck check = null;
     if (bgp == null) {
@@ -207,10 +226,11 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     return config.status() || config.events() || config.autoRotate() != null;
   }
 
-  private KubeWrites writes(ApiConnection api) {
-    var rules = new WriterRules(node, config.status(), config.events(), config.autoRotate());
+  private KubeWrites writes(ApiConnection api, Protocol protocol) {
+    Duration keyPeriod = protocol == Protocol.LAYER2 ? config.autoRotate() : null;
+    var rules = new WriterRules(node, config.status(), config.events(), keyPeriod);
     var place = new WriterPlace(config.namespace(), config.secret(), SecretWatch.KEY);
-    return new KubeWrites(api, KubeTimes.DEFAULTS, rules, place, ClusterConnection::log);
+    return new KubeWrites(api, KubeTimes.DEFAULTS, rules, protocol, place, ClusterConnection::log);
   }
 
   private void begin(KubeWrites writes) {
@@ -243,6 +263,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
 
   @Override
   public void owners(Members members, Ownership ownership) {
+    if (routes != null) {
+      routes.members(members);
+    }
     Latest now = new Latest(members, ownership);
     // Either it is told here, or by who begins: the last one must not fall in between.
     synchronized (life) {
@@ -272,7 +295,11 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   /** How the writes do; null where nothing is written. */
   @Nullable WriterStatus writerStatus() {
     Parts running = parts;
-    return running == null || running.writes == null ? null : running.writes.writer().status();
+    if (running == null || running.writes == null) {
+      return null;
+    }
+    WriterStatus status = running.writes.writer().status();
+    return routes == null ? status : routes.addedTo(status);
   }
 
   /** How well the cluster is known; null before there is a way to it. */
@@ -297,8 +324,12 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
       closed = true;
       running = parts;
     }
+    CompletableFuture<Void> removed = routes == null ? null : routes.beginClose();
     if (running != null && running.writes != null) {
       running.writes.close();
+    }
+    if (removed != null) {
+      removed.join();
     }
     known.close();
     if (bgp != null) {

@@ -1,5 +1,6 @@
 package dev.starling.speaker.source;
 
+import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.SpeakerConfig;
@@ -107,6 +108,14 @@ public final class KubernetesPlanSource implements PlanSource {
   @Override
   public void ownersChanged(Owners owners) {
     planner.elected(owners);
+  }
+
+  @Override
+  public void routesChanged(BgpReport report) {
+    ClusterConnection open = connection;
+    if (open != null) {
+      open.routesChanged(report);
+    }
   }
 
   /** Address conflicts become Events on the Service. */

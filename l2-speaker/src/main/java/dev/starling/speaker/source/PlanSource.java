@@ -1,6 +1,7 @@
 package dev.starling.speaker.source;
 
 import dev.starling.membership.Peer;
+import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
@@ -9,6 +10,7 @@ import dev.starling.speaker.core.l2.ReservedAddresses;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,10 @@ public interface PlanSource extends AutoCloseable {
 
   /** Receives the owners after each change, on the loop's thread. It must not block. */
   default void ownersChanged(Owners owners) {}
+
+  /** Receives each report of BGP, on FRR's thread. It must not block. */
+  @Internal
+  default void routesChanged(BgpReport report) {}
 
   /** Receives each note of the core. */
   default void onNote(Note note) {}
