@@ -123,7 +123,8 @@ spec:
             summary: '{{ $labels.node }} has been {{ $labels.state }} for a minute'
             description: It answers for nothing. docs/troubleshooting.md says what each state means, and what to do.
         - alert: StarlingProblem
-          expr: starling_problems{cause!="settings_differ"} == 1
+          # Other rules cover these causes. A node without a peer for some route may be intended.
+          expr: starling_problems{cause!~"settings_differ|bgp_session_down|bfd_down|bgp_route_unsent"} == 1
           for: 2m
           labels:
             severity: warning
@@ -172,6 +173,41 @@ spec:
           annotations:
             summary: '{{ $labels.node }} is short of processor time'
             description: No IP moves for it, but a failure of this node takes 0.8 s. Raise the speaker's CPU request.
+        # BGP and BFD.
+        - alert: StarlingNoRoute
+          expr: max by (namespace, ip) (starling_bgp_ip_announced) == 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: No node announces {{ $labels.ip }} to a router
+            description: Every node withholds the route, or has no session that is up. `starling status` gives each node's reason.
+        - alert: StarlingBgpSessionDown
+          expr: starling_bgp_session_up == 0
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: The BGP session of {{ $labels.node }} with {{ $labels.peer }} is down
+            description: That router sends no traffic to the node. `starling status` gives the cause and the remedy.
+        - alert: StarlingBfdSessionDown
+          expr: >-
+            starling_bfd_session_up == 0
+            unless starling_bfd_session_shutdown == 1
+            unless starling_bgp_session_up == 0
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: The BFD session of {{ $labels.node }} with {{ $labels.peer }} is down
+            description: With BGP, the router needs the hold time to notice a failure of the node. With static routes, it does not use the node.
+        - alert: StarlingBgpFlapping
+          expr: increase(starling_bgp_session_drops_total[15m]) > 3
+          labels:
+            severity: warning
+          annotations:
+            summary: The BGP session of {{ $labels.node }} with {{ $labels.peer }} drops repeatedly
+            description: Each drop moves flows between the nodes. The log has the reasons. Look for packet loss, or for BFD timers that are too short.
         # Keys and configuration.
         - alert: StarlingWrongKey
           expr: rate(starling_datagrams_dropped_total{reason="unknown_key"}[5m]) > 0

@@ -446,3 +446,64 @@ tests:
           - exp_labels: {severity: warning, node: n1, service: web, command: onClaim}
             exp_annotations: {summary: 'onClaim of web has failed on n1'}
       - {alertname: StarlingCommandFailed, eval_time: 11m, exp_alerts: []}
+
+  - name: a BGP session is down, which is no second alert as a problem
+    interval: 1m
+    input_series:
+      - {series: 'starling_bgp_session_up{node="n1", peer="192.0.2.1"}', values: 1x4 0x4 1x10}
+      - {series: 'starling_problems{node="n1", cause="bgp_session_down", peer="192.0.2.1"}', values: _x5 1x4 stale}
+    alert_rule_test:
+      - {alertname: StarlingBgpSessionDown, eval_time: 6m, exp_alerts: []}
+      - alertname: StarlingBgpSessionDown
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, peer: 192.0.2.1}
+            exp_annotations: {summary: 'The BGP session of n1 with 192.0.2.1 is down'}
+      - {alertname: StarlingProblem, eval_time: 8m, exp_alerts: []}
+      - {alertname: StarlingBgpSessionDown, eval_time: 11m, exp_alerts: []}
+
+  - name: a BFD session is down, other than by this node's will or with its BGP session
+    interval: 1m
+    input_series:
+      - {series: 'starling_bfd_session_up{node="n1", peer="192.0.2.1"}', values: 1x4 0x4 1x10}
+      - {series: 'starling_bfd_session_up{node="n2", peer="192.0.2.1"}', values: 0x20}
+      - {series: 'starling_bfd_session_shutdown{node="n2", peer="192.0.2.1"}', values: 1x20}
+      - {series: 'starling_bfd_session_up{node="n3", peer="192.0.2.1"}', values: 0x20}
+      - {series: 'starling_bgp_session_up{node="n3", peer="192.0.2.1"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: StarlingBfdSessionDown, eval_time: 6m, exp_alerts: []}
+      - alertname: StarlingBfdSessionDown
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, peer: 192.0.2.1}
+            exp_annotations: {summary: 'The BFD session of n1 with 192.0.2.1 is down'}
+      - {alertname: StarlingBfdSessionDown, eval_time: 11m, exp_alerts: []}
+
+  - name: a BGP session drops again and again
+    interval: 1m
+    input_series:
+      - {series: 'starling_bgp_session_drops_total{node="n1", peer="192.0.2.1"}', values: 0x14 1+1x5 6x30}
+      - {series: 'starling_bgp_session_drops_total{node="n2", peer="192.0.2.1"}', values: 0x14 1x36}
+    alert_rule_test:
+      - {alertname: StarlingBgpFlapping, eval_time: 16m, exp_alerts: []}
+      - alertname: StarlingBgpFlapping
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, peer: 192.0.2.1}
+            exp_annotations: {summary: 'The BGP session of n1 with 192.0.2.1 drops repeatedly'}
+      - {alertname: StarlingBgpFlapping, eval_time: 40m, exp_alerts: []}
+
+  - name: no node announces an IP to a router
+    interval: 1m
+    input_series:
+      - {series: 'starling_bgp_ip_announced{node="n1", service="web", ip="198.51.100.1"}', values: 1x4 0x4 1x10}
+      - {series: 'starling_bgp_ip_announced{node="n2", service="web", ip="198.51.100.1"}', values: 0x20}
+      - {series: 'starling_bgp_ip_announced{node="n2", service="db", ip="198.51.100.2"}', values: 1x20}
+    alert_rule_test:
+      - {alertname: StarlingNoRoute, eval_time: 4m, exp_alerts: []}
+      - alertname: StarlingNoRoute
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, ip: 198.51.100.1}
+            exp_annotations: {summary: 'No node announces 198.51.100.1 to a router'}
+      - {alertname: StarlingNoRoute, eval_time: 11m, exp_alerts: []}

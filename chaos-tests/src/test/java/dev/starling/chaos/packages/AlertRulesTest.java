@@ -134,7 +134,7 @@ final class AlertRulesTest {
 
   private static List<String> causes() {
     List<String> causes = new ArrayList<>(words(FlightRecord.Cause.values()));
-    causes.add("settings_differ");
+    causes.addAll(List.of("settings_differ", "bgp_session_down", "bfd_down", "bgp_route_unsent"));
     return causes;
   }
 
