@@ -26,7 +26,7 @@ declare -rA CAPABILITY_BIT=([setpcap]=8 [net_bind_service]=10 [net_admin]=12 [ne
   [sys_admin]=21)
 
 declare -A pid=() started=() backoff=() retry=() mode=()
-lease='' timeout=0.5 port=0 wanted='' deadline='' now=0 zebra_check=0
+lease='' timeout=0.5 port=0 wanted='' terminated='' now=0 zebra_check=0
 
 # In the background, because a full pipe must not stop the guard.
 say() { printf 'guard: %s\n' "$*" 3<&- 4<&- 9<&- & }
@@ -273,13 +273,8 @@ renew() {
   printf -v timeout '%d.%03d' $((millis / 1000)) $((millis % 1000))
 }
 
-end_soon() {
-  clock
-  : "${deadline:=$((now + TERM_PATIENCE))}"
-}
-
 serve() {
-  local line='' last='' part result
+  local line='' last='' deadline='' part result
   while true; do
     part=''
     IFS= read -r -t "$timeout" -u 3 part
@@ -298,7 +293,10 @@ serve() {
       end_lease "the speaker did not renew it for $timeout s"
       [[ -z $only ]] || kill -0 "$PPID" 2>/dev/null || exit 0
     fi
-    if [[ -n $deadline ]] && { [[ -z $lease ]] || ((now >= deadline)); }; then exit 0; fi
+    if [[ -n $terminated ]]; then
+      : "${deadline:=$((now + TERM_PATIENCE))}"
+      [[ -n $lease ]] && ((now < deadline)) || exit 0
+    fi
   done
 }
 
@@ -327,6 +325,6 @@ mkfifo lease || exit 1
 exec 4<>lease 3<lease
 trap '' PIPE HUP
 # A Pod's containers get SIGTERM together, and the speaker needs FRR to withdraw without loss.
-trap end_soon TERM INT
+trap 'terminated=yes' TERM INT
 trap 'end_lease "the guard ends"' EXIT
 serve
