@@ -87,6 +87,13 @@ public final class SpeakerFiles {
     replace(key(node), String.join("\n", keys) + "\n");
   }
 
+  /** Replaces a file in a node's folder, in one step. Only its owner can read it. */
+  public Path write(String node, String name, String text) {
+    Path file = folder.resolve(node).resolve(name);
+    replace(file, text);
+    return file;
+  }
+
   /** The keys in a node's key file. */
   public List<String> keys(String node) {
     try {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** What a user copies from a page, or from the comment at the head of a file. */
-final class Blocks {
+public final class Blocks {
   private static final String FENCE = "```";
 
   private Blocks() {}
@@ -18,7 +18,7 @@ final class Blocks {
    *
    * @param language the word after the fence; empty for commands
    */
-  static List<String> of(Path page, String language) throws IOException {
+  public static List<String> of(Path page, String language) throws IOException {
     List<String> found = new ArrayList<>();
     StringBuilder block = new StringBuilder();
     String within = null;

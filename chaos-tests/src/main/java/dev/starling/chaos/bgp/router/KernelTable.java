@@ -90,6 +90,23 @@ public final class KernelTable implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns the time of the first change since {@code nanos} that left {@code prefix} without
+   * {@code nextHop}, also if the next hop has returned. Waits for that change.
+   */
+  public synchronized long awaitRemoval(String prefix, String nextHop, long nanos, Duration limit) {
+    long deadline = System.nanoTime() + limit.toNanos();
+    String hop = canonicalAddress(nextHop);
+    while (true) {
+      for (Change change : changes(prefix, nanos)) {
+        if (!change.nextHops().contains(hop)) {
+          return change.nanos();
+        }
+      }
+      awaitNews(canonical(prefix), "the removal of " + hop, deadline);
+    }
+  }
+
   @Override
   public void close() {
     open = false;
@@ -107,17 +124,21 @@ public final class KernelTable implements AutoCloseable {
 
   private synchronized void awaitOne(String key, Set<String> wanted, long deadline) {
     while (!hopsOf(key).equals(wanted)) {
-      long left = deadline - System.nanoTime();
-      if (left <= 0) {
-        throw new LabException(
-            "the router still routes %s by %s, not by %s".formatted(key, hopsOf(key), wanted));
-      }
-      try {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new LabException("interrupted while waiting for a route to " + key);
-      }
+      awaitNews(key, wanted.toString(), deadline);
+    }
+  }
+
+  private synchronized void awaitNews(String key, String wanted, long deadline) {
+    long left = deadline - System.nanoTime();
+    if (left <= 0) {
+      throw new LabException(
+          "the router routes %s by %s; expected: %s".formatted(key, hopsOf(key), wanted));
+    }
+    try {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LabException("interrupted while waiting for a route to " + key);
     }
   }
 

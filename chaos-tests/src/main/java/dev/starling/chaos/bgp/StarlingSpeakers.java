@@ -1,0 +1,182 @@
+package dev.starling.chaos.bgp;
+
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.nodes.NodeStatus;
+import dev.starling.chaos.nodes.Speaker;
+import dev.starling.chaos.nodes.SpeakerFiles;
+import dev.starling.chaos.nodes.SpeakerSettings;
+import dev.starling.chaos.nodes.StatusPage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Starling on the nodes of a {@link BgpLab}. All nodes have the same settings file, byte for byte,
+ * except while one drains. The file {@code password} beside it holds {@link #PASSWORD}.
+ */
+public final class StarlingSpeakers implements Speakers {
+  /** The TCP MD5 password. */
+  public static final String PASSWORD = "lab-only";
+
+  /** The check that {@link #setHealthy} decides, in flow form without its braces. */
+  public static final String CHECK = "tcp: " + HealthPort.PORT;
+
+  /** A peer that stays starved of CPU for this long is taken as it is. */
+  private static final Duration CALM_LIMIT = Duration.ofSeconds(30);
+
+  /** Gives a node its own name and /run/starling. {@code ip netns exec} keeps the mount private. */
+  private static final String LAUNCHER =
+      """
+      #!/bin/sh -e
+      mkdir -p /run/starling '%1$s/run'
+      mount --bind '%1$s/run' /run/starling
+      STARLING_NODE=%2$s exec '%3$s/bin/starling' "$@"
+      """;
+
+  private final BgpLab lab;
+  private final SpeakerFiles files;
+  private final String head;
+  private final Map<String, Speaker> speakers = new ConcurrentHashMap<>();
+  private final Map<String, StatusPage> pages = new ConcurrentHashMap<>();
+  private final Map<String, HealthPort> healthy = new ConcurrentHashMap<>();
+  private String settings = "";
+
+  /** Prepares the nodes' folders. No speaker runs yet. */
+  public StarlingSpeakers(BgpLab lab) {
+    this(lab, Plan::ipv4Of);
+  }
+
+  /** The same for nodes that have other addresses than the lab gave them. */
+  public StarlingSpeakers(BgpLab lab, UnaryOperator<String> addressOf) {
+    this.lab = lab;
+    files = new SpeakerFiles(lab.folder(), lab.plan(), SpeakerSettings.standard(lab.plan()));
+    String peers =
+        lab.nodes().stream()
+            .map(node -> "  - {name: %s, address: %s}\n".formatted(node, addressOf.apply(node)))
+            .collect(Collectors.joining());
+    head =
+        lab.nodes().size() == 1
+            ? "keyFile: key\noneNodeCluster: true\nbind: " + addressOf.apply("n1") + "\n"
+            : "keyFile: key\npeers:\n" + peers;
+    for (String node : lab.nodes()) {
+      files.write(node, "password", PASSWORD + "\n");
+      pages.put(node, new StatusPage(lab.network().node(node), 200));
+      setHealthy(node, true);
+    }
+    lab.onClose(this::close);
+  }
+
+  /** Writes the sections {@code bgp} and {@code services} on every node, and reloads them. */
+  public void configure(String yaml) {
+    settings = yaml;
+    lab.nodes().forEach(node -> drain(node, false));
+  }
+
+  /** Starts a speaker on every node. */
+  public void startAll() {
+    lab.nodes().forEach(this::start);
+  }
+
+  @Override
+  public void start(String node) {
+    Speaker earlier = speakers.get(node);
+    if (earlier != null) {
+      earlier.awaitEnd(BgpLab.LIMIT);
+      earlier.startAgain();
+      return;
+    }
+    String script = LAUNCHER.formatted(lab.folder().resolve(node), node, lab.home());
+    Path launcher = files.write(node, "launch", script);
+    if (!launcher.toFile().setExecutable(true)) {
+      throw new LabException("cannot make " + launcher + " executable");
+    }
+    speakers.put(node, new Speaker(node, lab.network().node(node), launcher, files));
+  }
+
+  @Override
+  public long signal(String node, int signal) {
+    boolean ends = signal == Posix.SIGKILL || signal == Posix.SIGTERM;
+    return ends ? speaker(node).end(signal) : speaker(node).signal(signal);
+  }
+
+  @Override
+  public long drain(String node, boolean drain) {
+    long nanos = System.nanoTime();
+    files.write(node, "starling.yaml", head + settings + (drain ? "drain: true\n" : ""));
+    // A speaker that does not answer yet has no handler for the signal, and will read the file.
+    if (speakers.containsKey(node) && status(node).isPresent() && !speaker(node).isTold()) {
+      speaker(node).signal(Posix.SIGHUP);
+    }
+    return nanos;
+  }
+
+  @Override
+  public long setHealthy(String node, boolean passes) {
+    long nanos = System.nanoTime();
+    if (passes) {
+      healthy.computeIfAbsent(node, _ -> new HealthPort(lab.network().node(node)));
+    } else {
+      Optional.ofNullable(healthy.remove(node)).ifPresent(HealthPort::close);
+    }
+    return nanos;
+  }
+
+  /** Waits until {@code nodes} are one group without other members. */
+  public void awaitGroup(List<String> nodes) {
+    Patience.await(
+        "one group of " + nodes,
+        BgpLab.LIMIT,
+        () -> nodes.stream().allMatch(node -> isMemberOf(node, nodes)),
+        () -> nodes.stream().map(node -> node + ": " + status(node)).toList().toString());
+  }
+
+  @Override
+  public void awaitCalm() {
+    awaitGroup(lab.nodes());
+    Patience.within(CALM_LIMIT, () -> lab.nodes().stream().allMatch(this::isCalm));
+  }
+
+  /** Returns the speaker of a node that was started. */
+  public Speaker speaker(String node) {
+    return Objects.requireNonNull(speakers.get(node), node);
+  }
+
+  /** Returns the speakers' files. */
+  public SpeakerFiles files() {
+    return files;
+  }
+
+  private Optional<NodeStatus> status(String node) {
+    return Objects.requireNonNull(pages.get(node), node).last();
+  }
+
+  private boolean isMemberOf(String node, List<String> group) {
+    speaker(node).checkAlive();
+    return status(node)
+        .filter(
+            status -> status.isServing() && Set.copyOf(status.members()).equals(Set.copyOf(group)))
+        .isPresent();
+  }
+
+  private boolean isCalm(String node) {
+    return speaker(node).hasWarmedUpBefore(System.nanoTime() - Steadiness.AFTER_WARM_UP.toNanos())
+        && status(node).filter(status -> !status.strained()).isPresent();
+  }
+
+  private void close() {
+    speakers.values().forEach(Speaker::retire);
+    pages.values().forEach(StatusPage::close);
+    healthy.values().forEach(HealthPort::close);
+  }
+}
