@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class BgpDiffer implements Differ {
   private static final List<String> INSTANCE =
       List.of(
-          "bgp default shutdown",
           "bgp graceful-restart-disable",
           "bgp graceful-restart preserve-fw-state",
           "no bgp graceful-restart notification",

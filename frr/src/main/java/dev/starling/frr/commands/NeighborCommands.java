@@ -25,6 +25,8 @@ final class NeighborCommands {
             : neighbor.remoteAs().text();
     List<String> commands = new ArrayList<>();
     commands.add(start + (unnumbered ? "interface " : "") + "remote-as " + remoteAs);
+    // Not "bgp default shutdown", which also shuts down each connection that bgpd accepts.
+    commands.add(start + "shutdown");
     if (ownAs) {
       commands.add(start + "local-as " + neighbor.localAs() + " no-prepend replace-as");
     }

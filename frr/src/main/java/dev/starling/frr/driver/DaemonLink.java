@@ -39,7 +39,7 @@ final class DaemonLink {
   /** Whether the running daemon must end before the next connection. */
   private boolean ending;
 
-  private boolean restartExpected;
+  private long expectedUntilNanos = System.nanoTime();
   private long sinceNanos;
   private long retryNanos;
   private String version = "";
@@ -155,18 +155,19 @@ final class DaemonLink {
 
   /** Notes that the guard is about to restart the daemon, which is then no failure. */
   void expectRestart() {
-    restartExpected = connection != null;
+    if (connection != null) {
+      expectedUntilNanos = System.nanoTime() + TRANSITION_NANOS;
+    }
   }
 
   /** Gives up the connection, and has the daemon replaced if it still runs. */
   void fail(IOException cause) {
     boolean ended = cause instanceof EOFException;
-    if (!(ended && restartExpected)) {
+    if (!ended || expectedUntilNanos - System.nanoTime() <= 0) {
       errors++;
       restarts += connection == null ? 0 : 1;
       error = daemon.word() + " failed: " + cause.getMessage();
     }
-    restartExpected = false;
     // zebra has no routes of ours, and its end would restart the other daemons.
     begin(!ended && daemon != Daemon.ZEBRA);
     if (connection == null) {

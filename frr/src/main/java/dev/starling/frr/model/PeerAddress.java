@@ -14,6 +14,10 @@ public sealed interface PeerAddress {
       if (ip.address().isAnyLocalAddress() || ip.address().isMulticastAddress()) {
         throw new IllegalArgumentException(ip + " is not a unicast address");
       }
+      if (ip.isIpv6() && ip.address().isLinkLocalAddress()) {
+        throw new IllegalArgumentException(
+            ip + " is link-local; name the peer's interface in place of its address");
+      }
     }
 
     @Override

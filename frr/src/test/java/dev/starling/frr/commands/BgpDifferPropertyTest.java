@@ -101,7 +101,8 @@ class BgpDifferPropertyTest {
         assertThat(frr.peers.get(address)).as(command).isSameAs(peers.get(address));
       }
       SortedMap<String, String> sent = frr.sent();
-      sent.forEach((key, value) -> assertThat(value).as(command).isIn(old.get(key), target.get(key)));
+      sent.forEach(
+          (key, value) -> assertThat(value).as(command).isIn(old.get(key), target.get(key)));
       for (String key : old.keySet()) {
         String address = key.substring(0, key.indexOf(' '));
         if (target.containsKey(key) && Objects.equals(frr.peers.get(address), peers.get(address))) {
@@ -207,23 +208,50 @@ class BgpDifferPropertyTest {
     Neighbor base =
         like != null
             ? like
-            : new Neighbor("", Samples.address(address), pick(List.of(179, 1179)),
-                pick(List.of(new RemoteAs.Fixed(65_000), new RemoteAs.Fixed(65_000), RemoteAs.Dynamic.INTERNAL, RemoteAs.Dynamic.EXTERNAL)),
-                pick(List.of(65_001L, 65_001L, 65_002L)), null, Timers.DEFAULT,
-                random.nextBoolean() ? new Password("p") : null, false, random.nextBoolean(), random.nextBoolean(), null);
-    return new Neighbor(pick(NAMES), base.address(), base.port(), base.remoteAs(), base.localAs(), null,
-        new Timers(pick(List.of(9, 30)), 3, pick(List.of(1, 2))), base.password(), false, base.gracefulRestart(), base.dualStack(),
+            : new Neighbor(
+                "",
+                Samples.address(address),
+                pick(List.of(179, 1179)),
+                pick(
+                    List.of(
+                        new RemoteAs.Fixed(65_000),
+                        new RemoteAs.Fixed(65_000),
+                        RemoteAs.Dynamic.INTERNAL,
+                        RemoteAs.Dynamic.EXTERNAL)),
+                pick(List.of(65_001L, 65_001L, 65_002L)),
+                null,
+                Timers.DEFAULT,
+                random.nextBoolean() ? new Password("p") : null,
+                false,
+                random.nextBoolean(),
+                random.nextBoolean(),
+                null);
+    return new Neighbor(
+        pick(NAMES),
+        base.address(),
+        base.port(),
+        base.remoteAs(),
+        base.localAs(),
+        null,
+        new Timers(pick(List.of(9, 30)), 3, pick(List.of(1, 2))),
+        base.password(),
+        false,
+        base.gracefulRestart(),
+        base.dualStack(),
         random.nextBoolean() ? BfdProfile.DEFAULT : null);
   }
 
   private Export export() {
     SortedSet<Community> communities = new TreeSet<>();
-    some(List.of("1:1", "1:2", "large:1:2:3")).forEach(each -> communities.add(Community.parse(each)));
+    some(List.of("1:1", "1:2", "large:1:2:3"))
+        .forEach(each -> communities.add(Community.parse(each)));
     return new Export(some(NAMES), communities, random.nextBoolean() ? null : random.nextLong(3));
   }
 
   private SortedSet<String> some(List<String> values) {
-    return values.stream().filter(_ -> random.nextBoolean()).collect(Collectors.toCollection(TreeSet::new));
+    return values.stream()
+        .filter(_ -> random.nextBoolean())
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private <T> T pick(List<T> values) {

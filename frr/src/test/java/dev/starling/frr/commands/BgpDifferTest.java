@@ -6,6 +6,7 @@ import static dev.starling.frr.commands.Samples.community;
 import static dev.starling.frr.commands.Samples.converge;
 import static dev.starling.frr.commands.Samples.routing;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.BfdProfile;
@@ -33,12 +34,12 @@ class BgpDifferTest {
         .containsSubsequence(
             "bgp route-map delay-timer 0",
             "route-map NOTHING deny 1",
-            "bgp default shutdown",
             "bgp graceful-restart-disable",
             "no bgp network import-check",
             "no bgp suppress-duplicates",
             "bgp max-med administrative 7",
             "network 198.18.0.1/32 route-map CLASS-1",
+            "neighbor 10.0.0.1 shutdown",
             "neighbor 10.0.0.1 route-map NOTHING in",
             "neighbor 10.0.0.1 timers connect 1")
         .endsWith("no neighbor 10.0.0.1 shutdown");
@@ -70,7 +71,8 @@ class BgpDifferTest {
     assertThat(converge(differ, routing(routes, 0, A))).isEmpty();
     assertThat(differ.omissions()).singleElement().asString().contains("198.18.0.0/32", "256");
     routes.remove(1);
-    assertThat(converge(differ, routing(routes, 0, A))).anyMatch(line -> line.startsWith("network 198.18.0.0/32"));
+    assertThat(converge(differ, routing(routes, 0, A)))
+        .anyMatch(line -> line.startsWith("network 198.18.0.0/32"));
     assertThat(differ.omissions()).isEmpty();
   }
 
@@ -117,6 +119,13 @@ class BgpDifferTest {
     differ.reset(B.address());
     assertThat(converge(differ, routing))
         .containsExactly("neighbor 10.0.0.2 shutdown", "no neighbor 10.0.0.2 shutdown");
+  }
+
+  @Test
+  void aLinkLocalAddressIsRefusedBecauseBgpdWouldNeverConnect() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Samples.address("fe80::1"))
+        .withMessageContaining("interface");
   }
 
   @Test

@@ -28,7 +28,7 @@ final class FrrModel {
   static final class Peer {
     final SortedMap<String, String> settings = new TreeMap<>();
     final Map<String, String> maps = new TreeMap<>();
-    boolean enabled;
+    boolean enabled = true;
   }
 
   final SortedMap<String, Peer> peers = new TreeMap<>();
@@ -119,7 +119,7 @@ final class FrrModel {
       return;
     }
     if (words.contains("remote-as")) {
-      assertThat(options).contains("bgp default shutdown", "bgp graceful-restart-disable");
+      assertThat(options).contains("bgp graceful-restart-disable");
       assertThat(peers.put(address, new Peer())).isNull();
     }
     Peer peer = Objects.requireNonNull(peers.get(address), address);
@@ -130,7 +130,11 @@ final class FrrModel {
     } else if (words.getLast().equals("out")) {
       peer.maps.put(family, words.get(3));
     } else {
-      assertThat(!peer.enabled || setting.equals("timers") || setting.equals("bfd"))
+      assertThat(
+              !peer.enabled
+                  || words.contains("remote-as")
+                  || setting.equals("timers")
+                  || setting.equals("bfd"))
           .as("%s would reset the session", words)
           .isTrue();
       String key = words.contains("connect") ? "connect" : setting;
@@ -147,9 +151,12 @@ final class FrrModel {
                 (prefix, tagging) -> {
                   SortedMap<Integer, Entry> map = maps.get(peer.maps.get(familyOf(prefix)));
                   if (peer.enabled && map != null) {
-                    Entry tagger = Objects.requireNonNull(maps.get(tagging)).firstEntry().getValue();
+                    Entry tagger =
+                        Objects.requireNonNull(maps.get(tagging)).firstEntry().getValue();
                     map.values().stream()
-                        .filter(each -> each.tag.isEmpty() || tagger.sets.contains("set tag " + each.tag))
+                        .filter(
+                            each ->
+                                each.tag.isEmpty() || tagger.sets.contains("set tag " + each.tag))
                         .findFirst()
                         .filter(each -> each.permit)
                         .ifPresent(each -> sent.put(address + " " + prefix, each.sets.toString()));

@@ -38,8 +38,19 @@ public final class Samples {
   /** Returns a neighbor that has its address as its name, and a password. */
   public static Neighbor neighbor(
       String address, boolean multihop, boolean dualStack, @Nullable BfdProfile bfd) {
-    return new Neighbor(address, address(address), Neighbor.PORT, RemoteAs.Dynamic.EXTERNAL, 65_001, null,
-        Timers.DEFAULT, new Password(SECRET), multihop, false, dualStack, bfd);
+    return new Neighbor(
+        address,
+        address(address),
+        Neighbor.PORT,
+        RemoteAs.Dynamic.EXTERNAL,
+        65_001,
+        null,
+        Timers.DEFAULT,
+        new Password(SECRET),
+        multihop,
+        false,
+        dualStack,
+        bfd);
   }
 
   public static Router router(List<StaticBfdPeer> staticBfd, Neighbor... neighbors) {

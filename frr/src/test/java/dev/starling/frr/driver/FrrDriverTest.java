@@ -83,7 +83,8 @@ class FrrDriverTest {
     launch();
     until(() -> state.converged() && working.equals(Set.of("a")));
     assertThat(runs.getLast().commands).contains(NETWORK);
-    assertThat(state.daemons()).containsOnly(new FrrState.DaemonState(Daemon.BGPD, true, "10.3", "", 1));
+    assertThat(state.daemons())
+        .containsOnly(new FrrState.DaemonState(Daemon.BGPD, true, "10.3", "", 1));
   }
 
   @Test
@@ -111,7 +112,10 @@ class FrrDriverTest {
   void aRefusedPeerIsRemovedReportedAndRetriedWhileTheOthersWork() {
     quirk = command -> command.contains("password") ? "% Unknown: " + command + REFUSED : null;
     set(Samples.routing(Map.of(1, PLAIN), 0, Samples.neighbor("10.0.0.7", false, false, null), A));
-    until(() -> !state.refused().isEmpty() && runs.getLast().commands.contains("no neighbor 10.0.0.1 shutdown"));
+    until(
+        () ->
+            !state.refused().isEmpty()
+                && runs.getLast().commands.contains("no neighbor 10.0.0.1 shutdown"));
     assertThat(state.converged()).isFalse();
     assertThat(state.toString()).contains("10.0.0.7 password").doesNotContain(Samples.SECRET);
     assertThat(runs.getLast().commands)
@@ -119,7 +123,9 @@ class FrrDriverTest {
         .doesNotContain("no neighbor 10.0.0.7 shutdown");
     quirk = _ -> null;
     until(() -> state.converged());
-    assertThat(runs).singleElement().matches(run -> run.commands.contains("no neighbor 10.0.0.7 shutdown"));
+    assertThat(runs)
+        .singleElement()
+        .matches(run -> run.commands.contains("no neighbor 10.0.0.7 shutdown"));
   }
 
   @Test

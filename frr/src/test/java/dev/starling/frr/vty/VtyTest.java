@@ -27,7 +27,8 @@ class VtyTest {
     try (var _ = daemon(command -> command + (command.endsWith("7") ? REFUSED : ACCEPTED));
         Vty vty = connect(PATIENCE)) {
       assertThat(vty.send(commands))
-          .isEqualTo(commands.stream().map(each -> new Vty.Reply(!each.endsWith("7"), each)).toList());
+          .isEqualTo(
+              commands.stream().map(each -> new Vty.Reply(!each.endsWith("7"), each)).toList());
     }
   }
 
