@@ -21,3 +21,15 @@ services:
     #   - {exec: [/usr/bin/pgrep, haproxy]}
     # onClaim: [/etc/starling/promote]
     # onRelease: [/etc/starling/demote]
+
+  # An IP that each healthy host announces to the routers below (docs/bgp.md):
+  # - name: anycast
+  #   ips: [198.51.100.100]
+  #   announce: [bgp]     # or [l2, bgp]; the default is [l2]
+  #   address: healthy
+
+# BGP needs FRR: apt install frr
+# bgp:
+#   localAs: 65001
+#   peers:
+#     - {address: 192.0.2.1, as: 65000}    # also nodes, bfd, passwordFile

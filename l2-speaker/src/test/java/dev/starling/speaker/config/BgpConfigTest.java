@@ -18,6 +18,9 @@ import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.bgp.plan.PeerCandidate;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.source.FilePlanSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +173,18 @@ class BgpConfigTest {
         .isEqualTo(new FrrSettings("/usr/lib/frr", "/run/shared", true, Duration.ofMillis(500)));
     assertThat(read(FULL, "n1", "/run/shared").frr())
         .isEqualTo(new FrrSettings("/opt/frr", "/run/frr", true, Duration.ofSeconds(1)));
+  }
+
+  @Test
+  void theExampleOfThePackageWorksWithItsBgpLines() throws IOException {
+    String[] parts =
+        Files.readString(Path.of("../packaging/starling.example.yaml"))
+            .split("  # An IP that.*\n", 2);
+    String bgp = parts[1].replaceAll("(?m)^( *)# (?!BGP)", "$1");
+
+    assertThat(FilePlanSource.plan(read(parts[0] + bgp, "n2", null)).bgp().services())
+        .extracting(RoutedService::name)
+        .containsExactly("anycast");
   }
 
   @Test

@@ -1,7 +1,9 @@
 package dev.starling.speaker.config.bgp;
 
+import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.config.yaml.Faults;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -79,7 +81,10 @@ public final class ForeignKeys {
     boolean options = OPTIONS.matcher(prefix).matches();
     boolean ofBgp = options || prefix.startsWith("bgp.");
     // The key is not shown: without a space after the colon, the password is a part of it.
-    if (ofBgp && SECRET.matcher(key).matches()) {
+    boolean slip =
+        prefix.startsWith("bgp.autodiscovery")
+            && Nearest.to(key, List.of("passwordSecret")) != null;
+    if (ofBgp && !slip && SECRET.matcher(key).matches()) {
       return PASSWORD;
     }
     String letters = key.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
