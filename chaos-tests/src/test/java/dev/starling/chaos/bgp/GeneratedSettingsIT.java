@@ -116,11 +116,14 @@ class GeneratedSettingsIT {
   }
 
   private String generate(String peers) {
-    String line =
-        "manifest settings --ip %s --ingress-ip %s --ingress-check %d --peers %s --bgp-peer %s"
-            + " --bgp-as 65001 --bgp-peer-as 65000 --bgp-password-file password";
     String[] words =
-        line.formatted(API, INGRESS, Application.PORT, peers, Plan.CLIENT_IPV4).split(" ", -1);
+        String.join(
+                " ",
+                "manifest settings --ip " + API + " --peers " + peers,
+                "--ingress-ip " + INGRESS + " --ingress-check " + Application.PORT,
+                "--bgp-peer " + Plan.CLIENT_IPV4 + " --bgp-as 65001 --bgp-peer-as 65000",
+                "--bgp-password-file password")
+            .split(" ", -1);
     return Command.run(Stream.concat(Stream.of(launcher().toString()), Stream.of(words)).toList());
   }
 
@@ -133,11 +136,9 @@ class GeneratedSettingsIT {
 
   /* In a Pod, the environment gives these two settings. */
   private void configure(String node, String settings) throws IOException {
-    String own = "\nnode: %s\nbgp.frr.sockets: %s\n";
-    replace(
-        node,
-        "starling.yaml",
-        settings + own.formatted(node, remains.folder().resolve(node + "-frr")));
+    Path sockets = remains.folder().resolve(node + "-frr");
+    String own = "\nnode: %s\nbgp.frr.sockets: %s\n".formatted(node, sockets);
+    replace(node, "starling.yaml", settings + own);
   }
 
   private void replace(String node, String name, String text) throws IOException {

@@ -10,10 +10,8 @@ import dev.starling.speaker.config.yaml.Faults;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Checks that the sessions of each node fit together, so that one file serves all nodes. */
 final class SessionRules {
   private final Speakers speakers;
-  private final Map<PeerEntry, Fields> peers = new IdentityHashMap<>();
-  private final Map<StaticEntry, Fields> statics = new IdentityHashMap<>();
+  private final IdentityHashMap<PeerEntry, Fields> peers = new IdentityHashMap<>();
+  private final IdentityHashMap<StaticEntry, Fields> statics = new IdentityHashMap<>();
   private final Set<Fields> refused = new HashSet<>();
 
   SessionRules(Speakers speakers) {
@@ -74,7 +72,7 @@ final class SessionRules {
 
   /** Checks every node that the file names. */
   void check(BgpSection section) {
-    SortedSet<String> nodes =
+    Set<String> nodes =
         new TreeSet<>(Objects.requireNonNullElse(speakers.names(), Set.of(speakers.node())));
     Stream.concat(
             section.peers().stream().map(PeerEntry::nodes),
