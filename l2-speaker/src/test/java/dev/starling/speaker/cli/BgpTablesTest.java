@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.speaker.address.AddressReport;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.bgp.observe.BgpSamples;
+import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.hooks.ApplicationStatus;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.StatusJson;
@@ -61,6 +62,14 @@ class BgpTablesTest {
     assertThat(table)
         .contains("5000 of 5001 announced", "and 4975 more", "198.19.0.1", "policy is Local")
         .hasSizeLessThan(6_000);
+  }
+
+  @Test
+  void anOwnerOnlyIpIsRoutedAndNotAnswered() {
+    String json = "{'ips':[{'ip':'198.51.100.1','owned':true,'answering':true,'links':['%s']}]}";
+    assertThat(StatusCheck.check(json.formatted(ServicePlan.ROUTED).replace('\'', '"')))
+        .contains("routed     = this node owns the IP")
+        .doesNotContain("answering");
   }
 
   @Test

@@ -66,7 +66,6 @@ class StatusProviderTest {
           permit,
           Runnable::run);
   private List<String> overruns = List.of();
-  private String pendingRoutes = "";
   private long watched;
   private long linksTicked;
   private @Nullable KubernetesReport report;
@@ -86,7 +85,7 @@ class StatusProviderTest {
               () -> "normal",
               () -> overruns,
               () -> report,
-              () -> pendingRoutes),
+              () -> ""),
           "test",
           Instant.now(),
           this::now);

@@ -173,6 +173,15 @@ final class Cluster {
         "{.status.node} {.status.interfaces[*].name}");
   }
 
+  /** Returns the node and the peers of each ServiceBGPStatus of a Service. */
+  List<String> bgpStatuses(String service) {
+    return lines(
+        "servicebgpstatuses",
+        namespace,
+        "--selector=metallb.io/service-name=" + service,
+        "{.status.node} {.status.peers[*]}");
+  }
+
   /** Of each Event on a Service the reason, the Event's own name and the message. */
   List<String> events(String service) {
     return lines(

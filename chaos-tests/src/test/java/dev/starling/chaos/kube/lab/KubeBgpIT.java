@@ -110,6 +110,12 @@ class KubeBgpIT extends SpeakersCase {
     cluster.endpoints("routed", List.of("n2"));
     patch("service", "routed", "default", "{\"externalTrafficPolicy\":\"Local\"}");
     rack.awaitRoute(List.of("n2"));
+    Patience.await(
+        "a ServiceBGPStatus of n2 alone",
+        LIMIT,
+        () -> cluster.bgpStatuses("routed").equals(List.of("n2 tor")),
+        () -> cluster.bgpStatuses("routed").toString());
+    assertThat(cluster.events("routed")).anyMatch(event -> event.contains("protocol \"bgp\""));
     cluster.endpoints("routed", ALL);
     rack.awaitRoute(ALL);
     cluster.annotate("service", "routed", "starling.dev/bgp-owner-only=true");

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Diagnoses BGP and BFD. It reports a cause and not its consequences. For one thread. */
 final class BgpProblems {
@@ -22,6 +23,9 @@ final class BgpProblems {
   static final Duration GRACE = Duration.ofSeconds(5);
 
   private static final int LISTED_MAX = 8;
+
+  /** When each peer was last in Connect. A host that is off makes it alternate with Active. */
+  private final Map<PeerAddress, Long> connectingNanos = new HashMap<>();
 
   private Map<List<String>, Long> sinceNanos = Map.of();
   private BgpStatus searched = BgpStatus.NONE;
@@ -31,7 +35,8 @@ final class BgpProblems {
   List<Problem> check(BgpReport report, long nowNanos) {
     List<Problem> found = new ArrayList<>();
     daemons(report.frr(), found);
-    sessions(report, found);
+    connectingNanos.values().removeIf(seen -> nowNanos - seen > GRACE.toNanos());
+    sessions(report, nowNanos, found);
     staticBfd(report, found);
     found.addAll(unsent(report));
     fastWithdrawal(report.status(), found);
@@ -79,7 +84,7 @@ final class BgpProblems {
     }
   }
 
-  private static void sessions(BgpReport report, List<Problem> out) {
+  private void sessions(BgpReport report, long nowNanos, List<Problem> out) {
     var recipients = new Recipients(report);
     if (isMissing(report, Daemon.BGPD)) {
       return;
@@ -88,11 +93,7 @@ final class BgpProblems {
       String address = peer.address().text();
       FrrState.SessionState session = report.frr().sessions().get(address);
       if (!recipients.isEstablished(peer)) {
-        SessionDiagnosis diagnosis =
-            session == null
-                ? new SessionDiagnosis(
-                    "FRR does not have it", "Look for a command that FRR refuses.")
-                : SessionDiagnosis.of(peer, session);
+        SessionDiagnosis diagnosis = diagnose(peer, session, nowNanos);
         out.add(
             new Problem(
                 "bgp_session_down",
@@ -108,6 +109,19 @@ final class BgpProblems {
             out);
       }
     }
+  }
+
+  private SessionDiagnosis diagnose(
+      Neighbor peer, FrrState.@Nullable SessionState session, long nowNanos) {
+    if (session == null) {
+      return new SessionDiagnosis("FRR does not have it", "Look for a command that FRR refuses.");
+    }
+    if (session.state().equals("Connect")) {
+      connectingNanos.put(peer.address(), nowNanos);
+    }
+    return connectingNanos.containsKey(peer.address())
+        ? SessionDiagnosis.unanswered(peer)
+        : SessionDiagnosis.of(peer, session);
   }
 
   private static void staticBfd(BgpReport report, List<Problem> out) {

@@ -11,11 +11,8 @@ import java.util.Locale;
  * @param remedy a sentence
  */
 record SessionDiagnosis(String cause, String remedy) {
+  /** Explains a session whose connection attempts do not hang. */
   static SessionDiagnosis of(Neighbor peer, FrrState.SessionState session) {
-    // The last error outlives its cause, and FRR stays in Connect only while TCP gets no answer.
-    if (session.state().equals("Connect")) {
-      return unanswered(peer);
-    }
     String error = session.lastError().toLowerCase(Locale.ROOT);
     if (error.contains("bad peer as")) {
       return wrongAs(peer, error);
@@ -52,7 +49,8 @@ record SessionDiagnosis(String cause, String remedy) {
     return refused(peer, session.lastError());
   }
 
-  private static SessionDiagnosis unanswered(Neighbor peer) {
+  /** Explains a session whose connection attempts get no answer, whatever its last error. */
+  static SessionDiagnosis unanswered(Neighbor peer) {
     return new SessionDiagnosis(
         "TCP port " + peer.port() + " does not answer",
         "Check that the router is up, that no firewall drops the port, and that "
@@ -74,10 +72,12 @@ record SessionDiagnosis(String cause, String remedy) {
   private static SessionDiagnosis refused(Neighbor peer, String error) {
     boolean informative = !error.isEmpty() && !error.contains("Waiting for");
     return new SessionDiagnosis(
-        "the router refuses or closes the connection to port "
+        "the connection to port "
             + peer.port()
+            + " is refused, or has no route"
             + (informative ? " (last error: " + error + ")" : ""),
-        "Check that BGP runs on the router, and that it has an enabled neighbor with "
+        "Check the route to the router (one on another subnet needs multihop), that BGP runs"
+            + " there, and that it has an enabled neighbor with "
             + (peer.source() == null
                 ? "this node's address."
                 : "the address " + peer.source() + "."));

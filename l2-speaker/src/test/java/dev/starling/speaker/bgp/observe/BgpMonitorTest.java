@@ -88,9 +88,9 @@ class BgpMonitorTest {
       textBlock =
           """
           Connect | Hold Timer Expired | TCP port 179 does not answer | same password
-          Active | Waiting for peer OPEN | refuses or closes the connection to port 179. | neighbor
-          Idle | Notification sent: OPEN Message Error/Bad Peer AS | AS is not 65000 | peer's AS
-          Idle | Notification received: OPEN Message Error/Bad Peer AS | node's AS 65001 | localAs
+          Active | '' | port 179 is refused, or has no route. | neighbor
+          Idle | BGP Notification send: OPEN Message Error/Bad Peer AS | AS is not 65000 | peer's AS
+          Idle | BGP Notification received: OPEN Message Error/Bad Peer AS | AS 65001 | localAs
           Active | Waiting for NHT | no direct route | multihop
           Idle | Notification received: Cease/Connection Rejected | Connection Rejected | neighbor
           """)
@@ -101,6 +101,16 @@ class BgpMonitorTest {
     assertThat(problem.cause()).isEqualTo("bgp_session_down");
     assertThat(problem.message()).contains("tor (192.0.2.1)", cause);
     assertThat(problem.remedy()).contains(remedy);
+  }
+
+  @Test
+  void aRouterThatIsOffKeepsItsDiagnosisBetweenAttempts() {
+    bgp.session(TOR, "Connect", 0, 0, "");
+    List<Problem> first = lasting();
+    bgp.session(TOR, "Active", 0, 0, "");
+    nanos += Duration.ofSeconds(1).toNanos();
+    assertThat(monitor.poll()).isEqualTo(first);
+    assertThat(lasting().getFirst().message()).contains("refused");
   }
 
   @Test
