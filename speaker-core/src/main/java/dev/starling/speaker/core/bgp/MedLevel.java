@@ -48,6 +48,7 @@ final class MedLevel {
           // While the group waited, the dead node sent no MED, and any level would lose to it.
           if (!hadMed || last.blocksLevels()) {
             pausedUntil.put(node, nowNanos + PAUSE_NANOS);
+            pauseEndNanos = nowNanos;
           }
         });
   }
