@@ -148,7 +148,7 @@ final class RouteSelection {
     return service.advertisements().isEmpty() ? STATIC_OVERLAP_NANOS : BGP_OVERLAP_NANOS;
   }
 
-  /* One session stands for all static routes: it needs each shared IP, and one of the owned ones. */
+  /* One session stands for all static routes: it needs each shared IP and any owned one. */
   private static boolean mayServe(List<BgpStatus.Route> all, Facts facts) {
     Map<Boolean, List<BgpStatus.Route>> byOwnerOnly =
         all.stream()
