@@ -229,6 +229,7 @@ public final class BgpLab implements AutoCloseable {
         route add default via %s
         """
             .formatted(IPV4, IPV6, Plan.ipv4Of(ROUTER), Plan.ipv6Of(ROUTER)));
+    // The echoes bind addresses that the speaker adds later.
     for (String family : List.of("ipv4", "ipv6")) {
       namespace.call(
           () -> Files.writeString(Path.of("/proc/sys/net", family, "ip_nonlocal_bind"), "1"));

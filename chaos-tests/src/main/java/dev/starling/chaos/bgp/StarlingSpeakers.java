@@ -36,6 +36,7 @@ public final class StarlingSpeakers implements Speakers {
   private static final Duration CALM_LIMIT = Duration.ofSeconds(30);
 
   /** Gives a node its own name and /run/starling. {@code ip netns exec} keeps the mount private. */
+  @SuppressWarnings("InlineFormatString")
   private static final String LAUNCHER =
       """
       #!/bin/sh -e

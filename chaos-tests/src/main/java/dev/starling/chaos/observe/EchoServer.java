@@ -2,10 +2,12 @@ package dev.starling.chaos.observe;
 
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.netns.Posix;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +16,9 @@ import java.nio.charset.StandardCharsets;
 public final class EchoServer implements AutoCloseable {
   /** The port on every service IP. */
   public static final int PORT = 7777;
+
+  /** Holds seconds of many flows: a stall of the lab must not look like a loss in the network. */
+  private static final int BUFFER_BYTES = 4 << 20;
 
   private final DatagramChannel channel;
   private final byte[] name;
@@ -24,7 +29,12 @@ public final class EchoServer implements AutoCloseable {
     name = node.getBytes(StandardCharsets.UTF_8);
     // Bound to the service IP itself: from a wildcard socket the node's own address would reply.
     InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral(ip), PORT);
-    channel = namespace.call(() -> DatagramChannel.open().bind(address));
+    channel =
+        namespace.call(
+            () ->
+                DatagramChannel.open()
+                    .setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES)
+                    .bind(address));
     Thread.ofPlatform().name(namespace.name() + "-echo").daemon().start(this::serve);
   }
 
@@ -43,6 +53,7 @@ public final class EchoServer implements AutoCloseable {
   }
 
   private void serve() {
+    Posix.hurry();
     ByteBuffer buffer = ByteBuffer.allocateDirect(64);
     while (channel.isOpen()) {
       try {

@@ -17,6 +17,7 @@ import java.util.stream.Gatherers;
  * A real API server for MetalLB's speakers, on a machine that no fault strikes. This class writes
  * what the kubelets and MetalLB's controller would write.
  */
+@SuppressWarnings("InlineFormatString")
 final class MetalLbCluster {
   private static final String NAMESPACE = "metallb-system";
   private static final int MACHINE = 240;

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class Flows implements AutoCloseable {
   /** A datagram counts as lost if this much time brings no answer. */
-  private static final Duration ANSWER_LIMIT = Duration.ofMillis(400);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
   private static final int SAMPLE_MILLIS = 100;
 

@@ -25,6 +25,8 @@ class RouterIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final List<String> IPS = List.of("198.51.100.1", "2001:db8::1");
   private static final Plan PLAN = new Plan(List.of("n1", "n2"), IPS.get(0), IPS.get(1));
+
+  @SuppressWarnings("InlineFormatString")
   private static final String NODE =
       """
       router id %s;
