@@ -34,7 +34,10 @@ final class StarlingContender implements Contender {
 
   @Override
   public boolean startWithoutBgp(BgpLab lab) {
-    String service = "{name: web, ips: [10.77.0.128], address: healthy, checks: [{" + StarlingSpeakers.CHECK + "}]}";
+    String service =
+        "{name: web, ips: [10.77.0.128], address: healthy, checks: [{"
+            + StarlingSpeakers.CHECK
+            + "}]}";
     start(lab, "services: [" + service + "]\n").awaitCalm();
     return true;
   }
