@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,7 @@ class FrrDriverTest {
   }
 
   @AfterEach
-  void stop() throws Exception {
+  void stop() throws ExecutionException, IOException, InterruptedException {
     driver.stop();
     running.get();
     for (FakeDaemon run : runs) {
