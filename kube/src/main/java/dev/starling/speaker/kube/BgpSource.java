@@ -46,7 +46,6 @@ public final class BgpSource implements AutoCloseable {
   private final String node;
   private final BgpObjects cached;
   private final Consumer<BgpObjects> listener;
-  private final ApiHealth health = new ApiHealth(() -> "BGP peers and routes stay as last known");
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Map<String, Watch> kinds = new LinkedHashMap<>();
@@ -78,16 +77,17 @@ public final class BgpSource implements AutoCloseable {
     this.node = node;
     this.cached = cached;
     this.listener = listener;
+    var health = new ApiHealth(() -> "BGP peers and routes stay as last known");
     for (BgpKind kind : BgpKind.values()) {
       String path =
           "/apis/metallb.io/%s/namespaces/%s/%s"
               .formatted(kind.version(), KubeResource.encode(namespace), kind.resource());
       var resource = KubeResource.optional(kind.resource(), path, new BgpObjectReader());
-      kinds.put(kind.resource(), watch(resource, KIND_BYTES));
+      kinds.put(kind.resource(), watch(resource, KIND_BYTES, health));
     }
   }
 
-  private Watch watch(KubeResource<BgpObject> resource, long bytesMax) {
+  private Watch watch(KubeResource<BgpObject> resource, long bytesMax, ApiHealth health) {
     var store = new ObjectStore<BgpObject>(resource.name(), bytesMax, _ -> null, lock, changed);
     return new Watch(store, new Reflector<>(resource, store, api, health, times));
   }
@@ -124,7 +124,8 @@ public final class BgpSource implements AutoCloseable {
   private Watch open(String key, ObjectName secret) {
     String path = "/api/v1/namespaces/" + KubeResource.encode(secret.namespace()) + "/secrets";
     var resource = KubeResource.one(key, path, secret.name(), BgpObjectReader.ofSecrets(node));
-    Watch watch = watch(resource, SECRET_BYTES);
+    // A shared ApiHealth would wait for ever for a watch that was closed during an outage.
+    Watch watch = watch(resource, SECRET_BYTES, new ApiHealth(() -> "the last password stays"));
     watch.reflector.start();
     return watch;
   }

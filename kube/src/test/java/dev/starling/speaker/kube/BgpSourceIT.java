@@ -39,6 +39,7 @@ class BgpSourceIT {
   void connect() throws IOException {
     server = new FakeApi();
     api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), TIMES);
+    source = new BgpSource(api, TIMES, "lb", "n1", BgpObjects.NONE, seen::add);
     server.list(PEERS, 5, object("tor", 5, "'spec':{'password':'inline'}"));
   }
 
@@ -55,6 +56,7 @@ class BgpSourceIT {
   }
 
   private void start(BgpObjects cached) {
+    source.close();
     seen.clear();
     source = new BgpSource(api, TIMES, "lb", "n1", cached, seen::add);
     source.start();
@@ -99,7 +101,6 @@ class BgpSourceIT {
   void theCacheStandsInForEachKindUntilTheServerAnswers(@TempDir Path folder) throws IOException {
     start(BgpObjects.NONE);
     BgpObjects before = seen.getLast();
-    source.close();
     Path file = folder.resolve("last.json.bgp");
     try (var cache = new BgpCache(folder.resolve("last.json"), 1)) {
       assertThat(cache.load()).isEqualTo(BgpObjects.NONE);

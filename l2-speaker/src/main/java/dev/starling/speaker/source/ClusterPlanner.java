@@ -211,7 +211,7 @@ final class ClusterPlanner {
     SortedMap<ObjectName, String> uids = new TreeMap<>();
     known.services().forEach((name, service) -> uids.put(name, service.uid()));
     uids.values().removeIf(String::isEmpty);
-    withoutLayer2.forEach(uids::remove);
+    uids.keySet().removeAll(withoutLayer2);
     Ownership next = OwnershipRecord.of(planned.verdicts(), uids, now, recorded);
     recorded = next;
     records.owners(new Members(now.nodes(), now.leader()), next);

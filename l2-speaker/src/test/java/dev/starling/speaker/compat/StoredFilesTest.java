@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyStretching;
 import dev.starling.speaker.kube.KubeCache;
+import dev.starling.speaker.kube.model.bgp.BgpKind;
+import dev.starling.speaker.kube.model.bgp.SpecValue;
+import dev.starling.speaker.kube.store.BgpCache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,5 +33,15 @@ class StoredFilesTest {
       throw new AssertionError("the baseline's cache file does not open: " + found);
     }
     Baseline.assertKept("cache-file.txt", Lines.values("cache", good.snapshot()));
+  }
+
+  @Test
+  void theCacheFileForBgpOpensInFormat1(@TempDir Path folder) throws IOException {
+    Baseline.copy("cache.bgp", folder);
+    try (var cache = new BgpCache(folder.resolve("cache"), 0)) {
+      assertThat(cache.load().of(BgpKind.PEER).getFirst().spec().byName())
+          .containsEntry("myASN", new SpecValue.Whole(65_001))
+          .containsEntry("holdTime", new SpecValue.Text("1m30s"));
+    }
   }
 }

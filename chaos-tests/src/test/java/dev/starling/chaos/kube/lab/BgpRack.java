@@ -16,40 +16,6 @@ final class BgpRack implements AutoCloseable {
   static final String ROUTER = Plan.ipv4Of(241);
   static final Duration LIMIT = Duration.ofSeconds(40);
 
-  private static final String OBJECTS =
-      """
-      apiVersion: v1
-      kind: Secret
-      type: kubernetes.io/basic-auth
-      metadata: {name: bgp-password, namespace: %1$s}
-      stringData: {password: %2$s}
-      ---
-      apiVersion: metallb.io/v1beta2
-      kind: BGPPeer
-      metadata: {name: tor, namespace: %1$s}
-      spec:
-        myASN: 65001
-        peerASN: 65000
-        peerAddress: %3$s
-        passwordSecret: {name: bgp-password, namespace: %1$s}
-        nodeSelectors: %4$s
-      ---
-      apiVersion: metallb.io/v1beta1
-      kind: IPAddressPool
-      metadata: {name: routed, namespace: %1$s}
-      spec: {addresses: [198.51.100.0/24]}
-      ---
-      apiVersion: metallb.io/v1beta1
-      kind: Community
-      metadata: {name: names, namespace: %1$s}
-      spec: {communities: [{name: lab, value: "65001:7"}]}
-      ---
-      apiVersion: metallb.io/v1beta1
-      kind: BGPAdvertisement
-      metadata: {name: routed, namespace: %1$s}
-      spec: {ipAddressPools: [routed], communities: [lab]}
-      """;
-
   final Router router;
   private final Lab lab;
   private final ControlPlane plane;
@@ -67,7 +33,41 @@ final class BgpRack implements AutoCloseable {
   }
 
   void createObjects(String namespace, String nodeSelectors) {
-    plane.kubectl().apply(OBJECTS.formatted(namespace, PASSWORD, ROUTER, nodeSelectors));
+    String objects =
+        """
+        apiVersion: v1
+        kind: Secret
+        type: kubernetes.io/basic-auth
+        metadata: {name: bgp-password, namespace: %1$s}
+        stringData: {password: %2$s}
+        ---
+        apiVersion: metallb.io/v1beta2
+        kind: BGPPeer
+        metadata: {name: tor, namespace: %1$s}
+        spec:
+          myASN: 65001
+          peerASN: 65000
+          peerAddress: %3$s
+          passwordSecret: {name: bgp-password, namespace: %1$s}
+          nodeSelectors: %4$s
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: IPAddressPool
+        metadata: {name: routed, namespace: %1$s}
+        spec: {addresses: [198.51.100.0/24]}
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: Community
+        metadata: {name: names, namespace: %1$s}
+        spec: {communities: [{name: lab, value: "65001:7"}]}
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: BGPAdvertisement
+        metadata: {name: routed, namespace: %1$s}
+        spec: {ipAddressPools: [routed], communities: [lab]}
+        """
+            .formatted(namespace, PASSWORD, ROUTER, nodeSelectors);
+    plane.kubectl().apply(objects);
   }
 
   /** Turns BGP on in a node's settings. {@code more} is further keys, each after a comma. */

@@ -8,6 +8,7 @@ import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -16,24 +17,10 @@ import org.junit.jupiter.api.Test;
 class KubeBgpIT extends SpeakersCase {
   private static final String NAMESPACE = Installation.NAMESPACE;
   private static final List<String> ALL = List.of("n1", "n2", "n3");
-  private static final String RIGHTS =
-      """
-      apiVersion: rbac.authorization.k8s.io/v1
-      kind: Role
-      metadata: {name: bgp, namespace: %1$s}
-      rules:
-        - apiGroups: [metallb.io]
-          resources: [bgppeers, bgpadvertisements, bfdprofiles, communities]
-          verbs: [list, watch]
-        - {apiGroups: [""], resources: [secrets], resourceNames: [bgp-password], verbs: [get, watch]}
-      ---
-      apiVersion: rbac.authorization.k8s.io/v1
-      kind: RoleBinding
-      metadata: {name: bgp, namespace: %1$s}
-      roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: bgp}
-      subjects: [{kind: ServiceAccount, name: %2$s, namespace: %1$s}]
-      """;
+  private static final String N1_AND_N2 =
+      "[{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [n1, n2]}]}]";
 
+  @SuppressWarnings("NullAway.Init") // SpeakersCase calls definePools before any test
   private BgpRack rack;
 
   @Override
@@ -68,10 +55,9 @@ class KubeBgpIT extends SpeakersCase {
   void routesFollowTheObjectsAndOutlastBadEditsAndTheApiServer() {
     // Layer 2 is steady already, without the rights for BGP.
     awaitStatus("n1", "\"reason\":\"unreadable\"");
-    plane.kubectl().apply(RIGHTS.formatted(NAMESPACE, ACCOUNT));
-    rack.createObjects(
-        NAMESPACE,
-        "[{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [n1, n2]}]}]");
+    Path overlay = plane.setup().tools().home().resolve("kustomize/overlays/bgp");
+    plane.kubectl().apply(plane.kubectl().kustomize(overlay));
+    rack.createObjects(NAMESPACE, N1_AND_N2);
     cluster.addService("routed", BgpRack.IP);
     rack.awaitRoute(List.of("n1", "n2"));
     assertThat(rack.router.paths(BgpRack.IP))
@@ -125,6 +111,12 @@ class KubeBgpIT extends SpeakersCase {
   }
 
   private void restartWithoutApiServer(List<Long> sessions) {
+    rack.createObjects(NAMESPACE, N1_AND_N2);
+    Patience.await(
+        "the Secret is back",
+        LIMIT,
+        () -> !status("n1").contains("secretUnusable"),
+        () -> status("n1"));
     plane.apiServer().stop();
     restart(List.of("n1"), Posix.SIGTERM);
     Patience.await(

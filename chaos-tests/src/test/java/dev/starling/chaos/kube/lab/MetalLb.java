@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -77,9 +78,14 @@ final class MetalLb {
   void startSpeakers(Network network, List<String> nodes) {
     if (speakers.isEmpty()) {
       Path keys = writeKey();
-      nodes.forEach(node -> speakers.put(node, speaker(network.node(node), node, keys)));
+      nodes.forEach(node -> speakers.put(node, newSpeaker(network.node(node), node, keys)));
     }
     speakers.values().forEach(Server::start);
+  }
+
+  /** Returns the speaker of a node, which has been started before. */
+  Server speaker(String node) {
+    return Objects.requireNonNull(speakers.get(node), node);
   }
 
   /** Asks its speakers to end, all at once, and waits until they have. */
@@ -135,7 +141,7 @@ final class MetalLb {
     return folder;
   }
 
-  private Server speaker(Namespace machine, String node, Path keys) {
+  private Server newSpeaker(Namespace machine, String node, Path keys) {
     List<String> words = new ArrayList<>();
     words.add(plane.setup().tools().path("metallb-speaker"));
     words.addAll(asAccount("speaker"));

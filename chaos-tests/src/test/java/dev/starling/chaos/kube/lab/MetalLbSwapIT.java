@@ -3,26 +3,14 @@ package dev.starling.chaos.kube.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Bounds;
-import dev.starling.chaos.Lab;
-import dev.starling.chaos.LabSetup;
-import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
-import dev.starling.chaos.kube.ControlPlane;
-import dev.starling.chaos.kube.ControlPlaneSetup;
-import dev.starling.chaos.kube.KubeEvidence;
-import dev.starling.chaos.kube.KubeNeeds;
-import dev.starling.chaos.kube.KubeTools;
-import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
-import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Question;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,22 +23,16 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The swap that {@code docs/kubernetes.md} describes, and the way back, with MetalLB's own
  * controller and speakers. No kubelet is there: what it would do is done here.
  */
-@ExtendWith(RaisedPriority.class)
-class MetalLbSwapIT {
-  private static final Duration LIMIT = Duration.ofSeconds(40);
+class MetalLbSwapIT extends SwapCase {
   private static final Duration END_LIMIT = Duration.ofSeconds(8);
-  private static final int CONTROL = 240;
   private static final int SECOND_OBSERVER = 239;
   private static final int SERVICES = 6;
   private static final long LATELY_NANOS = 1_000_000_000L;
@@ -58,31 +40,12 @@ class MetalLbSwapIT {
   /** Longer than MetalLB's speaker repeats what it has announced, 5 s. */
   private static final long AFTERMATH_MILLIS = 7_000;
 
-  private @Nullable ControlPlane started;
-
-  @RegisterExtension final KubeEvidence evidence = new KubeEvidence(() -> started, () -> this.lab);
-
-  private Lab lab;
-  private ControlPlane plane;
-  private MetalLb metalLb;
   private String owner;
   private Asker asker;
 
   @BeforeEach
   void startMetalLb() {
-    KubeTools tools = KubeNeeds.assumeMetalLb();
-    lab = new Lab(LabSetup.of(3, Needs.lab()).withObserver());
-    Namespace control = lab.network().attach("control", CONTROL);
-    plane = ControlPlane.start(ControlPlaneSetup.of(tools).in(control, Plan.ipv4Of(CONTROL)));
-    started = plane;
     owner = lab.plan().firstOwner();
-    metalLb = new MetalLb(plane);
-    metalLb.define();
-    metalLb.startController(control);
-    Cluster cluster = new Cluster(plane, lab.plan(), MetalLb.NAMESPACE);
-    cluster.addNodes();
-    cluster.addPods(MetalLb.PODS, MetalLb.LABELS);
-    cluster.addSpeakerPods();
     cluster.makeWell();
     String ips = String.join(",", lab.plan().serviceIps());
     cluster.addServiceToAssign(
@@ -112,15 +75,9 @@ class MetalLbSwapIT {
   }
 
   @AfterEach
-  void close() {
+  void closeAsker() {
     if (asker != null) {
       asker.close();
-    }
-    if (started != null) {
-      started.close();
-    }
-    if (lab != null) {
-      lab.close();
     }
   }
 
@@ -132,7 +89,7 @@ class MetalLbSwapIT {
     assertThat(nodesOf(before.values())).as("MetalLB's owners").hasSizeGreaterThan(1);
 
     metalLb.disownSecret();
-    installStarling();
+    installStarling("beside-metallb-controller");
     Steadiness.await(lab);
     assertThat(answersSince(whole.nanos())).as("beside MetalLB's speakers").isEqualTo(before);
 
@@ -180,35 +137,6 @@ class MetalLbSwapIT {
 
   private boolean hasMoved(Watch watch, String ip) {
     return watch.firstFrame(ip, owner).isPresent();
-  }
-
-  private void installStarling() {
-    Path overlay =
-        plane.setup().tools().home().resolve("kustomize/overlays/beside-metallb-controller");
-    plane.kubectl().run("apply", "--server-side", "-k", overlay.toString());
-    Path kubeconfig = plane.kubeconfig(MetalLb.NAMESPACE, "starling-speaker");
-    for (String node : lab.plan().nodes()) {
-      SpeakerSettings settings = lab.files().settings(node);
-      lab.files().giveKeys(node, List.of(metalLb.secret()));
-      lab.files()
-          .configure(
-              node,
-              settings
-                  .with("port", "7947")
-                  .with("settle", "1m")
-                  .inKubernetes(
-                      "{kubeconfig: %s, namespace: %s}".formatted(kubeconfig, MetalLb.NAMESPACE)));
-    }
-    // One by one, for each is to have a machine of its own; none claims before all have met.
-    for (String node : lab.plan().nodes()) {
-      lab.startSpeaker(node);
-      Patience.await(
-          "the speaker of " + node + " runs",
-          LIMIT,
-          () -> lab.status(node).isPresent(),
-          () -> Steadiness.describe(lab));
-    }
-    lab.awaitJoined();
   }
 
   /** Waits until its controller has given each Service its IPs. */

@@ -28,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -166,7 +165,7 @@ public final class BgpPlanner {
     Planned elected = Planner.plan(routes.election(), self);
     Set<String> routed =
         withoutLayer2.stream().map(ObjectName::toString).collect(Collectors.toSet());
-    SortedSet<Unplanned> unplanned = new TreeSet<>(routes.unplanned());
+    Set<Unplanned> unplanned = new TreeSet<>(routes.unplanned());
     layer2.unplanned().stream().filter(it -> !routed.contains(it.what())).forEach(unplanned::add);
     unplanned.addAll(elected.unplanned());
     List<ServicePlan> services = new ArrayList<>(layer2.plan().services());

@@ -29,7 +29,7 @@ final class NodePeers {
   private final Discovery discovery;
   private final KubeNode node;
   private final String origin;
-  private final SortedMap<String, String> values = new TreeMap<>();
+  private final Map<String, String> values = new TreeMap<>();
   private final SortedMap<String, String> sources = new TreeMap<>();
 
   NodePeers(Discovery discovery, KubeNode node, String origin) {

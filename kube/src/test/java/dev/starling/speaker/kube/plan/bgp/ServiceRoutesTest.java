@@ -248,7 +248,7 @@ class ServiceRoutesTest {
   @Test
   void tenThousandServicesShareTheirObjectsAndAnUnchangedPlanIsTheSame() {
     cluster.pool("main", "", "10.0.0.0/8");
-    KubeService web = cluster.services.remove(new ObjectName("app", "web"));
+    KubeService web = cluster.services.pollFirstEntry().getValue();
     for (int i = 0; i < 10_000; i++) {
       var name = new ObjectName("app", "s" + i);
       List<String> ip = List.of("10.0." + i / 256 + "." + i % 256);

@@ -1,0 +1,93 @@
+package dev.starling.chaos.kube.lab;
+
+import dev.starling.chaos.Lab;
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.RaisedPriority;
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.kube.ControlPlane;
+import dev.starling.chaos.kube.ControlPlaneSetup;
+import dev.starling.chaos.kube.KubeEvidence;
+import dev.starling.chaos.kube.KubeNeeds;
+import dev.starling.chaos.kube.KubeTools;
+import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.nodes.SpeakerSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A lab with MetalLB's controller and the Pods of both speakers, none of which runs yet. */
+@ExtendWith(RaisedPriority.class)
+abstract class SwapCase {
+  static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final int CONTROL = 240;
+
+  private @Nullable ControlPlane started;
+  @RegisterExtension final KubeEvidence evidence = new KubeEvidence(() -> started, () -> this.lab);
+  Lab lab;
+  ControlPlane plane;
+  MetalLb metalLb;
+  Cluster cluster;
+
+  @BeforeEach
+  final void startController() {
+    KubeTools tools = KubeNeeds.assumeMetalLb();
+    lab = new Lab(LabSetup.of(3, Needs.lab()).withObserver());
+    Namespace control = lab.network().attach("control", CONTROL);
+    plane = ControlPlane.start(ControlPlaneSetup.of(tools).in(control, Plan.ipv4Of(CONTROL)));
+    started = plane;
+    metalLb = new MetalLb(plane);
+    metalLb.define();
+    metalLb.startController(control);
+    cluster = new Cluster(plane, lab.plan(), MetalLb.NAMESPACE);
+    cluster.addNodes();
+    cluster.addPods(MetalLb.PODS, MetalLb.LABELS);
+    cluster.addSpeakerPods();
+  }
+
+  @AfterEach
+  final void close() {
+    if (started != null) {
+      started.close();
+    }
+    if (lab != null) {
+      lab.close();
+    }
+  }
+
+  /** Applies an overlay, and starts the speakers as its Pods would. */
+  final void installStarling(String name) {
+    Path overlay = plane.setup().tools().home().resolve("kustomize/overlays/" + name);
+    plane.kubectl().run("apply", "--server-side", "-k", overlay.toString());
+    Path kubeconfig = plane.kubeconfig(MetalLb.NAMESPACE, "starling-speaker");
+    for (String node : lab.plan().nodes()) {
+      SpeakerSettings settings = lab.files().settings(node);
+      lab.files().giveKeys(node, List.of(metalLb.secret()));
+      lab.files()
+          .configure(
+              node,
+              settings
+                  .with("port", "7947")
+                  .with("settle", "1m")
+                  .inKubernetes(
+                      "{kubeconfig: %s, namespace: %s}".formatted(kubeconfig, MetalLb.NAMESPACE)));
+    }
+    // One by one, for each is to have a machine of its own; none claims before all have met.
+    for (String node : lab.plan().nodes()) {
+      lab.startSpeaker(node);
+      Patience.await(
+          "the speaker of " + node + " runs",
+          LIMIT,
+          () -> lab.status(node).isPresent(),
+          () -> Steadiness.describe(lab));
+    }
+    lab.awaitJoined();
+  }
+}
