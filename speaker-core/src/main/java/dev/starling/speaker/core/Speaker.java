@@ -1,12 +1,15 @@
 package dev.starling.speaker.core;
 
 import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.address.HostAddresses;
 import dev.starling.speaker.core.bgp.BgpAdvertiser;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
 import dev.starling.speaker.core.cluster.DrainState;
 import dev.starling.speaker.core.cluster.IsolationDetector;
@@ -26,6 +29,7 @@ import dev.starling.speaker.core.servicelist.ServiceLists;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -222,9 +226,9 @@ public final class Speaker {
 
   private void handle(Event event, long nowNanos, StepEffects out) {
     switch (event) {
-      case Event.Configured(Plan next, boolean asked) -> configured(next, asked, out);
+      case Event.Configured(Plan next, boolean asked) -> configured(next, BgpPlan.NONE, asked, out);
       case Event.PlanChanged changed -> {
-        configured(changed.plan(), changed.asked(), out);
+        configured(changed.plan(), changed.bgp(), changed.asked(), out);
         serviceLists.plan(changed, nowNanos);
       }
       case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos, out);
@@ -251,13 +255,22 @@ public final class Speaker {
     }
   }
 
-  private void configured(Plan next, boolean asked, StepEffects out) {
+  private void configured(Plan next, BgpPlan routes, boolean asked, StepEffects out) {
     plan = next.equals(plan) ? plan : next;
     memberTable.expect(next.expected());
     ownership.plan(next, memberTable.knownNodes());
+    Set<ServiceIp> elected = ownership.table().wanted().keySet();
+    List<RoutedService> ownerless =
+        routes.services().stream().filter(each -> !elected.containsAll(each.ips())).toList();
+    long ips =
+        ownerless.stream()
+            .flatMap(each -> each.ips().stream())
+            .distinct()
+            .filter(ip -> !elected.contains(ip))
+            .count();
     var applied =
         new Note.ConfigurationApplied(
-            next.services().size(), ownership.table().wanted().size(), next.expected());
+            next.services().size() + ownerless.size(), elected.size() + (int) ips, next.expected());
     // A large cluster changes every second, and little of that is news to a person.
     if (asked || !applied.equals(lastApplied)) {
       lastApplied = applied;

@@ -234,4 +234,12 @@ class SpeakerRoutesTest {
     assertThat(reasons()).containsExactly("replaced");
     assertThat(last.routing().serving()).isFalse();
   }
+
+  @Test
+  void theLogCountsServicesWithAndWithoutAnOwnerOnce() {
+    plan = new Plan(Cast.setOf("a"), List.of(Cast.service(false, ONE)));
+    configure(service("both", ONE, Advertisement.PLAIN), service("web", TWO, Advertisement.PLAIN));
+    assertThat(hand.notes(Note.ConfigurationApplied.class))
+        .containsExactly(new Note.ConfigurationApplied(2, 2, Cast.setOf("a")));
+  }
 }

@@ -4,7 +4,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.model.Export;
 import dev.starling.frr.model.Neighbor;
-import dev.starling.frr.model.PeerAddress;
 import dev.starling.speaker.config.Fields;
 import dev.starling.speaker.config.Section;
 import dev.starling.speaker.config.Setting;
@@ -30,7 +29,7 @@ public final class RouteRules {
 
   private final Faults faults;
   private final @Nullable BgpSection section;
-  private final Set<PeerAddress> routers = new HashSet<>();
+  private final Set<String> routers = new HashSet<>();
   private final Map<Subnet, Map<Export, String>> aggregates = new HashMap<>();
 
   /** {@code section} is null if it has faults. */
@@ -38,8 +37,8 @@ public final class RouteRules {
     this.faults = faults;
     this.section = section;
     if (section != null) {
-      section.peers().forEach(entry -> routers.add(entry.neighbor().address()));
-      section.staticBfd().forEach(entry -> routers.add(entry.peer().address()));
+      section.peers().forEach(entry -> routers.add(entry.neighbor().address().text()));
+      section.staticBfd().forEach(entry -> routers.add(entry.peer().address().text()));
     }
   }
 
@@ -49,7 +48,7 @@ public final class RouteRules {
     YamlNode ips = Objects.requireNonNullElse(keys.section("ips"), keys.node());
     String path = fields.path(ANNOUNCE).replaceFirst("announce$", "ips");
     for (ServiceIp ip : service.ips()) {
-      if (routers.contains(new PeerAddress.Ip(ip))) {
+      if (routers.contains(ip.text())) {
         faults.add(
             ips,
             path,
