@@ -57,7 +57,10 @@ public final class RoutingSummary {
   private static String head(ExtendedConfig config, Router router) {
     List<String> parts = new ArrayList<>();
     if (router.neighbors().isEmpty()) {
-      parts.add("no BGP peer for this node in the file");
+      parts.add(
+          config.clusterBgp().peers().isEmpty()
+              ? "no BGP peer for this node in the file"
+              : "the Node's labels select the peers");
     } else {
       parts.add("router ID " + router.id());
       parts.add(router.listenPort() == 0 ? "not listening" : "listening on " + router.listenPort());
@@ -90,7 +93,8 @@ public final class RoutingSummary {
             entry.passwordFile() == null ? "" : "password",
             peer.multihop() ? "multihop" : "",
             peer.gracefulRestart() ? "graceful restart" : "",
-            peer.dualStack() ? "dual stack" : "")
+            peer.dualStack() ? "dual stack" : "",
+            entry.selector().isEmpty() ? "" : "if its nodeSelector matches")
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining(", "));
   }
