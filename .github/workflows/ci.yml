@@ -7,6 +7,10 @@ on:
     - cron: "17 2 * * 0"
 permissions:
   contents: read
+# FRR 10 comes from Debian, and the runners have Ubuntu (docs/image.md).
+env:
+  DEBIAN_MIRROR: ${{ vars.DEBIAN_MIRROR }}
+  DEBIAN_SECURITY_MIRROR: ${{ vars.DEBIAN_SECURITY_MIRROR }}
 jobs:
   test:
     runs-on: ubuntu-latest

@@ -1,4 +1,4 @@
-# Needs the repository variable STARLING_IMAGE, and the secrets REGISTRY_USER and REGISTRY_PASSWORD.
+# Needs the repository variables below, and the secrets REGISTRY_USER and REGISTRY_PASSWORD.
 name: release
 on:
   push:
@@ -7,6 +7,8 @@ permissions:
   contents: read
 env:
   STARLING_IMAGE: ${{ vars.STARLING_IMAGE }}
+  DEBIAN_MIRROR: ${{ vars.DEBIAN_MIRROR }}
+  DEBIAN_SECURITY_MIRROR: ${{ vars.DEBIAN_SECURITY_MIRROR }}
 jobs:
   check:
     runs-on: ubuntu-24.04
@@ -14,6 +16,10 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: bin/release check "$GITHUB_REF_NAME"
+      - if: env.DEBIAN_MIRROR == '' || env.DEBIAN_SECURITY_MIRROR == ''
+        run: |
+          echo "::error::Set the variables DEBIAN_MIRROR and DEBIAN_SECURITY_MIRROR for FRR's image"
+          exit 1
       - if: env.HAS_LOGIN != 'true'
         env:
           HAS_LOGIN: ${{ secrets.REGISTRY_USER != '' && secrets.REGISTRY_PASSWORD != '' }}
