@@ -169,6 +169,15 @@ class GuardIT {
     assertThat(daemons.obstacle(BGPD)).isNull();
     assertThat(inNode("ip", "route")).contains("203.0.113.0/24");
 
+    daemons.require(Set.of(BGPD, BFDD, ZEBRA), 179);
+    eventually(
+        () -> {
+          if (daemons.obstacle(BGPD) == null) {
+            vty(daemons, BGPD, "configure terminal\nrouter bgp 65001");
+          }
+          assertThat(daemons.obstacle(BGPD)).contains("may listen on bgp.listenPort");
+        });
+
     otherBfd.close();
     node.ip("route del 203.0.113.0/24\n");
     pid(daemons, BFDD);

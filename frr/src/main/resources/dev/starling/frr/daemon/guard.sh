@@ -18,15 +18,15 @@ vtysh=$programs/vtysh
 
 readonly DAEMONS=(zebra bgpd bfdd)
 readonly LEASE_LINE='^1 ([0-9a-f]{8}) ([1-9][0-9]{0,6}) (0|[1-9][0-9]{0,4})(( [a-z]+)*)$'
-readonly READ_TIMED_OUT=142
+readonly READ_TIMED_OUT=142 IDLE_SECONDS=0.5
 # Times are hundredths of a second.
 readonly BACKOFF_MIN=10 BACKOFF_MAX=1000 STABLE_AFTER=1000 TERM_PATIENCE=800
-readonly LOG_WINDOW=1000 LOG_LINES=30 ZEBRA_CHECK_PERIOD=500
+readonly LOG_WINDOW=6000 LOG_LINES=30 ZEBRA_CHECK_PERIOD=500
 declare -rA CAPABILITY_BIT=([setpcap]=8 [net_bind_service]=10 [net_admin]=12 [net_raw]=13
   [sys_admin]=21)
 
 declare -A pid=() started=() backoff=() retry=() mode=()
-lease='' timeout=0.5 port=0 wanted='' terminated='' now=0 zebra_check=0
+lease='' timeout=$IDLE_SECONDS port=0 wanted='' terminated='' now=0 zebra_check=0
 
 # In the background, because a full pipe must not stop the guard.
 say() { printf 'guard: %s\n' "$*" 3<&- 4<&- 9<&- & }
@@ -92,26 +92,32 @@ find_obstacle() {
   fi
 }
 
-# Copies a daemon's output to the log at a limited rate, and keeps its last lines for the speaker.
+# Copies a daemon's output to the log at a limited rate and without repeats, and keeps its last
+# lines for the speaker.
 relay() {
-  local line seen='' previous='' since=0 count=0
+  local line message previous='' since=0 count=0
+  local -A told=()
   while IFS= read -r -n 400 line; do
-    # zebra and bfdd write each line to both of their outputs.
-    [[ $line != "$seen" ]] || continue
-    seen=$line
-    # A daemon without capabilities cannot use the system FRR's folders, and does not need them.
     case $line in
+      # A daemon without capabilities cannot use the system FRR's folders, and does not need them.
       '' | */var/tmp/frr* | *'crashlog and per-thread'* | *'could chown socket'*) continue ;;
       *'failed to mkdir'* | *'failed to chown'* | *'FD Limit set'*) continue ;;
-      # FRR 10 reports to mgmtd, which does not run.
-      *BE-client:* | *NB_OP_CHANGE:*) continue ;;
+      # These come from the absence of mgmtd and of zebra, which is intended.
+      *BE-client:* | *NB_OP_CHANGE:* | *sendmsg_nexthop:*) continue ;;
     esac
-    printf '%s\n' "${previous:+$previous; }${line#*\[EC *\] }" >"$1.last"
-    previous=${line#*\[EC *\] }
+    # Without the time and FRR's error codes.
+    message=${line#*\[EC *\] }
+    [[ $message != "$line" ]] || message=${line#* * *: \[*\] }
+    if [[ $message != "$previous" ]]; then
+      printf '%s\n' "${previous:+$previous; }$message" >"$1.last"
+      previous=$message
+    fi
     clock
-    ((now - since < LOG_WINDOW)) || since=$now count=0
-    ((++count > LOG_LINES)) || printf '%s: %s\n' "$1" "$line"
-    ((count != LOG_LINES)) || printf '%s: further lines are dropped for up to 10 s\n' "$1"
+    ((now - since < LOG_WINDOW)) || since=$now count=0 told=()
+    [[ -z ${told[.$message]:-} && $count -lt $LOG_LINES ]] || continue
+    told[.$message]=yes
+    printf '%s: %s\n' "$1" "$message"
+    ((++count < LOG_LINES)) || printf '%s: further lines are dropped for up to a minute\n' "$1"
   done
 }
 
@@ -250,7 +256,7 @@ end_lease() {
   [[ -n $lease ]] || return 0
   for daemon in bgpd bfdd zebra; do stop "$daemon"; done
   rm -f "$lease"
-  lease=''
+  lease='' timeout=$IDLE_SECONDS
   # With a writer of its own, the idle guard waits for a line and does not see end-of-file.
   exec 4<>lease
   say "the lease ended, and FRR is stopped: $1"
