@@ -253,6 +253,16 @@ class HostPackagesIT {
     deb.run("systemctl stop starling");
     awaitServedBy(plan.nextOwner());
     archive.await("journalctl _UID=$(id -u starling) | grep 'check exec pgrep .* passes'");
+
+    archive.run(
+        """
+        echo "bgp: {localAs: 65001, peers: [{address: $1, as: 65000}]}" >>/etc/starling/starling.yaml
+        systemctl reload starling
+        """,
+        Plan.CLIENT_IPV4);
+    archive.await("starling status --json | jq -e '.bgp.converged and .bgp.daemons[0].connected'");
+    assertThat(archive.run("ps -o user= -p $(cat /run/starling/frr/bgpd.pid)"))
+        .isEqualTo("starling");
   }
 
   @Test

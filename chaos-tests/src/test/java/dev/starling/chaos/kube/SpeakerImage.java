@@ -22,11 +22,22 @@ public final class SpeakerImage {
 
   /** Makes it, which takes a minute, if need be; where that fails the test is skipped. */
   public static void assumeMade() throws IOException, InterruptedException {
+    make("--no-build");
+  }
+
+  /** Makes FRR's image in the same way, and returns its archive. */
+  public static Path assumeFrrMade() throws IOException, InterruptedException {
+    make("--frr");
+    String speaker = String.valueOf(archive().getFileName());
+    return archive().resolveSibling(speaker.replace("starling-", "starling-frr-"));
+  }
+
+  private static void make(String option) throws IOException, InterruptedException {
     Path home = Needs.home();
     Path log = Files.createDirectories(home.resolve("target/image")).resolve("build.log");
     System.out.println("bin/image --if-stale: may take a minute; its log is " + log);
     Process process =
-        new ProcessBuilder(home.resolve("bin/image").toString(), "--if-stale", "--no-build")
+        new ProcessBuilder(home.resolve("bin/image").toString(), "--if-stale", option)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
@@ -35,6 +46,6 @@ public final class SpeakerImage {
     List<String> lines = Files.readAllLines(log);
     String last =
         String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
-    Needs.need(ended && process.exitValue() == 0, "no image of the speaker: " + last);
+    Needs.need(ended && process.exitValue() == 0, "bin/image " + option + " failed: " + last);
   }
 }

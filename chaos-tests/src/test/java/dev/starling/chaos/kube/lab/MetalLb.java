@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * MetalLB itself, beside a control plane without kubelets: its controller, and its speaker on each
@@ -56,6 +58,17 @@ final class MetalLb {
     kubectl.run("apply", "--server-side", "-f", tools.path("metallb-native.yaml"));
     // Without Pods nobody answers the API server's questions whether an object may be made.
     kubectl.run("delete", "validatingwebhookconfiguration", "metallb-webhook-configuration");
+    kubectl.run("wait", "--for=condition=Established", "--timeout=60s", "crd", "--all");
+  }
+
+  /** Applies only its kinds, for a cluster whose kubelets would try to run its workloads. */
+  void defineKinds() throws IOException {
+    String manifest = Files.readString(Path.of(plane.setup().tools().path("metallb-native.yaml")));
+    String kinds =
+        Stream.of(manifest.split("\n---\n"))
+            .filter(document -> document.contains("\nkind: CustomResourceDefinition\n"))
+            .collect(Collectors.joining("\n---\n"));
+    kubectl.run(List.of("apply", "--server-side", "-f", "-"), kinds);
     kubectl.run("wait", "--for=condition=Established", "--timeout=60s", "crd", "--all");
   }
 
