@@ -95,7 +95,8 @@ class GuardIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"installed", "10"})
-  void routesEndWithTheLeaseInSpiteOfGracefulRestart(String version) throws Exception {
+  void routesEndWithTheLeaseInSpiteOfGracefulRestart(String version)
+      throws IOException, InterruptedException {
     if (version.equals("10")) {
       programs = frr10();
     }

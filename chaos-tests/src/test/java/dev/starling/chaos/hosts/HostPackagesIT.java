@@ -260,7 +260,7 @@ class HostPackagesIT {
         systemctl reload starling
         """,
         Plan.CLIENT_IPV4);
-    archive.await("starling status --json | jq -e '.bgp.converged and .bgp.daemons[0].connected'");
+    archive.await("starling status -o json | jq -e '.bgp.converged and .bgp.daemons[0].connected'");
     assertThat(archive.run("ps -o user= -p $(cat /run/starling/frr/bgpd.pid)"))
         .isEqualTo("starling");
   }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BgpPodsIT {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String IP = "198.51.100.100";
   private static final String NAMESPACE = "--namespace=" + Installation.NAMESPACE;
   private static final List<String> HOPS = List.of(Plan.ipv4Of("n1"), Plan.ipv4Of("n2"));
