@@ -212,7 +212,9 @@ public final class Speaker {
   @Internal
   public Diagnosis diagnosis() {
     List<Problem> problems =
-        Stream.concat(linkChecks.problems().stream(), placement.problems().stream()).toList();
+        Stream.of(linkChecks.problems(), placement.problems(), bgp.problems())
+            .flatMap(List::stream)
+            .toList();
     return new Diagnosis(linkChecks.evidence(), problems, serviceLists.problems());
   }
 

@@ -221,6 +221,8 @@ class SpeakerRoutesTest {
     assertThat(hand.status().ips()).singleElement().matches(ip -> ip.owned() && ip.answering());
     assertThat(new LinkPlan(plan, Cast.linkPolicy("a")).addressesByLink(Cast.setOf())).isEmpty();
     step(new Event.PermitChanged(false));
+    assertThat(last.routing().serving()).isTrue();
+    pass(2_500);
     assertThat(reasons()).containsExactly("noLease");
     assertThat(last.routing().serving()).isFalse();
   }

@@ -6,9 +6,12 @@ import static dev.starling.speaker.sim.RoutedCluster.WEB;
 import static dev.starling.speaker.sim.RoutedCluster.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Which nodes a router uses, in random histories. */
@@ -157,6 +160,76 @@ class BgpSimTest {
           routed.cluster.faults.heal();
           routed.cluster.runMillis(5_000);
           routed.assertRouted();
+        });
+  }
+
+  @Test
+  void theOwnerOfAPairKeepsItsRouteWhenTheStandbyFailsOrReturns() {
+    simulate(
+        40,
+        2,
+        2,
+        routed -> {
+          routed.startAll();
+          int standby = 1 - routed.nextHops(DB).getFirst();
+          routed.lossless = List.of(DB);
+          if (routed.random.nextBoolean()) {
+            routed.cutPower(standby);
+          } else {
+            routed.cluster.kill(standby);
+          }
+          routed.cluster.runMillis(SimRouter.HOLD_MILLIS + 100);
+          routed.cluster.faults.heal();
+          routed.start(standby);
+          routed.cluster.runMillis(routed.random.nextInt(300));
+          routed.cluster.pause(standby, routed.random.nextInt(400));
+          routed.cluster.runMillis(6_000);
+          routed.assertRouted();
+        });
+  }
+
+  @Test
+  void theAddressOfARemovedServiceOutlastsItsRoute() {
+    simulate(
+        200,
+        2,
+        3,
+        routed -> {
+          routed.startAll();
+          routed.lossless = List.of(WEB);
+          routed.webIps.remove(0);
+          routed.reload(0);
+          routed.cluster.runMillis(routed.random.nextInt(50));
+          routed.reload(0);
+          routed.cluster.runMillis(2_000);
+          assertThat(routed.nextHops(WEB)).doesNotContain(0);
+          assertThat(routed.cluster.addresses.has(0, WEB)).isFalse();
+        });
+  }
+
+  @Test
+  void filesThatAnnounceOtherIpsAreReportedAfterTenSeconds() {
+    simulate(
+        400,
+        3,
+        3,
+        routed -> {
+          Supplier<List<Problem>> problems =
+              () ->
+                  routed.cluster.nodes.getFirst().speaker.diagnosis().problems().stream()
+                      .filter(each -> each.cause().equals("routes_differ"))
+                      .toList();
+          routed.webIps.put(1, ServiceIp.of("203.0.113.77"));
+          routed.startAll();
+          assertThat(problems.get()).isEmpty();
+          routed.cluster.runMillis(8_000);
+          assertThat(problems.get())
+              .singleElement()
+              .matches(each -> each.peer().equals("n2") && each.message().contains("203.0.113.77"));
+          routed.webIps.put(1, WEB);
+          routed.reload(1);
+          routed.cluster.runMillis(100);
+          assertThat(problems.get()).isEmpty();
         });
   }
 }

@@ -19,7 +19,9 @@ import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +55,9 @@ final class RoutedCluster {
 
   boolean uniqueOwner;
 
+  /** The IP of {@code web} in the file of each node; a missing node lacks the service. */
+  final Map<Integer, ServiceIp> webIps = new HashMap<>();
+
   /** The IPs that must have a next hop with the address at every moment. */
   List<ServiceIp> lossless = List.of();
 
@@ -65,6 +70,7 @@ final class RoutedCluster {
     health = new ServiceHealth[size];
     Arrays.fill(health, ServiceHealth.HEALTHY);
     fastWithdrawal = new boolean[size];
+    all().forEach(index -> webIps.put(index, WEB));
     layer2 = random.nextBoolean();
 
     SortedMap<String, ServiceRule> rules = new TreeMap<>();
@@ -116,10 +122,12 @@ final class RoutedCluster {
         new PeerMerge(node.name, cluster.network.bindOf(node.index))
             .merge(BgpSettings.NONE, List.of(peer), List.of(), Peering.NONE);
     List<RoutedService> services =
-        List.of(
-            service("web", WEB, false, false),
-            service("lock", LOCK, false, true),
-            service("db", DB, true, uniqueOwner));
+        new ArrayList<>(
+            List.of(service("lock", LOCK, false, true), service("db", DB, true, uniqueOwner)));
+    ServiceIp web = webIps.get(node.index);
+    if (web != null) {
+      services.add(service("web", web, false, false));
+    }
     return new BgpPlan(peering, services, fastWithdrawal[node.index], Duration.ZERO);
   }
 

@@ -12,13 +12,17 @@ import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +46,7 @@ public final class HostAddresses {
   private final ReleaseGrace grace = new ReleaseGrace();
   private final SortedMap<ServiceIp, Managed> managed = new TreeMap<>();
 
+  private final Set<ServiceIp> retired = new HashSet<>();
   private Assignment assignment = Assignment.NONE;
   private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
   private List<BgpStatus.Route> routes = List.of();
@@ -74,7 +79,11 @@ public final class HostAddresses {
   }
 
   private void plan(Event.PlanChanged changed) {
+    Map<ServiceIp, Managed> dropped = dropped(changed);
     managed.clear();
+    managed.putAll(dropped);
+    retired.clear();
+    retired.addAll(dropped.keySet());
     stale = true;
     for (ServicePlan service : changed.plan().services()) {
       AddressMode mode = changed.addresses().getOrDefault(service.name(), AddressMode.NONE);
@@ -90,6 +99,24 @@ public final class HostAddresses {
         service.ips().forEach(ip -> managed.putIfAbsent(ip, entry));
       }
     }
+  }
+
+  /** Returns the addresses that routers may still send to, although the plan has dropped them. */
+  private Map<ServiceIp, Managed> dropped(Event.PlanChanged changed) {
+    Map<ServiceIp, Managed> dropped = new HashMap<>();
+    Stream.concat(retired.stream(), routes.stream().map(BgpStatus.Route::ip))
+        .forEach(
+            ip -> {
+              Managed entry = managed.get(ip);
+              if (entry != null) {
+                dropped.put(ip, new Managed(entry.service, AddressMode.OWNER, false));
+              }
+            });
+    if (!dropped.isEmpty()) {
+      changed.plan().services().forEach(each -> each.ips().forEach(dropped::remove));
+      changed.bgp().services().forEach(each -> each.ips().forEach(dropped::remove));
+    }
+    return dropped;
   }
 
   /** Records an election, and returns the owned IPs that must wait for their addresses. */
@@ -140,6 +167,7 @@ public final class HostAddresses {
             .collect(Collectors.toSet());
     served.addAll(routed);
     grace.update(served, managed.keySet(), nowNanos);
+    managed.keySet().removeIf(ip -> !grace.covers(ip) && retired.remove(ip));
     SortedMap<ServiceIp, String> services = new TreeMap<>();
     SortedSet<ServiceIp> wanted = new TreeSet<>();
     SortedSet<ServiceIp> fading = new TreeSet<>();

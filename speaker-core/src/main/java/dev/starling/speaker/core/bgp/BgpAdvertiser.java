@@ -6,6 +6,7 @@ import dev.starling.election.Subnet;
 import dev.starling.frr.model.Export;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
+import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FieldCodec;
@@ -46,6 +47,7 @@ public final class BgpAdvertiser implements Advertiser {
   private final PeerReports peers;
   private final RouteSelection selection;
   private final MedLevel level = new MedLevel();
+  private final RouteComparison comparison = new RouteComparison();
 
   private BgpPlan plan = BgpPlan.NONE;
   private Set<String> established = Set.of();
@@ -77,6 +79,7 @@ public final class BgpAdvertiser implements Advertiser {
       case Event.PlanChanged changed when !changed.bgp().equals(plan) -> {
         plan = changed.bgp();
         fromFile = changed.fromFile();
+        comparison.plan(fromFile ? plan.services() : List.of());
         elects = plan.services().stream().anyMatch(RoutedService::ownerOnly);
         used = true;
         key = null;
@@ -114,6 +117,9 @@ public final class BgpAdvertiser implements Advertiser {
             !established.isEmpty());
 
     level.died(peers.update(), nowNanos);
+    if (fromFile) {
+      comparison.update(peers, nowNanos);
+    }
     // If both nodes of a pair believe that they are the survivor, they reach the same level.
     boolean survivesPair = quorum.expected() == 2 && quorum.isAlone() && quorum.witnessed();
     level.update(
@@ -155,7 +161,8 @@ public final class BgpAdvertiser implements Advertiser {
     }
     if (!currentKey().equals(key) || Instants.hasCome(selection.deadlineNanos(), nowNanos)) {
       selection.select(
-          new RouteSelection.Inputs(plan, facts, next.owned().keySet(), reserved), nowNanos);
+          new RouteSelection.Inputs(plan, fromFile, facts, next.owned().keySet(), reserved),
+          nowNanos);
       key = currentKey();
     }
     SortedMap<Subnet, Set<Export>> prefixes = last.routing().routes();
@@ -184,13 +191,13 @@ public final class BgpAdvertiser implements Advertiser {
   }
 
   private void updateReport() {
-    // Only a settings file has health checks.
     var next =
         new RouteReport(
             !plan.peering().peers().isEmpty(),
             plan.fastWithdrawal() && level.isPaused(),
             level.declared(),
-            fromFile ? selection.declared() : Set.of());
+            comparison.digest(),
+            selection.declared());
     if (!next.equals(report)) {
       report = next;
       field = next.equals(RouteReport.NONE) ? null : next.encode();
@@ -200,6 +207,11 @@ public final class BgpAdvertiser implements Advertiser {
   /** Returns this node's report as a field of its description; null if it has none. */
   public @Nullable List<Byte> field() {
     return field;
+  }
+
+  /** Returns how the peers' files differ in their routes. */
+  public List<Problem> problems() {
+    return comparison.problems();
   }
 
   @Override
@@ -216,7 +228,8 @@ public final class BgpAdvertiser implements Advertiser {
 
   @Override
   public long deadlineNanos() {
+    long next = Instants.earlier(quorumEndNanos, comparison.deadlineNanos());
     return Instants.earlier(
-        quorumEndNanos, Instants.earlier(selection.deadlineNanos(), level.deadlineNanos()));
+        next, Instants.earlier(selection.deadlineNanos(), level.deadlineNanos()));
   }
 }

@@ -70,8 +70,18 @@ final class PeerReports {
     return peers.containsKey(node);
   }
 
-  boolean isAnnouncedHealthy(ServiceIp ip) {
-    return peers.values().stream().anyMatch(peer -> peer.report.healthy().contains(ip));
+  boolean isAnnounced(ServiceIp ip) {
+    return peers.values().stream().anyMatch(peer -> peer.report.announced().contains(ip));
+  }
+
+  /** Returns the reports of the members whose files announce other routes than {@code digest}. */
+  SortedMap<String, RouteReport> differingFrom(int digest) {
+    SortedMap<String, RouteReport> differing = new TreeMap<>();
+    if (members.allUseFields()) {
+      peers.forEach((node, peer) -> differing.put(node, peer.report));
+      differing.values().removeIf(report -> report.digest() == digest);
+    }
+    return differing;
   }
 
   /** Returns the lowest level of a member, or {@code otherwise} if that is lower. */

@@ -12,28 +12,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a member tells its peers of its routes.
  *
- * <p>On the wire: a byte of flags (1 has BGP peers, 2 paused), the level (4 bytes) and a list of
- * IPs.
+ * <p>On the wire: a byte of flags (1 has BGP peers, 2 paused), the level (4 bytes), the digest (4
+ * bytes) and a list of IPs.
  *
  * @param paused whether the member has seen a node die whose routes had no MED
  * @param level the lowest MED that the member may use; 0 without fast withdrawal
- * @param healthy the IPs that the member announces while their checks pass
+ * @param digest of the routed services in the member's file; 0 without any
+ * @param announced the IPs that the member announces as their owner, or while their checks pass
  */
-record RouteReport(boolean hasPeers, boolean paused, long level, Set<ServiceIp> healthy) {
+record RouteReport(
+    boolean hasPeers, boolean paused, long level, int digest, Set<ServiceIp> announced) {
   /** Holds some 1,500 IPs, and fits beside the largest link report and service list. */
   static final int BYTES_MAX = 3_072;
 
   /** What a member declares by sending nothing. */
-  static final RouteReport NONE = new RouteReport(false, false, 0, Set.of());
+  static final RouteReport NONE = new RouteReport(false, false, 0, 0, Set.of());
 
   private static final int HAS_PEERS = 1;
   private static final int PAUSED = 2;
 
-  /** Leaves out the IPs that do not fit. An unhealthy peer then announces those too. */
+  /** Leaves out the IPs that do not fit. A peer then withdraws those late, or not at all. */
   List<Byte> encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
-    out.put((byte) ((hasPeers ? HAS_PEERS : 0) | (paused ? PAUSED : 0))).putInt((int) level);
-    IpListCodec.write(out, new TreeSet<>(healthy));
+    out.put((byte) ((hasPeers ? HAS_PEERS : 0) | (paused ? PAUSED : 0)))
+        .putInt((int) level)
+        .putInt(digest);
+    IpListCodec.write(out, new TreeSet<>(announced));
     return FieldCodec.written(out);
   }
 
@@ -46,7 +50,11 @@ record RouteReport(boolean hasPeers, boolean paused, long level, Set<ServiceIp> 
     byte flags = in.get();
     long level = Integer.toUnsignedLong(in.getInt());
     return new RouteReport(
-        (flags & HAS_PEERS) != 0, (flags & PAUSED) != 0, level, Set.copyOf(IpListCodec.read(in)));
+        (flags & HAS_PEERS) != 0,
+        (flags & PAUSED) != 0,
+        level,
+        in.getInt(),
+        Set.copyOf(IpListCodec.read(in)));
   }
 
   /** Whether the member's routes have MED 0, which beats every level. */

@@ -22,6 +22,9 @@ final class RouteSelection {
   /** A BFD session that is down sends one packet a second. */
   static final long STATIC_OVERLAP_NANOS = 1_500_000_000L;
 
+  /** How long a former owner waits for the next: that one may wait 1.25 s for acknowledgements. */
+  static final long SUCCESSOR_NANOS = 2_500_000_000L;
+
   private static final String ANNOUNCED = "";
   private static final String DRAINING = "draining";
   private static final String NOT_OWNER = "notOwner";
@@ -42,8 +45,13 @@ final class RouteSelection {
       boolean quorum,
       boolean inSession) {}
 
-  /** The rest of what a selection depends on. */
-  record Inputs(BgpPlan plan, Facts facts, Set<ServiceIp> owned, Set<ServiceIp> reserved) {}
+  /**
+   * The rest of what a selection depends on.
+   *
+   * @param checked whether a peer may have health checks; only a settings file has them
+   */
+  record Inputs(
+      BgpPlan plan, boolean checked, Facts facts, Set<ServiceIp> owned, Set<ServiceIp> reserved) {}
 
   private final LocalHealth health;
   private final PeerReports peers;
@@ -85,7 +93,7 @@ final class RouteSelection {
             .filter(BgpStatus.Route::isAnnounced)
             .map(BgpStatus.Route::ip)
             .collect(Collectors.toUnmodifiableSet());
-    declared = declare(in.facts, nowNanos);
+    declared = declare(in, nowNanos);
     fit.finish();
     lost.finish();
     healthy.finish();
@@ -123,23 +131,28 @@ final class RouteSelection {
 
   private String withheldFromLastResort(ServiceIp ip, Facts facts) {
     dependsOnPeers = true;
-    if (peers.isAnnouncedHealthy(ip)) {
+    if (peers.isAnnounced(ip)) {
       return "demoted";
     }
     return facts.settled || announced.contains(ip) ? ANNOUNCED : "joining";
   }
 
-  /* A move is make-before-break, but a unique IP overlaps only in a drain, as on layer 2. */
+  /*
+   * A move is make-before-break, and an election that pauses, as in a pair whose standby has died,
+   * withdraws nothing. A unique IP needs the lease, and overlaps only in a drain, as on layer 2.
+   */
   private String withheldFromOwner(RoutedService service, ServiceIp ip, Inputs in, long nowNanos) {
+    if (in.facts.lease && in.owned.contains(ip)) {
+      return ANNOUNCED;
+    }
+    if (announced.contains(ip) && (!service.unique() || (in.facts.draining && in.facts.lease))) {
+      dependsOnPeers = true;
+      if (!peers.isAnnounced(ip) && !lost.hasLasted(ip, SUCCESSOR_NANOS, nowNanos)) {
+        return ANNOUNCED;
+      }
+    }
     if (!in.facts.lease) {
       return "noLease";
-    }
-    if (in.owned.contains(ip)) {
-      return ANNOUNCED;
-    }
-    boolean overlaps = announced.contains(ip) && (!service.unique() || in.facts.draining);
-    if (overlaps && !lost.hasLasted(ip, overlapNanos(service), nowNanos)) {
-      return ANNOUNCED;
     }
     return in.facts.draining ? DRAINING : NOT_OWNER;
   }
@@ -162,8 +175,8 @@ final class RouteSelection {
             : elected.stream().anyMatch(BgpStatus.Route::isAnnounced));
   }
 
-  /* An unhealthy peer withdraws on this word, so the router must have this node's route by then. */
-  private Set<ServiceIp> declare(Facts facts, long nowNanos) {
+  /* A peer withdraws on this word, so the router must have this node's route by then. */
+  private Set<ServiceIp> declare(Inputs in, long nowNanos) {
     // Otherwise two nodes that each fail another check would both close their static BFD sessions.
     boolean staticHealthy =
         routes.stream()
@@ -173,10 +186,14 @@ final class RouteSelection {
     Set<ServiceIp> ips = new HashSet<>();
     for (BgpStatus.Route route : routes) {
       RoutedService service = route.service();
+      boolean byBgp = !service.advertisements().isEmpty();
+      boolean displaces =
+          service.ownerOnly()
+              ? in.owned.contains(route.ip())
+              : in.checked && isHealthy(service) && (byBgp || staticHealthy);
       if (route.isAnnounced()
-          && !service.ownerOnly()
-          && isHealthy(service)
-          && (service.advertisements().isEmpty() ? staticHealthy : facts.inSession)
+          && displaces
+          && (in.facts.inSession || !byBgp)
           && healthy.hasLasted(route.ip(), overlapNanos(service), nowNanos)) {
         ips.add(route.ip());
       }
@@ -198,7 +215,7 @@ final class RouteSelection {
     return announced;
   }
 
-  /** Returns the IPs to report as healthy; the same object while they do not change. */
+  /** Returns the IPs to report to the peers; the same object while they do not change. */
   Set<ServiceIp> declared() {
     return declared;
   }

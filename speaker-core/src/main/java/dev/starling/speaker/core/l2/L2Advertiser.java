@@ -165,7 +165,8 @@ public final class L2Advertiser implements Advertiser {
       links.remove(link.name());
     }
     // A link that the services stopped naming was closed on purpose and has not failed.
-    if (link.isNoNewsAfter(before) || (unnamed && (before == null || !link.general()))) {
+    boolean wantedAsGeneral = link.general() && links.isNamed(ServicePlan.ANY_LINK);
+    if (link.isNoNewsAfter(before) || (unnamed && (before == null || !wantedAsGeneral))) {
       return;
     }
     if (link.usable() && before != null && before.usable() && link.isOtherWireThan(before)) {

@@ -4,11 +4,14 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.servicelist.ServiceLists;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -22,31 +25,39 @@ final class RulesComparison {
 
   /** Returns a digest that ignores the names and the order of the services; 0 without settings. */
   static int digest(Event.PlanChanged changed) {
-    int digest = 0;
-    PlacementRules rules = changed.placement();
-    for (ServicePlan service :
-        changed.fromFile() ? changed.plan().services() : List.<ServicePlan>of()) {
-      ServiceRule rule = rules.services().getOrDefault(service.name(), ServiceRule.NONE);
-      Preference preference = rule.preference().orElse(rules.defaults());
-      List<String> nodes = Objects.requireNonNullElse(preference.nodes(), List.of());
-      long failback = Objects.requireNonNullElse(preference.failback(), Duration.ZERO).toMillis();
-      boolean checked = rule.untested() != ServiceHealth.HEALTHY;
-      ServiceIp leader = rule.leader();
-      if (!service.ips().isEmpty()
-          && (!nodes.isEmpty() || failback > 0 || checked || leader != null)) {
-        // Other releases compute this too, so it uses only hash codes that Java specifies.
-        digest +=
-            List.of(
-                    service.ips().getFirst().text(),
-                    nodes,
-                    failback,
-                    checked,
-                    rule.untested() == ServiceHealth.EXCLUDED,
-                    leader == null ? "" : leader.text())
-                .hashCode();
-      }
+    if (!changed.fromFile()) {
+      return 0;
     }
-    return digest;
+    PlacementRules rules = changed.placement();
+    Map<String, Integer> byService = new HashMap<>();
+    for (ServicePlan service : changed.plan().services()) {
+      byService.put(service.name(), digest(service.name(), service.ips(), rules));
+    }
+    for (RoutedService service : changed.bgp().services()) {
+      byService.putIfAbsent(service.name(), digest(service.name(), service.ips(), rules));
+    }
+    return byService.values().stream().mapToInt(Integer::intValue).sum();
+  }
+
+  private static int digest(String service, SortedSet<ServiceIp> ips, PlacementRules rules) {
+    ServiceRule rule = rules.services().getOrDefault(service, ServiceRule.NONE);
+    Preference preference = rule.preference().orElse(rules.defaults());
+    List<String> nodes = Objects.requireNonNullElse(preference.nodes(), List.of());
+    long failback = Objects.requireNonNullElse(preference.failback(), Duration.ZERO).toMillis();
+    boolean checked = rule.untested() != ServiceHealth.HEALTHY;
+    ServiceIp leader = rule.leader();
+    if (ips.isEmpty() || (nodes.isEmpty() && failback <= 0 && !checked && leader == null)) {
+      return 0;
+    }
+    // Other releases compute this too, so it uses only hash codes that Java specifies.
+    return List.of(
+            ips.getFirst().text(),
+            nodes,
+            failback,
+            checked,
+            rule.untested() == ServiceHealth.EXCLUDED,
+            leader == null ? "" : leader.text())
+        .hashCode();
   }
 
   /**

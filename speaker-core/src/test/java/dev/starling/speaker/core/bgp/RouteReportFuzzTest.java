@@ -18,8 +18,8 @@ class RouteReportFuzzTest {
     assertThat(read.level()).isEqualTo(new BigInteger(1, bytes, 1, 4).longValueExact());
     RouteReport again = Objects.requireNonNull(RouteReport.parse(read.encode()));
     assertThat(again.blocksLevels()).isEqualTo(read.blocksLevels());
-    assertThat(read.healthy()).containsAll(again.healthy());
-    if (read.healthy().size() < 150) {
+    assertThat(read.announced()).containsAll(again.announced());
+    if (read.announced().size() < 150) {
       assertThat(again).isEqualTo(read);
     }
   }

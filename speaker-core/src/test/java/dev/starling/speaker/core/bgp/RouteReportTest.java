@@ -19,12 +19,13 @@ class RouteReportTest {
             true,
             false,
             MedLevel.FIRST,
+            9,
             Set.of(ServiceIp.of("192.0.2.2"), ServiceIp.of("192.0.2.1")));
     assertThat(
             report.encode().stream()
                 .map(each -> HexFormat.of().toHexDigits(each))
                 .collect(Collectors.joining()))
-        .isEqualTo("01ee6b2800000200c00002010302");
+        .isEqualTo("01ee6b280000000009000200c00002010302");
     assertThat(RouteReport.parse(report.encode())).isEqualTo(report);
   }
 
@@ -34,10 +35,10 @@ class RouteReportTest {
         IntStream.range(0, 10_000)
             .mapToObj(i -> ServiceIp.of("10.0." + i / 256 + "." + i % 256))
             .collect(Collectors.toSet());
-    List<Byte> field = new RouteReport(true, true, 7, ips).encode();
+    List<Byte> field = new RouteReport(true, true, 7, 0, ips).encode();
     assertThat(field.size()).isLessThanOrEqualTo(RouteReport.BYTES_MAX);
     RouteReport read = Objects.requireNonNull(RouteReport.parse(field));
     assertThat(read.level()).isEqualTo(7);
-    assertThat(read.healthy()).hasSizeGreaterThan(1_500).isSubsetOf(ips);
+    assertThat(read.announced()).hasSizeGreaterThan(1_500).isSubsetOf(ips);
   }
 }
