@@ -66,8 +66,8 @@ class BgpTablesTest {
 
   @Test
   void anOwnerOnlyIpIsRoutedAndNotAnswered() {
-    String json = "{'ips':[{'ip':'198.51.100.1','owned':true,'answering':true,'links':['%s']}]}";
-    assertThat(StatusCheck.check(json.formatted(ServicePlan.ROUTED).replace('\'', '"')))
+    String json = "{'ips':[{'ip':'198.51.100.1','owned':true,'answering':true,'links':['LINK']}]}";
+    assertThat(StatusCheck.check(json.replace("LINK", ServicePlan.ROUTED).replace('\'', '"')))
         .contains("routed     = this node owns the IP")
         .doesNotContain("answering");
   }
