@@ -44,12 +44,14 @@ public record FrrState(
    * One BGP session. The counters restart with bgpd.
    *
    * @param state as RFC 4271 names it, such as {@code Active} or {@code Established}
+   * @param holdSeconds as negotiated when the session began; 0 while it is down
    * @param lastError why the session last ended or failed to start; empty if it never did
    * @param sent messages by kind: open, update, keepalive, notification, route_refresh
    */
   public record SessionState(
       String state,
       long uptimeMillis,
+      long holdSeconds,
       long prefixesSent,
       long drops,
       String lastError,

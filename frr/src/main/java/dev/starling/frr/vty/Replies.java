@@ -88,6 +88,7 @@ public final class Replies {
     return new SessionState(
         state,
         established ? fields.number("bgpTimerUpMsec") : 0,
+        established ? fields.number("bgpTimerHoldTimeMsecs") / 1_000 : 0,
         established ? fields.number("sentPrefixCounter") : 0,
         fields.number("connectionsDropped"),
         lastError(fields, established),

@@ -49,7 +49,7 @@ class LivenessTest {
   private Liveness.Verdict judge(String bgp, long drops, String bfd, String diagnostic) {
     return liveness.judge(
         List.of(NEIGHBOR),
-        Map.of(PEER, new SessionState(bgp, 0, 0, drops, "", Map.of(), Map.of())),
+        Map.of(PEER, new SessionState(bgp, 0, 0, 0, drops, "", Map.of(), Map.of())),
         Map.of(PEER, new BfdState(bfd, 0, diagnostic, 0, 0, 0, 0)));
   }
 }

@@ -91,7 +91,7 @@ public final class BgpFields {
     Neighbor neighbor = peer.neighbor();
     FrrState.SessionState session = report.frr().sessions().get(neighbor.address().text());
     if (session == null) {
-      session = new FrrState.SessionState(UNKNOWN, 0, 0, 0, "", Map.of(), Map.of());
+      session = new FrrState.SessionState(UNKNOWN, 0, 0, 0, 0, "", Map.of(), Map.of());
     }
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("name", neighbor.name());

@@ -100,7 +100,16 @@ final class BgpProblems {
                 address,
                 "The BGP session with " + title(peer) + " is down: " + diagnosis.cause() + ".",
                 diagnosis.remedy()));
-      } else if (peer.bfd() != null) {
+      } else if (session != null && hasOldHoldTime(peer, session)) {
+        out.add(
+            new Problem(
+                "bgp_hold_time_pending",
+                address,
+                "The BGP session with %s keeps its hold time of %s s; the new one of %s s applies from the next session."
+                    .formatted(title(peer), session.holdSeconds(), peer.timers().hold()),
+                "Restart the speakers one at a time, or clear their sessions on the router one at a time."));
+      }
+      if (recipients.isEstablished(peer) && peer.bfd() != null) {
         bfd(
             report,
             peer.address(),
@@ -109,6 +118,11 @@ final class BgpProblems {
             out);
       }
     }
+  }
+
+  /* A router can only lower the hold time. A reset on every node at once would be an outage. */
+  private static boolean hasOldHoldTime(Neighbor peer, FrrState.SessionState session) {
+    return peer.timers().hold() > 0 && session.holdSeconds() > peer.timers().hold();
   }
 
   private SessionDiagnosis diagnose(

@@ -46,6 +46,7 @@ public final class BgpSamples {
   FrrState.DaemonState bgpd = new FrrState.DaemonState(Daemon.BGPD, true, "8.4.4", "", 0);
   List<String> waitingFor = List.of();
   Duration announceDelay = Duration.ZERO;
+  long holdSeconds = 9;
   long med;
   boolean serving = true;
 
@@ -118,7 +119,8 @@ public final class BgpSamples {
     Map<String, Long> messages = Map.of("open", 1L, "update", 2L);
     sessions.put(
         address,
-        new FrrState.SessionState(state, 61_000, prefixes, drops, error, messages, messages));
+        new FrrState.SessionState(
+            state, 61_000, holdSeconds, prefixes, drops, error, messages, messages));
   }
 
   void bfd(String address, String state, long downs) {

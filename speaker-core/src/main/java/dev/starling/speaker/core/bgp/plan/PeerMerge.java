@@ -33,29 +33,44 @@ public final class PeerMerge {
    *
    * @param others the peers from Kubernetes, explicit ones before discovered ones
    * @param rejected what the sources have rejected themselves
-   * @param before the last result. Its AS and router ID stay while a peer asks for them, because a
-   *     change of either resets every session
+   * @param before the last result. Its AS and router ID stay while an unchanged peer uses them,
+   *     because a change of either resets every session
    */
   public Peering merge(
       BgpSettings settings, List<PeerCandidate> others, List<Rejection> rejected, Peering before) {
     List<Rejection> out = new ArrayList<>(rejected);
     List<PeerCandidate> peers =
         distinct(Stream.concat(settings.peers().stream(), others.stream()).toList(), out);
-    boolean running = !before.peers().isEmpty();
-    long as = as(peers, running ? before.router().as() : 0);
+    List<PeerCandidate> running = peers.stream().filter(peer -> isRunning(peer, before)).toList();
+    long lastAs = before.router().as();
+    long as =
+        running.stream().anyMatch(peer -> peer.routerAs() == lastAs) ? lastAs : as(peers, lastAs);
     removeIf(
         peers,
         out,
         "localAsDiffers",
         peer -> isInternal(peer) && peer.neighbor().localAs() != as,
-        "an iBGP peer needs the local AS of this node's other peers, " + as);
-    ServiceIp id = id(peers, settings, before);
-    removeIf(
-        peers,
-        out,
-        "routerIdDiffers",
-        peer -> peer.routerId() != null && !id.equals(peer.routerId()),
-        "all peers of a node share one router ID, which is " + id);
+        "an iBGP peer needs the local AS that this node's other sessions use, " + as);
+    ServiceIp id = id(peers, running, settings, before);
+    Predicate<PeerCandidate> wantsOtherId =
+        peer -> peer.routerId() != null && !id.equals(peer.routerId());
+    if (settings.routerId() != null
+        || peers.stream().anyMatch(peer -> id.equals(peer.routerId()))) {
+      removeIf(
+          peers,
+          out,
+          "routerIdDiffers",
+          wantsOtherId,
+          "all peers of a node share one router ID, which is " + id);
+    } else {
+      String detail =
+          "its router ID would reset the other sessions, so it uses "
+              + id
+              + " until the speaker restarts";
+      peers.stream()
+          .filter(wantsOtherId)
+          .forEach(peer -> out.add(new Rejection(peer.origin(), "routerIdPending", detail, true)));
+    }
     List<Neighbor> neighbors = peers.stream().map(PeerCandidate::neighbor).toList();
     return new Peering(
         new Router(as, id, settings.listenPort(), neighbors, settings.staticBfd()), peers, out);
@@ -99,16 +114,35 @@ public final class PeerMerge {
     return peer.neighbor().remoteAs().isInternalTo(peer.neighbor().localAs());
   }
 
-  private ServiceIp id(List<PeerCandidate> peers, BgpSettings settings, Peering before) {
-    List<ServiceIp> wanted =
-        peers.stream().map(PeerCandidate::routerId).filter(Objects::nonNull).toList();
+  private ServiceIp id(
+      List<PeerCandidate> peers,
+      List<PeerCandidate> running,
+      BgpSettings settings,
+      Peering before) {
     if (settings.routerId() != null) {
       return settings.routerId();
     }
+    ServiceIp last = before.router().id();
+    if (running.stream()
+        .anyMatch(peer -> peer.routerId() == null || last.equals(peer.routerId()))) {
+      return last;
+    }
+    List<ServiceIp> wanted =
+        peers.stream().map(PeerCandidate::routerId).filter(Objects::nonNull).toList();
     if (wanted.isEmpty()) {
       return defaultId();
     }
-    return wanted.contains(before.router().id()) ? before.router().id() : wanted.getFirst();
+    return wanted.contains(last) ? last : wanted.getFirst();
+  }
+
+  /** Whether the last result had the peer, with the same AS and router ID. */
+  private static boolean isRunning(PeerCandidate peer, Peering before) {
+    return before.peers().stream()
+        .anyMatch(
+            last ->
+                last.neighbor().address().equals(peer.neighbor().address())
+                    && last.routerAs() == peer.routerAs()
+                    && Objects.equals(last.routerId(), peer.routerId()));
   }
 
   /* A node without IPv4 gets a hash of its name, in the unicast range that older routers demand. */

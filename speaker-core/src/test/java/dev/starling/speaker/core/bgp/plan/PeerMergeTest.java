@@ -104,4 +104,39 @@ class PeerMergeTest {
         .doesNotHaveDuplicates()
         .noneMatch(id -> id.isIpv6() || id.address().isMulticastAddress());
   }
+
+  @Test
+  void aNewInternalPeerOrRouterIdResetsNoRunningSession() {
+    PeerCandidate running = peer(1, 65000, 65001, null);
+    Peering result = merged(Peering.NONE, running);
+    for (int i = 0; i < 2; i++) {
+      result =
+          merged(result, running, peer(2, 65002, 65002, null), peer(3, 65000, 65001, "9.9.9.9"));
+      assertThat(result.router().as()).isEqualTo(65001);
+      assertThat(result.router().id()).hasToString("10.0.0.11");
+      assertThat(result.router().neighbors())
+          .extracting(Neighbor::name)
+          .containsExactly("p1", "p3");
+      assertThat(result.rejected())
+          .extracting(Rejection::reason)
+          .containsExactly("localAsDiffers", "routerIdPending");
+    }
+  }
+
+  @Test
+  void removingThePeerThatGaveTheRouterIdKeepsIt() {
+    PeerCandidate stays = peer(1, 65000, 65001, null);
+    Peering both = merged(Peering.NONE, stays, peer(2, 65000, 65001, "9.9.9.9"));
+    assertThat(both.rejected()).isEmpty();
+    assertThat(merged(both, stays).router().id()).hasToString("9.9.9.9");
+  }
+
+  @Test
+  void anEditOfTheOnlyPeerChangesTheAsAndTheId() {
+    Peering result =
+        merged(merged(Peering.NONE, peer(1, 65000, 65001, null)), peer(1, 65002, 65002, "9.9.9.9"));
+    assertThat(result.router().as()).isEqualTo(65002);
+    assertThat(result.router().id()).hasToString("9.9.9.9");
+    assertThat(result.rejected()).isEmpty();
+  }
 }
