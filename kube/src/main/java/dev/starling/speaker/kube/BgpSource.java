@@ -125,7 +125,12 @@ public final class BgpSource implements AutoCloseable {
     String path = "/api/v1/namespaces/" + KubeResource.encode(secret.namespace()) + "/secrets";
     var resource = KubeResource.one(key, path, secret.name(), BgpObjectReader.ofSecrets(node));
     // A shared ApiHealth would wait for ever for a watch that was closed during an outage.
-    Watch watch = watch(resource, SECRET_BYTES, new ApiHealth(() -> "the last password stays"));
+    Watch watch =
+        watch(
+            resource,
+            SECRET_BYTES,
+            new ApiHealth(
+                () -> "a peer keeps its password if it has one, and otherwise does not start"));
     watch.reflector.start();
     return watch;
   }

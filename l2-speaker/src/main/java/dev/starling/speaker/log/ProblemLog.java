@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Logs when a problem begins and ends. Cause and peer identify a problem. A token bucket limits the
@@ -71,7 +72,8 @@ public final class ProblemLog {
       if (before == null || !before.problems.contains(problem)) {
         creditNanos -= NANOS_PER_LINE;
         logger
-            .atWarn()
+            // The event bgp-rejected is the warning for a rejected object.
+            .atLevel(problem.cause().equals("bgp_rejected") ? Level.INFO : Level.WARN)
             .addKeyValue("event", "problem")
             .addKeyValue("nanos", nowNanos)
             .addKeyValue("cause", problem.cause())

@@ -45,6 +45,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -268,7 +269,10 @@ final class ClusterPlanner {
             kubernetes.metallbNamespace(),
             rules(kubernetes),
             bgp,
-            extended.clusterBgp());
+            extended.clusterBgp(),
+            extended.bgpSection().peers().stream()
+                .map(peer -> peer.candidate().neighbor().name())
+                .collect(Collectors.toSet()));
     BgpObjects objects = bgpObjects;
     plannedObjects = objects;
     BgpPlanner.Result result = bgpPlanner.plan(known, objects, setup);

@@ -73,6 +73,19 @@ class BgpTablesTest {
   }
 
   @Test
+  void aServiceThatNothingAdvertisesIsListedOnlyWithBgp() {
+    String json =
+        """
+        {"kubernetes": {"kinds": [{"name": "bgpadvertisements"}], "notAnnouncedCount": 3,
+          "notAnnounced": [{"what": "app/web", "reason": "noMatchingAdvertisement"}]}}
+        """;
+    assertThat(StatusCheck.check(json))
+        .contains("NOT ANNOUNCED", "app/web", "noMatchingAdvertisement", "and 2 more");
+    assertThat(StatusCheck.check(json.replace("bgpadvertisements", "services")))
+        .doesNotContain("NOT ANNOUNCED");
+  }
+
+  @Test
   void aSpeakerWithoutBgpHasNoSuchField() throws IOException {
     assertThat(json(BgpReport.NONE)).doesNotContain("bgp");
   }

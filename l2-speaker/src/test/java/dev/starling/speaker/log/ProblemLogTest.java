@@ -35,6 +35,12 @@ class ProblemLogTest {
   }
 
   @Test
+  void aRejectedBgpObjectGetsNoSecondWarning() {
+    log.update(List.of(new Problem("bgp_rejected", "BGPPeer lb/a", "Rejected.", "Correct it.")), 0);
+    assertThat(lines()).singleElement().asString().startsWith("INFO event=problem");
+  }
+
+  @Test
   void aChangedTextIsLoggedAfterAPause() {
     List<Problem> changed = List.of(new Problem("peer_silent", "n2", "Changed.", "Start it."));
     log.update(List.of(silent("n2")), 0);

@@ -54,10 +54,18 @@ public final class BgpEvents {
         add(
             "bgp-rejected",
             each.fault() ? Level.WARN : Level.INFO,
-            each.what() + (each.fault() ? " is rejected: " : " is overridden: ") + each.detail(),
+            each.what() + verdict(each) + each.detail(),
             Map.of("object", each.what(), "reason", each.reason(), "detail", each.detail()));
       }
     }
+  }
+
+  private static String verdict(Rejection rejection) {
+    return switch (rejection.reason()) {
+      case "overridden" -> " is overridden: ";
+      case "noNodePeer" -> " has no node peer: ";
+      default -> rejection.fault() ? " is rejected: " : " has no effect: ";
+    };
   }
 
   private void daemon(FrrState.DaemonState now) {

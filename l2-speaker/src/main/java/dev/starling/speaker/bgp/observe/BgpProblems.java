@@ -185,7 +185,7 @@ final class BgpProblems {
         "This node has no peer for %s (%s)%s."
             .formatted(first.ip(), first.service().name(), more(routes.size() - 1)),
         "Give this node a peer that the service selects and that carries the address family (see"
-            + " dualStack), or leave this node out of the service.");
+            + " dualStack, or a BGPPeer's dualStackAddressFamily), or leave this node out of the service.");
   }
 
   private static void fastWithdrawal(BgpStatus status, List<Problem> out) {

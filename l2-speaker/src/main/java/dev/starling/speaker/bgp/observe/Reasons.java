@@ -21,7 +21,8 @@ final class Reasons {
       case "noEndpoints" -> "the Service has no ready endpoint";
       case "noLocalEndpoints" -> "the traffic policy is Local, and this node has no ready endpoint";
       case "nodeNotSelected", "nodeNotListed" -> "the configuration does not select this node";
-      case "noPeer" -> "this node has no peer for it";
+      case "noPeer" ->
+          "this node has no peer for it; check peers, and dualStack or dualStackAddressFamily";
       case "noNode" -> "the cluster has no Node of this name";
       case "nodeNetworkUnavailable" -> "the Node has the condition NetworkUnavailable";
       case "nodeExcludeLabel" -> "the Node has the label exclude-from-external-load-balancers";

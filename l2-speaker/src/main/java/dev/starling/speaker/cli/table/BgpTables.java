@@ -46,6 +46,22 @@ final class BgpTables {
     return List.of(sessions(), settings(), staticBfd(), rejected(), routes());
   }
 
+  /** Lists what the cluster asks for and no node announces. It is empty while BGP is off. */
+  static Table notAnnounced(JsonTree kubernetes) {
+    Table table = new Table("NOT ANNOUNCED", "REASON", "DETAIL");
+    if (kubernetes.objects("kinds").stream()
+        .noneMatch(kind -> kind.text("name").equals("bgpadvertisements"))) {
+      return table;
+    }
+    List<JsonTree> listed = kubernetes.objects("notAnnounced").stream().limit(ROUTES_MAX).toList();
+    listed.forEach(each -> table.row(each.text("what"), each.text("reason"), each.text("detail")));
+    long more = (long) kubernetes.number("notAnnouncedCount") - listed.size();
+    if (more > 0) {
+      table.row("and " + more + " more", "", "");
+    }
+    return table;
+  }
+
   private static String daemon(JsonTree daemon) {
     String error = daemon.text("error");
     String state =

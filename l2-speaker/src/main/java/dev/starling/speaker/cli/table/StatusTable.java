@@ -33,6 +33,7 @@ public final class StatusTable {
     links(status);
     ips(status);
     new BgpTables(status.object("bgp")).tables().forEach(this::section);
+    section(BgpTables.notAnnounced(status.object("kubernetes")));
     checks(status);
     commands(status);
     failovers(status);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.bgp.BgpReport;
+import dev.starling.speaker.core.bgp.plan.Rejection;
 import dev.starling.speaker.log.NoteLine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,13 @@ class BgpEventsTest {
     bgp.sessions.clear();
     assertThat(next())
         .containsExactly("INFO BGP session with tor (192.0.2.1) is down: the peer was removed");
+  }
+
+  @Test
+  void aNodeWithoutKeysIsNotCalledOverridden() {
+    next();
+    bgp.rejected.add(new Rejection("Node n1", "noNodePeer", "missing: address", false));
+    assertThat(next()).containsExactly("INFO Node n1 has no node peer: missing: address");
   }
 
   @Test

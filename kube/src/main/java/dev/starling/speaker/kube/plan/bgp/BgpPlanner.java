@@ -41,6 +41,7 @@ public final class BgpPlanner {
   public static final String OWNER_ONLY_ANNOTATION = "starling.dev/bgp-owner-only";
 
   private final ObjectPeers objectPeers = new ObjectPeers();
+  private final LastValid<List<PeerCandidate>> nodePeers = new LastValid<>();
   private final Passwords passwords = new Passwords();
   private final RouteRules rules = new RouteRules();
   private @Nullable KubeNode ownNode;
@@ -50,6 +51,7 @@ public final class BgpPlanner {
    * The settings of this speaker.
    *
    * @param namespace the speaker's own
+   * @param peerNames of the peers in the settings, including those of other nodes
    */
   public record Setup(
       Self self,
@@ -58,7 +60,8 @@ public final class BgpPlanner {
       String metallbNamespace,
       Rules rules,
       BgpSettings bgp,
-      ClusterSettings cluster) {}
+      ClusterSettings cluster,
+      Set<String> peerNames) {}
 
   /**
    * The plans of this node.
@@ -96,6 +99,7 @@ public final class BgpPlanner {
             setup.rules(),
             self,
             pool -> !ownPools.containsKey(pool) || ownPools.get(pool).layer2());
+    var peerNames = new PeerNames(round, setup);
     var routes =
         new ServiceRoutes(
             snapshot,
@@ -103,8 +107,9 @@ public final class BgpPlanner {
             round,
             self,
             snapshot.metalLb() == null
-                ? rules.ofSettings(round, admissions.pools(), ownPools)
-                : rules.ofObjects(round, admissions.pools()),
+                ? rules.ofSettings(round, admissions.pools(), ownPools, peerNames)
+                : rules.ofObjects(
+                    round, admissions.pools(), snapshot.metalLb().pools().keySet(), peerNames),
             pool -> ownPools.containsKey(pool) && ownPools.get(pool).ownerOnly());
     BgpSettings settings = setup.bgp();
     Peering peering =
@@ -138,24 +143,27 @@ public final class BgpPlanner {
       }
     }
     all.addAll(objectPeers.of(round, passwords));
+    nodePeers.advance();
     List<ClusterSettings.Discovery> discoveries = setup.cluster().discoveries();
     for (int i = 0; node != null && i < discoveries.size(); i++) {
       String entry = discoveries.size() == 1 ? "" : " (autodiscovery[" + i + "])";
       all.addAll(
           new NodePeers(discoveries.get(i), node, "Node " + node.name() + entry)
-              .find(setup.namespace(), passwords, round.rejections()));
+              .find(setup.namespace(), passwords, nodePeers, round.rejections()));
     }
     return all;
   }
 
   /** Keeps the instances of the last plan, so that the loop compares plans by identity. */
   private List<RoutedService> reused(List<RoutedService> services) {
-    Map<String, RoutedService> before = new HashMap<>();
-    last.services().forEach(service -> before.put(service.name(), service));
+    Map<List<String>, RoutedService> before = new HashMap<>();
+    last.services().forEach(it -> before.put(List.of(it.name(), it.ineligible()), it));
     return services.stream()
         .map(
-            service ->
-                service.equals(before.get(service.name())) ? before.get(service.name()) : service)
+            service -> {
+              RoutedService old = before.get(List.of(service.name(), service.ineligible()));
+              return old != null && service.equals(old) ? old : service;
+            })
         .toList();
   }
 
@@ -166,7 +174,10 @@ public final class BgpPlanner {
     Set<String> routed =
         withoutLayer2.stream().map(ObjectName::toString).collect(Collectors.toSet());
     Set<Unplanned> unplanned = new TreeSet<>(routes.unplanned());
-    layer2.unplanned().stream().filter(it -> !routed.contains(it.what())).forEach(unplanned::add);
+    layer2.unplanned().stream()
+        .filter(it -> !routed.contains(it.what()))
+        .map(routes::explained)
+        .forEach(unplanned::add);
     unplanned.addAll(elected.unplanned());
     List<ServicePlan> services = new ArrayList<>(layer2.plan().services());
     services.addAll(elected.plan().services());

@@ -51,8 +51,15 @@ final class NodePeers {
         });
   }
 
-  /** Returns a peer for each address; none if a field is missing or invalid. */
-  List<PeerCandidate> find(String namespace, Passwords passwords, Rejections rejections) {
+  /**
+   * Returns a peer for each address: none if a required field is missing, and the last valid ones
+   * if a field is invalid.
+   */
+  List<PeerCandidate> find(
+      String namespace,
+      Passwords passwords,
+      LastValid<List<PeerCandidate>> memory,
+      Rejections rejections) {
     List<String> missing =
         Stream.of("address", "as", "localAs")
             .filter(field -> !values.containsKey(field) && !discovery.defaults().containsKey(field))
@@ -70,14 +77,22 @@ final class NodePeers {
     discovery.defaults().forEach(values::putIfAbsent);
     discovery.defaults().keySet().forEach(field -> sources.putIfAbsent(field, "settings"));
     discovery.optionsGiven().forEach(field -> sources.put(field, "settings"));
+    // The keys identify the section when the settings change.
+    String key =
+        new TreeMap<>(discovery.fromLabels())
+            + " "
+            + new TreeMap<>(discovery.fromAnnotations())
+            + origin;
+    return Objects.requireNonNullElse(
+        memory.get(key, () -> validated(namespace, passwords), origin, rejections), List.of());
+  }
+
+  private List<PeerCandidate> validated(String namespace, Passwords passwords) {
     try {
       return peers(password(namespace, passwords));
     } catch (InvalidObjectException e) {
       String reason = e.reason().equals("invalidField") ? "invalidPeer" : e.reason();
-      rejections.fault(origin, reason, e.detail());
-      return List.of();
-    } catch (PendingSecretException _) {
-      return List.of();
+      throw new InvalidObjectException(reason, e.detail());
     }
   }
 

@@ -92,12 +92,18 @@ final class Passwords {
     if (found == null) {
       throw error == null
           ? new PendingSecretException()
-          : unusable(secret, "cannot be read: " + error);
+          : unusable(secret, "cannot be read: " + error + remedy(error));
     }
     if (found.isEmpty()) {
       throw unusable(secret, "does not exist");
     }
     return Spec.of(found.getFirst());
+  }
+
+  private static String remedy(String error) {
+    return error.startsWith("403")
+        ? "; add its name to resourceNames in the Role starling-speaker-bgp"
+        : "";
   }
 
   private static Password entry(ObjectName secret, Spec spec, String key, String ifMissing) {

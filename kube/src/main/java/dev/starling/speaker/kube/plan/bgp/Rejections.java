@@ -18,6 +18,13 @@ final class Rejections {
     add(what, reason, detail, true);
   }
 
+  /** Adds a name in a list that refers to nothing. The rest of the object applies. */
+  void unknownName(String what, String field, String kind, String name) {
+    String detail =
+        "%s: no %s has the name %s; the rest applies".formatted(field, kind, Literals.quoted(name));
+    fault(what, "unknownName", detail);
+  }
+
   /** Adds something that has no effect, and may be meant so. */
   void note(String what, String reason, String detail) {
     add(what, reason, detail, false);

@@ -15,6 +15,7 @@ import dev.starling.speaker.kube.model.rules.SelectorList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -35,7 +36,8 @@ final class RouteRules {
   }
 
   /** Returns the rules of IPAddressPools, by pool. */
-  Map<String, List<RouteRule>> ofObjects(Round round, List<Pools.Pool> pools) {
+  Map<String, List<RouteRule>> ofObjects(
+      Round round, List<Pools.Pool> pools, Set<String> poolNames, PeerNames peerNames) {
     Map<String, Community> aliases = aliases(round);
     advertisements.advance();
     fitting.advance();
@@ -45,8 +47,17 @@ final class RouteRules {
       ForPools found =
           round.convert(
               advertisements, BgpKind.ADVERTISEMENT, object, spec -> convert(title, spec, aliases));
+      if (found == null) {
+        continue;
+      }
+      for (String name : new TreeSet<>(found.names)) {
+        if (!poolNames.contains(name)) {
+          round.rejections().unknownName(title, "spec.ipAddressPools", "IPAddressPool", name);
+        }
+      }
+      peerNames.check(found.rule, "spec.peers");
       for (Pools.Pool pool : pools) {
-        if (found != null && found.selects(pool.object())) {
+        if (found.selects(pool.object())) {
           add(Round.keyOf(object), found.rule, pool, round, byPool);
         }
       }
@@ -56,7 +67,10 @@ final class RouteRules {
 
   /** Returns the rules of the pools in the settings, by pool. */
   Map<String, List<RouteRule>> ofSettings(
-      Round round, List<Pools.Pool> pools, Map<String, ClusterSettings.Pool> settings) {
+      Round round,
+      List<Pools.Pool> pools,
+      Map<String, ClusterSettings.Pool> settings,
+      PeerNames peerNames) {
     for (BgpObject object : round.objects().of(BgpKind.ADVERTISEMENT)) {
       round
           .rejections()
@@ -72,6 +86,7 @@ final class RouteRules {
       if (own != null) {
         SelectorList nodes = NodeSelectors.of(own.nodes());
         var rule = new RouteRule("pool " + pool.name(), nodes, RouteRule.ALL, own.advertisement());
+        peerNames.check(rule, "bgp.peers");
         add("", rule, pool, round, byPool);
       }
     }
@@ -127,13 +142,29 @@ final class RouteRules {
       Community alias = aliases.get(text);
       if (alias == null && !text.contains(":")) {
         throw new InvalidObjectException(
-            "missingReference", field + ": no valid Community defines " + Literals.quoted(text));
+            "missingReference",
+            field + ": no valid Community defines " + Literals.quoted(text) + hint(text));
       }
       all.add(alias != null ? alias : checked(field, () -> Community.parse(text)));
     }
     long localPref = spec.number("localPref", 0, Literals.UNSIGNED_32_MAX, 0);
     SortedSet<String> peers = new TreeSet<>(spec.texts("peers"));
     return checked(field, () -> new Export(peers, all, localPref == 0 ? null : localPref));
+  }
+
+  /** The settings take the names of well-known communities, and MetalLB's objects do not. */
+  private static String hint(String name) {
+    Integer number =
+        switch (name.toLowerCase(Locale.ROOT).replace('_', '-')) {
+          case "graceful-shutdown" -> 0;
+          case "blackhole" -> 666;
+          case "no-export" -> 65_281;
+          case "no-advertise" -> 65_282;
+          case "local-as", "no-export-subconfed" -> 65_283;
+          case "no-peer", "nopeer" -> 65_284;
+          default -> null;
+        };
+    return number == null ? "" : "; for the well-known community write 65535:" + number;
   }
 
   private Map<String, Community> aliases(Round round) {

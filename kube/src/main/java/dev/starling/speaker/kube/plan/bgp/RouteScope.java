@@ -80,18 +80,16 @@ final class RouteScope {
     return advertisements;
   }
 
-  /** Whether a router learns of one of the IPs from this node. */
-  boolean reachesRouter(List<ServiceIp> ips, List<Neighbor> neighbors) {
+  /** Whether a router learns of the IP from this node. */
+  boolean reachesRouter(ServiceIp ip, List<Neighbor> neighbors) {
     for (RouteRule rule : own) {
       Advertisement advertisement = rule.advertisement();
       if (advertisement == null) {
         return true;
       }
       for (Neighbor neighbor : neighbors) {
-        for (ServiceIp ip : ips) {
-          if (advertisement.export().reaches(neighbor, ip.isIpv6())) {
-            return true;
-          }
+        if (advertisement.export().reaches(neighbor, ip.isIpv6())) {
+          return true;
         }
       }
     }

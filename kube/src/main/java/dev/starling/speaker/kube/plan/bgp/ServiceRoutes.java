@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the rules of the pools to the Services, for one plan. */
 final class ServiceRoutes {
+  private static final String UNADVERTISED = WithheldReason.NO_MATCHING_ADVERTISEMENT.word();
+
   private final Snapshot snapshot;
   private final Admissions admissions;
   private final Round round;
@@ -107,7 +110,7 @@ final class ServiceRoutes {
               created.reportConflicts(service.pool(), round.rejections());
               return created;
             });
-    return scope.nodes().selectsNode() ? scope : null;
+    return matching.isEmpty() ? null : scope;
   }
 
   private boolean asksForOwner(Admitted service, Predicate<String> ownerOnlyPool) {
@@ -121,12 +124,18 @@ final class ServiceRoutes {
 
   private @Nullable Boolean ownerOnly(Map<String, String> annotations, String kind, Object name) {
     String value = annotations.get(BgpPlanner.OWNER_ONLY_ANNOTATION);
-    if (value == null || value.equals("true") || value.equals("false")) {
-      return value == null ? null : value.equals("true");
+    if (value == null) {
+      return null;
     }
-    String detail = BgpPlanner.OWNER_ONLY_ANNOTATION + " is ignored: it must be true or false";
-    round.rejections().fault(kind + " " + name, "invalidField", detail);
-    return null;
+    // A typo must not send the traffic of a one-node Service to every node.
+    boolean ownerOnly = !value.strip().equalsIgnoreCase("false");
+    if (ownerOnly && !value.strip().equalsIgnoreCase("true")) {
+      String detail =
+          "%s must be true or false; %s counts as true"
+              .formatted(BgpPlanner.OWNER_ONLY_ANNOTATION, Literals.quoted(value));
+      round.rejections().fault(kind + " " + name, "invalidField", detail);
+    }
+    return ownerOnly;
   }
 
   /** A route is for an IP, so one Service decides for all that share it. */
@@ -134,24 +143,35 @@ final class ServiceRoutes {
     return !ownerOnlyIps.isEmpty() && !Collections.disjoint(ownerOnlyIps, service.admitted.ips());
   }
 
-  /** Returns the Services that any node announces, the oldest first. */
+  /**
+   * Returns the Services that have a rule, the oldest first. A Service with a peer for only one
+   * address family has a second entry for the IPs of the other.
+   */
   List<RoutedService> routed(List<Neighbor> neighbors) {
     List<RoutedService> routed = new ArrayList<>();
     for (Matched service : matched) {
-      routed.add(
-          new RoutedService(
-              service.name().toString(),
-              new TreeSet<>(service.admitted.ips()),
-              service.scope.advertisements(),
-              /* gatesStaticBfd= */ false,
-              isOwnerOnly(service),
-              service.admitted.unique(),
-              ineligible(service, neighbors)));
+      String word = ineligible(service);
+      SortedMap<String, SortedSet<ServiceIp>> byWord = new TreeMap<>();
+      for (ServiceIp ip : service.admitted.ips()) {
+        boolean noPeer = word.isEmpty() && !service.scope.reachesRouter(ip, neighbors);
+        byWord.computeIfAbsent(noPeer ? "noPeer" : word, _ -> new TreeSet<>()).add(ip);
+      }
+      byWord.forEach(
+          (ineligible, ips) ->
+              routed.add(
+                  new RoutedService(
+                      service.name().toString(),
+                      ips,
+                      service.scope.advertisements(),
+                      /* gatesStaticBfd= */ false,
+                      isOwnerOnly(service),
+                      service.admitted.unique(),
+                      ineligible)));
     }
     return routed;
   }
 
-  private String ineligible(Matched service, List<Neighbor> neighbors) {
+  private String ineligible(Matched service) {
     NodeExclusion exclusion = admissions.resolution().ownExclusion();
     if (!snapshot.nodes().containsKey(self)) {
       return "noNode";
@@ -170,7 +190,7 @@ final class ServiceRoutes {
         && !admissions.endpoints().nodesOf(service.name()).contains(self)) {
       return "noLocalEndpoints";
     }
-    return service.scope.reachesRouter(service.admitted.ips(), neighbors) ? "" : "noPeer";
+    return "";
   }
 
   private static String wordOf(NodeExclusion exclusion) {
@@ -205,10 +225,26 @@ final class ServiceRoutes {
     List<Unplanned> all = new ArrayList<>(beyondLimit);
     for (Matched service : matched) {
       if (lacksLayer2(service) && !hasCandidate(service)) {
-        all.add(new Unplanned(service.name().toString(), WithheldReason.NO_CANDIDATE.word(), ""));
+        String name = service.name().toString();
+        all.add(
+            service.scope.nodes().selectsNode()
+                ? new Unplanned(name, WithheldReason.NO_CANDIDATE.word(), "")
+                : new Unplanned(name, UNADVERTISED, "its node selectors match no Node"));
       }
     }
     return all;
+  }
+
+  /** Adds to the report of a Service that nothing advertises where the speaker has looked. */
+  Unplanned explained(Unplanned report) {
+    if (!report.reason().equals(UNADVERTISED)
+        || !report.detail().isEmpty()
+        || snapshot.metalLb() == null) {
+      return report;
+    }
+    String detail =
+        "no BGPAdvertisement or L2Advertisement in namespace " + round.namespace() + " applies";
+    return new Unplanned(report.what(), report.reason(), detail, report.fault());
   }
 
   private boolean hasCandidate(Matched service) {

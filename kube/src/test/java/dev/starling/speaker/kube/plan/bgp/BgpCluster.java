@@ -37,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -206,7 +207,8 @@ public final class BgpCluster {
             NAMESPACE,
             rules,
             bgp,
-            settings);
+            settings,
+            Set.of("elsewhere"));
     return planners
         .computeIfAbsent(node, _ -> new BgpPlanner())
         .plan(snapshot(), new BgpObjects(objects, errors), setup);

@@ -125,6 +125,22 @@ class NodePeersTest {
   }
 
   @Test
+  void aBadEditKeepsThePeerUntilItsKeysAreRemoved() {
+    node(PEER, "");
+    var before = cluster.neighbors();
+    node(PEER + ",'x/own':'AS65001'", "");
+    assertThat(cluster.neighbors()).hasSize(1).isEqualTo(before);
+    assertThat(cluster.rejected())
+        .singleElement()
+        .asString()
+        .contains("invalidPeer", "stays in force");
+    node("", "");
+    assertThat(cluster.neighbors()).isEmpty();
+    node(PEER + ",'x/own':'AS65001'", "");
+    assertThat(cluster.neighbors()).isEmpty();
+  }
+
+  @Test
   void aNodeWithoutAnyKeyIsNoFault() {
     assertThat(cluster.plan().bgp().peering().rejected())
         .singleElement()

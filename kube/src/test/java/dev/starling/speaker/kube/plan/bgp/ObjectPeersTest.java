@@ -174,7 +174,7 @@ class ObjectPeersTest {
     assertThat(cluster.rejected())
         .singleElement()
         .asString()
-        .contains("lb/md5 cannot be read: 403");
+        .contains("lb/md5 cannot be read: 403", "resourceNames in the Role starling-speaker-bgp");
     cluster.secret("Opaque", Map.of("password", "one"));
     assertThat(cluster.rejected()).singleElement().asString().contains("must have the type");
     cluster.secret(BASIC_AUTH, Map.of("password", "one\n"));

@@ -6,18 +6,23 @@ import static dev.starling.speaker.kube.model.bgp.BgpKind.PEER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.frr.model.Export;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.model.OwnPool;
 import dev.starling.speaker.kube.model.Resolver;
+import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.plan.Planned;
 import dev.starling.speaker.kube.plan.Planner;
 import dev.starling.speaker.kube.plan.Self;
 import dev.starling.speaker.kube.plan.Unplanned;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +74,6 @@ class ServiceRoutesTest {
       'ipAddressPools':['main'],'ipAddressPoolSelectors':[{'matchLabels':{'zone':'x'}}] | true
       'serviceSelectors':[{'matchLabels':{'tier':'front'}}]                     | true
       'serviceSelectors':[{'matchLabels':{'tier':'back'}}]                      | false
-      'nodeSelectors':[{'matchLabels':{'rack':'none'}}]                         | false
       """)
   void selectorsChooseTheServices(String spec, boolean routed) {
     cluster.put(ADVERTISEMENT, "all", spec);
@@ -77,6 +81,78 @@ class ServiceRoutesTest {
     assertThat(cluster.plan().planned().unplanned())
         .extracting(Unplanned::reason)
         .isEqualTo(routed ? List.of() : List.of("noMatchingAdvertisement"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"True, true, 0", "FALSE, false, 0", "ture, true, 1", "'', true, 1"})
+  void ownerOnlyTakesAnyCaseAndFailsSafe(String value, boolean ownerOnly, int faults) {
+    cluster.service("web", OWNER_ONLY.replace("true", value), "", "198.51.100.1");
+    assertThat(cluster.routed("n1", "web").ownerOnly()).isEqualTo(ownerOnly);
+    assertThat(cluster.rejected()).hasSize(faults);
+  }
+
+  @Test
+  void misspeltNamesAreReportedAndPeersOfOtherNodesAreNot() {
+    cluster.put(PEER, "far", BgpCluster.TOR + "," + RACK_A.replace("'a'", "'b'"));
+    cluster.put(
+        ADVERTISEMENT,
+        "all",
+        "'ipAddressPools':['main','pubilc'],'peers':['tor','far','elsewhere','tro','192.0.2.9']");
+    assertThat(cluster.rejected())
+        .satisfiesExactly(
+            it -> assertThat(it).contains("unknownName: spec.ipAddressPools", "pubilc"),
+            it -> assertThat(it).contains("unknownName: spec.peers", "192.0.2.9"),
+            it -> assertThat(it).contains("unknownName: spec.peers", "tro"));
+    assertThat(cluster.routed("n1", "web").isEligible()).isTrue();
+    cluster.discover(
+        new ClusterSettings.Discovery(
+            null, Map.of("address", "x/ip"), Map.of(), Map.of(), null, false, false, false, null));
+    assertThat(cluster.rejected()).noneMatch(it -> it.contains("192.0.2.9"));
+    cluster.objects.remove(PEER.resource());
+    assertThat(cluster.rejected()).noneMatch(it -> it.contains("spec.peers"));
+  }
+
+  @Test
+  void aMisspeltPeerOfAPoolInTheSettingsIsReported() {
+    cluster.pools.clear();
+    cluster.delete(ADVERTISEMENT, "all");
+    var own = new OwnPool("own", List.of("198.51.100.0/24"), List.of(), false);
+    Rules rules = cluster.rules;
+    cluster.rules =
+        new Rules(rules.loadBalancerClass(), rules.nodes(), rules.policyAnnotation(), List.of(own));
+    var export = new Export(new TreeSet<>(List.of("tor", "tro")), new TreeSet<>(), null);
+    var pool =
+        new ClusterSettings.Pool(false, new Advertisement(32, 128, export), false, List.of());
+    cluster.settings = new ClusterSettings(List.of(), Map.of("own", pool), List.of());
+    assertThat(cluster.rejected())
+        .singleElement()
+        .asString()
+        .contains("pool own: unknownName", "tro");
+  }
+
+  @Test
+  void aServiceThatNothingAdvertisesIsReportedWithTheCause() {
+    cluster.put(ADVERTISEMENT, "all", RACK_A.replace("'a'", "'none'"));
+    assertThat(cluster.ineligible("web")).containsOnly("nodeNotSelected");
+    assertThat(cluster.plan().planned().unplanned())
+        .singleElement()
+        .asString()
+        .contains("match no Node");
+    cluster.delete(ADVERTISEMENT, "all");
+    assertThat(cluster.plan().planned().unplanned())
+        .singleElement()
+        .asString()
+        .contains("app/web", "no BGPAdvertisement", "namespace lb");
+  }
+
+  @Test
+  void onlyTheFamilyWithoutAPeerIsWithheld() {
+    cluster.service("web", "", "", "198.51.100.1", "2001:db8:1::1");
+    assertThat(cluster.plan().bgp().services())
+        .extracting(it -> it.ips() + it.ineligible())
+        .containsExactly("[198.51.100.1]", "[2001:db8:1::1]noPeer");
+    cluster.put(PEER, "tor", BgpCluster.TOR + ",'dualStackAddressFamily':true");
+    assertThat(cluster.routed("n1", "web").ips()).hasSize(2);
   }
 
   @Test
@@ -147,6 +223,7 @@ class ServiceRoutesTest {
       'aggregationLengthV6':48                       | aggregationTooShort: aggregationLengthV6:
       'aggregationLength':24,'serviceSelectors':[{}] | spec.serviceSelectors: excludes
       'communities':['quiet']                        | missingReference: spec.communities
+      'communities':['no-export']                    | well-known community write 65535:65281
       'communities':['1:65536']                      | spec.communities: a part of the community
       'peers':'tor'                                  | spec.peers: must be a list
       """)
@@ -191,6 +268,7 @@ class ServiceRoutesTest {
   @Test
   void localPreferencesConflictOnlyForOnePrefixPeerAndNode() {
     cluster.put(ADVERTISEMENT, "all", "'localPref':100,'peers':['tor']");
+    cluster.put(PEER, "b", BgpCluster.TOR + "," + RACK_A.replace("'a'", "'b'"));
     for (String apart :
         List.of(
             "'peers':['b']",
