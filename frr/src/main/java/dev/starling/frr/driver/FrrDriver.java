@@ -8,6 +8,7 @@ import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
+import dev.starling.frr.state.BfdRetention;
 import dev.starling.frr.state.FrrState;
 import dev.starling.frr.state.FrrState.BfdState;
 import dev.starling.frr.state.FrrState.SessionState;
@@ -56,6 +57,7 @@ public final class FrrDriver {
   private final DaemonLink zebra;
   private final List<DaemonLink> links;
   private final Liveness liveness = new Liveness();
+  private final BfdRetention retention = new BfdRetention();
   private Set<Daemon> required = Set.of();
   private int listenPort;
   private Map<String, SessionState> sessions = Map.of();
@@ -123,7 +125,9 @@ public final class FrrDriver {
   }
 
   /** Sends at most one batch to each daemon, and returns whether more may be due. */
-  private boolean turn(Routing routing) {
+  @SuppressWarnings("ReferenceEquality") // The state is the same object until it changes.
+  private boolean turn(Routing requested) {
+    Routing routing = retention.apply(requested, sessions, bfd);
     require(routing);
     boolean busy = false;
     for (DaemonLink link : links) {
@@ -139,8 +143,10 @@ public final class FrrDriver {
       busy |= poll(routing.router());
     }
     require(routing);
-    busy |= judge(routing.router());
-    listener.report(routing, state(routing), working);
+    // The loss of a retained BFD session resets nothing.
+    busy |= judge(requested.router());
+    busy |= retention.apply(requested, sessions, bfd) != routing;
+    listener.report(requested, state(routing), working);
     return busy;
   }
 

@@ -57,6 +57,23 @@ public record Neighbor(
         null);
   }
 
+  /** Returns the same session with this BFD profile, or without BFD. */
+  public Neighbor withBfd(@Nullable BfdProfile profile) {
+    return new Neighbor(
+        name,
+        address,
+        port,
+        remoteAs,
+        localAs,
+        source,
+        timers,
+        password,
+        multihop,
+        gracefulRestart,
+        dualStack,
+        profile);
+  }
+
   /** Whether the session carries prefixes of this family. An unnumbered one carries both. */
   public boolean carries(boolean ipv6) {
     return dualStack || !(address instanceof PeerAddress.Ip(ServiceIp ip)) || ip.isIpv6() == ipv6;

@@ -39,6 +39,7 @@ class FrrAdapterIT {
         scenario.manyPrefixes();
         scenario.changesOfNeighbors();
         scenario.bfd();
+        scenario.removalOfBfd();
         scenario.crashes();
         scenario.ipv4OverIpv6(version.equals("8"));
         scenario.withZebra();

@@ -186,6 +186,18 @@ final class Scenario {
     assertThat(node.state().errors()).isZero();
   }
 
+  void removalOfBfd() {
+    node.awaitBfdUp(Set.of("10.0.1.1"));
+    Neighbor plain = Objects.requireNonNull(neighbors.get("plain"));
+    put(plain.withBfd(null));
+    apply();
+    Patience.pause(1_000);
+    assertThat(bird.isEstablished(PLAIN)).isTrue();
+    assertSessions(Map.of(PLAIN, 1));
+    put(plain);
+    apply();
+  }
+
   void crashes() throws IOException {
     awaitPaths(V4, paths -> paths.keySet().equals(IPV4_HOPS));
     long killed = System.nanoTime();
