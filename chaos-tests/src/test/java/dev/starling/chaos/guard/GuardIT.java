@@ -139,6 +139,10 @@ class GuardIT {
         .as("bgpd keeps NET_RAW at most")
         .containsPattern("CapPrm:\\s+0+2000");
 
+    Posix.signal(crashed, Posix.SIGSTOP);
+    assertThat(vty(daemons, BGPD, "show version")).as("resumed").contains("FRRouting");
+    assertThat(pid(daemons, BGPD)).isEqualTo(crashed);
+
     Posix.signal(crashed, Posix.SIGKILL);
     eventually(() -> assertThat(pid(daemons, BGPD)).isNotEqualTo(crashed));
     assertThat(pid(daemons, BFDD)).isEqualTo(bfdd);

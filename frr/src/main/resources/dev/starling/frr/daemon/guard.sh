@@ -169,9 +169,18 @@ reap() {
   unset "pid[$1]"
 }
 
+# The redirection also covers bash's own report of a killed command.
 vty() {
-  timeout --signal KILL 1 "$vtysh" --vty_socket "$folder" --config_dir "$folder" -d "$@" \
-    </dev/null 2>/dev/null
+  timeout --signal KILL 1 "$vtysh" --vty_socket "$folder" --config_dir "$folder" -d "$@"
+} </dev/null 2>/dev/null
+
+# A stopped daemon cannot withdraw. Unlike a timeout, its state cannot come from a lack of CPU.
+resume() {
+  local state=''
+  read -r _ _ state _ 2>/dev/null <"/proc/${pid[$1]}/stat"
+  [[ $state == T ]] || return 0
+  kill -CONT "${pid[$1]}" 2>/dev/null
+  say "$1 was stopped by a signal, and is resumed"
 }
 
 # Tells the routers that this node is gone. After a mere kill a router keeps the routes of a
@@ -192,6 +201,7 @@ withdraw() {
 
 stop() {
   if [[ -v pid[$1] ]]; then
+    resume "$1"
     withdraw "$1"
     reap "$1"
   fi
@@ -212,6 +222,7 @@ postpone() {
 # Keeps one daemon running in the mode $2, which stands for its start arguments.
 keep_running() {
   if [[ -v pid[$1] ]]; then
+    resume "$1"
     if ! kill -0 "${pid[$1]}" 2>/dev/null; then
       reap "$1"
       ((now - started[$1] < STABLE_AFTER)) || unset "backoff[$1]"
