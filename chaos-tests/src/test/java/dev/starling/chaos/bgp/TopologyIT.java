@@ -10,6 +10,7 @@ import dev.starling.chaos.bgp.router.RouterSetup;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +74,23 @@ class TopologyIT extends BgpCase {
       assertThat(flows.since(killed).lost()).isZero();
     }
     assertThat(run(BgpFault.KILL, IPV4).getFirst().removedMillis()).isLessThan(PROMPT_MILLIS);
+  }
+
+  @Test
+  @Tag("long")
+  void aStopWaitsForARestartedBgpdToEndAGracefulRestart() {
+    startOneNode(
+        Neighbor.of("10.77.0.1", 65001).with(Neighbor.Option.GRACEFUL_RESTART),
+        "{address: 10.77.0.254, as: 65000, gracefulRestart: true}",
+        "{}");
+    lab.awaitRoutes(IPV4, List.of("n1"));
+    // The speaker polls the session's state.
+    Patience.pause(1_200);
+
+    lab.kill("n1", "bgpd");
+    speakers.signal("n1", Posix.SIGTERM);
+
+    lab.awaitRoutes(IPV4, List.of());
   }
 
   @Test

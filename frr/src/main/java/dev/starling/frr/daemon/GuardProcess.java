@@ -65,7 +65,9 @@ final class GuardProcess {
     try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         lastLine = line;
-        LOG.atInfo().addKeyValue("event", "frr-output").log("{}", line);
+        LOG.atLevel(GuardedDaemons.OUTPUT_LEVEL)
+            .addKeyValue("event", GuardedDaemons.OUTPUT_EVENT)
+            .log("{}", line);
       }
     } catch (IOException e) {
       LOG.debug("the guard's output ended", e);

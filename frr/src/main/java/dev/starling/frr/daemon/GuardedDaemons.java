@@ -13,12 +13,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Renews the lease at the guard, on a thread that does nothing else. On a host that thread also
  * starts the guard. The head of guard.sh describes the protocol.
  */
 public final class GuardedDaemons implements Daemons {
+  /** The log event of each line from the guard or a daemon. */
+  public static final String OUTPUT_EVENT = "frr-output";
+
+  /** The level of that event. */
+  public static final Level OUTPUT_LEVEL = Level.INFO;
+
   private static final Logger LOG = LoggerFactory.getLogger(GuardedDaemons.class);
   private static final Duration RENEWAL = Duration.ofMillis(100);
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(5);

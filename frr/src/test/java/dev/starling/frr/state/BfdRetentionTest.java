@@ -38,7 +38,7 @@ class BfdRetentionTest {
   private Routing apply(Routing routing, String bgp, String bfd) {
     return retention.apply(
         routing,
-        Map.of(IP, new FrrState.SessionState(bgp, 0, 0, 0, "", Map.of(), Map.of())),
+        Map.of(IP, new FrrState.SessionState(bgp, 0, 0, 0, 0, "", Map.of(), Map.of())),
         Map.of(IP, new FrrState.BfdState(bfd, 0, "", 0, 0, 0, 0)));
   }
 }

@@ -7,6 +7,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.link.Gateways;
 import java.io.IOException;
@@ -109,7 +110,7 @@ public final class AddressAudit {
       } else if (lookups++ >= LOOKUPS_MAX) {
         continue;
       } else if (!host.isLocal(ip.address())) {
-        findings.add(layer2 ? AddressFindings.MISSING : AddressFindings.MISSING_ROUTED, ip);
+        findings.add(missing(config.of(service).announce()), ip);
         continue;
       }
       if (cards.stream().anyMatch(used::contains)) {
@@ -123,6 +124,15 @@ public final class AddressAudit {
             .ifPresent(leak -> findings.add(AddressFindings.answered(leak), ip));
       }
     }
+  }
+
+  private static AddressFindings.Kind missing(Announce announce) {
+    if (!announce.isRouted()) {
+      return AddressFindings.MISSING;
+    }
+    return announce.ownerOnly()
+        ? AddressFindings.MISSING_ROUTED_TO_OWNER
+        : AddressFindings.MISSING_ROUTED;
   }
 
   private void managed(ServiceIp ip, boolean denied) {

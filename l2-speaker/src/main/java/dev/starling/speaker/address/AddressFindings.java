@@ -42,7 +42,10 @@ final class AddressFindings {
           MISSING.cause,
           "Routers send the traffic for ",
           " to this host, which has no such address and drops it or sends it back.",
-          MISSING.remedy);
+          "Set address: healthy for the service, or put the IP on lo. Ignore this if the host"
+              + " redirects the packets.");
+  static final Kind MISSING_ROUTED_TO_OWNER =
+      new Kind(MISSING.cause, MISSING_ROUTED.before, MISSING_ROUTED.after, MISSING.remedy);
   static final Kind GATEWAY =
       new Kind(
           "address_is_gateway",

@@ -13,6 +13,7 @@ import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.speaker.address.AddressWorker;
 import dev.starling.speaker.bgp.BgpWorker;
 import dev.starling.speaker.bgp.observe.BgpMonitor;
+import dev.starling.speaker.bgp.observe.UnusedPeers;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.bgp.FrrSettings;
@@ -74,6 +75,9 @@ final class RunningSpeaker {
   private static final Logger LOG = LoggerFactory.getLogger(RunningSpeaker.class);
   private static final long DRAIN_LIMIT_MILLIS = 1_500;
   private static final Duration LEAVE_LIMIT = Duration.ofMillis(1_500);
+
+  /** From the start of the stop, for a BGP session with graceful restart to return. */
+  private static final Duration RECONNECT_LIMIT = Duration.ofMillis(3_400);
 
   /** A loop that has not turned for this long controls no route, so the guard's lease ends. */
   private static final long LOOP_STALL_NANOS = 2_000_000_000L;
@@ -172,7 +176,7 @@ final class RunningSpeaker {
     Path sockets = frr.sockets() == null ? null : Path.of(frr.sockets());
     return GuardedDaemons.start(
         new GuardOptions(Path.of(frr.programs()), sockets, frr.external(), frr.guardTimeout()),
-        () -> System.nanoTime() - loop.turnNanos() < LOOP_STALL_NANOS);
+        () -> bgp.isStopping() || System.nanoTime() - loop.turnNanos() < LOOP_STALL_NANOS);
   }
 
   private String statusLine() {
@@ -186,6 +190,7 @@ final class RunningSpeaker {
         () -> loop.diagnosis().problems(),
         new BindLinkProblems(config.bind(), membership::problems),
         addresses::problems,
+        () -> UnusedPeers.problems(inForce),
         bgpMonitor::poll);
   }
 
@@ -358,8 +363,9 @@ final class RunningSpeaker {
     return applications.stopLimit();
   }
 
-  /** Hands over, falls silent, leaves the group and closes everything, within four seconds. */
+  /** Hands over, falls silent, leaves the group and closes everything, within 4.5 s. */
   void end() throws InterruptedException {
+    long beganNanos = System.nanoTime();
     problems.close();
     applications.beginStop();
     queue.post(new Event.DrainRequested());
@@ -368,7 +374,7 @@ final class RunningSpeaker {
     ports.silence();
     watchdog.close();
     loop.stop();
-    bgp.beginStop();
+    bgp.beginStop(RECONNECT_LIMIT.minusNanos(System.nanoTime() - beganNanos));
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
     Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
     if (!leaving.join(LEAVE_LIMIT)) {

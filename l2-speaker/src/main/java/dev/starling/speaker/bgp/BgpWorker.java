@@ -3,6 +3,7 @@ package dev.starling.speaker.bgp;
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.driver.FrrDriver;
 import dev.starling.frr.driver.KernelSources;
+import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.core.Effect;
@@ -31,8 +32,8 @@ public final class BgpWorker {
   /** How long a router takes to act on it, while this node still serves. */
   private static final Duration ROUTER_DELAY = Duration.ofMillis(250);
 
-  /** The longest that {@link #awaitStop} waits after {@link #beginStop}. */
-  private static final Duration STOP_LIMIT = Duration.ofMillis(1_400);
+  /** The longest that {@link #awaitStop} waits after the time for the withdrawal. */
+  private static final Duration CLOSE_LIMIT = Duration.ofMillis(700);
 
   private final Supplier<Daemons> daemonSource;
   private final Consumer<Event> events;
@@ -45,9 +46,11 @@ public final class BgpWorker {
   private volatile @Nullable Daemons daemons;
   private volatile boolean stopping;
   private @Nullable Thread stopper;
-  private long stopNanos;
+  private volatile List<String> holders = List.of();
+  private volatile long stopDeadlineNanos;
 
   // Only the driver's thread uses these.
+  private final StaleRoutes stale = new StaleRoutes();
   private BgpStatus takenStatus = BgpStatus.NONE;
   private Set<String> posted = Set.of();
 
@@ -129,7 +132,8 @@ public final class BgpWorker {
       events.accept(new Event.SessionsChanged(working));
     }
     listeners.forEach(listener -> listener.accept(made));
-    if (stopping && isWithdrawn(routing, state)) {
+    holders = stale.holders(routing.router(), state.sessions(), System.nanoTime());
+    if (stopping && holders.isEmpty() && isWithdrawn(routing, state)) {
       withdrawn.countDown();
     }
   }
@@ -145,22 +149,36 @@ public final class BgpWorker {
         && state.sessions().values().stream().allMatch(session -> session.prefixesSent() == 0);
   }
 
-  /** Withdraws whatever is left, and then ends the daemons, in the background. */
-  public synchronized void beginStop() {
+  /** Whether {@link #beginStop} was called. The guard's lease then ends within its limits. */
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  /**
+   * Withdraws whatever is left, and then ends the daemons, in the background.
+   *
+   * @param reconnectLimit how long to wait for a lost session with graceful restart, since only a
+   *     new session can take the routes from that router
+   */
+  public synchronized void beginStop(Duration reconnectLimit) {
     Effect.SetRoutes request = last;
     stopping = true;
     if (request != null && stopper == null) {
       last = new Effect.SetRoutes(request.routing().withdrawn(), request.status());
       wake();
-      stopNanos = System.nanoTime();
+      boolean graceful =
+          request.routing().router().neighbors().stream().anyMatch(Neighbor::gracefulRestart);
+      long limitNanos =
+          Math.max(WITHDRAWAL_LIMIT.toNanos(), graceful ? reconnectLimit.toNanos() : 0);
+      stopDeadlineNanos = System.nanoTime() + limitNanos;
       stopper = Thread.ofPlatform().daemon().name("frr-end").start(this::stop);
     }
   }
 
   private void stop() {
     try {
-      if (!withdrawn.await(WITHDRAWAL_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
-        LOG.warn("FRR did not withdraw the routes in time; its guard closes the sessions");
+      if (!withdrawn.await(stopDeadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        LOG.warn("{}", unfinished(holders));
       } else if (!report().frr().daemons().isEmpty()) {
         Thread.sleep(ROUTER_DELAY);
       }
@@ -177,13 +195,21 @@ public final class BgpWorker {
     }
   }
 
+  static String unfinished(List<String> holders) {
+    return holders.isEmpty()
+        ? "FRR did not withdraw the routes in time; its guard closes the sessions"
+        : ("could not withdraw the routes from %s, which may keep them for %s s (graceful restart);"
+                + " start the speaker again, or clear the session on the router")
+            .formatted(String.join(", ", holders), StaleRoutes.RESTART_TIME.toSeconds());
+  }
+
   /** Waits until no router sends to this node. The guard finishes alone if that takes too long. */
   public void awaitStop() throws InterruptedException {
     Thread ending;
     Duration left;
     synchronized (this) {
       ending = stopper;
-      left = STOP_LIMIT.minusNanos(System.nanoTime() - stopNanos);
+      left = CLOSE_LIMIT.plusNanos(stopDeadlineNanos - System.nanoTime());
     }
     if (ending != null) {
       ending.join(left);

@@ -92,6 +92,19 @@ class AddressAuditTest {
     assertThat(audit(routed, true)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "bgp, healthy",
+    "'[l2, bgp]', healthy",
+    "'bgp, bgp: {ownerOnly: true}', owner",
+    "l2, owner"
+  })
+  void theRemedyNamesTheModeThatFitsTheService(String announce, String mode) throws IOException {
+    String peers = "}]\nbgp.localAs: 65001\nbgp.peers: [{address: 192.0.2.254, as: 65000";
+    assertThat(audit("ips: [" + IP + "], announce: " + announce + peers, true).getFirst().remedy())
+        .startsWith("Set address: " + mode);
+  }
+
   @Test
   void aLocalRouteCountsAsAnAddress() throws IOException {
     host.localRoutes.add(InetAddress.ofLiteral(IP));

@@ -9,8 +9,12 @@ import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Export;
 import dev.starling.frr.model.Neighbor;
+import dev.starling.frr.model.PeerAddress;
+import dev.starling.frr.model.RemoteAs;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
+import dev.starling.frr.model.Timers;
+import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import java.io.IOException;
@@ -46,7 +50,7 @@ class BgpWorkerTest {
   @Test
   void aSpeakerWithoutBgpStartsNothing() throws InterruptedException {
     worker.listen(calls::add);
-    worker.beginStop();
+    worker.beginStop(Duration.ofSeconds(3));
     worker.apply(REQUEST);
     worker.awaitStop();
     assertThat(calls).isEmpty();
@@ -61,7 +65,7 @@ class BgpWorkerTest {
     assertThat(worker.report().frr().converged()).isFalse();
     await().until(() -> !reports.isEmpty());
     assertThat(reports.getFirst().frr().daemons().getFirst().error()).isEqualTo("not installed");
-    worker.beginStop();
+    worker.beginStop(Duration.ofSeconds(3));
     worker.awaitStop();
     assertThat(worker.report().routing()).isEqualTo(REQUEST.routing().withdrawn());
     assertThat(calls).containsExactly("start", Set.of(Daemon.BGPD), "close");
@@ -74,12 +78,42 @@ class BgpWorkerTest {
       worker.apply(REQUEST);
       try (var _ = hung.accept()) {
         long began = System.nanoTime();
-        worker.beginStop();
+        worker.beginStop(Duration.ofSeconds(3));
         worker.awaitStop();
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(2));
         assertThat(calls).contains("close");
       }
     }
+  }
+
+  @Test
+  void aRouterWithGracefulRestartHoldsTheRoutesUntilANewSessionOrItsTimer() {
+    var peer =
+        new Neighbor(
+            "r",
+            new PeerAddress.Ip(IP),
+            Neighbor.PORT,
+            RemoteAs.Dynamic.EXTERNAL,
+            65_001,
+            null,
+            Timers.DEFAULT,
+            null,
+            false,
+            true,
+            false,
+            null);
+    var router = new Router(65_001, IP, 0, List.of(peer), List.of());
+    var empty =
+        Map.of(
+            IP.text(),
+            new FrrState.SessionState("Established", 0, 0, 0, 0, "", Map.of(), Map.of()));
+    var stale = new StaleRoutes();
+    assertThat(stale.holders(router, Map.of(), 0)).isEmpty();
+    assertThat(stale.holders(router, empty, 0)).isEmpty();
+    assertThat(BgpWorker.unfinished(stale.holders(router, Map.of(), 1)))
+        .contains("192.0.2.1, which may keep them for 120 s");
+    assertThat(stale.holders(REQUEST.routing().router(), Map.of(), 1)).isEmpty();
+    assertThat(stale.holders(router, Map.of(), StaleRoutes.RESTART_TIME.toNanos() + 1)).isEmpty();
   }
 
   private final class Absent implements Daemons {

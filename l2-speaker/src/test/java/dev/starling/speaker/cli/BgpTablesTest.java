@@ -26,7 +26,7 @@ class BgpTablesTest {
             """
             bgp        AS 65001, router ID 192.0.2.11
             frr        bgpd 8.4.4 runs
-            routes     3 of 4 announced
+            routes     2 of 4 announced; 1 without a session
             withdrawal fast, MED 4000000000
             """,
             """

@@ -2,6 +2,7 @@ package dev.starling.speaker.compat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.starling.frr.daemon.GuardedDaemons;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.bgp.BgpReport;
@@ -33,7 +34,9 @@ class BgpSurfaceTest {
     var frr = new FrrState(List.of(lost), Map.of(), Map.of("192.0.2.1", down), List.of(), false, 1);
     List<NoteLine> events = new ArrayList<>(BgpEvents.between(BgpReport.NONE, full));
     events.addAll(BgpEvents.between(full, new BgpReport(BgpStatus.NONE, full.routing(), frr)));
+    events.addAll(BgpEvents.between(full, BgpReport.NONE));
     List<String> lines = new ArrayList<>();
+    lines.add(GuardedDaemons.OUTPUT_EVENT + " is " + GuardedDaemons.OUTPUT_LEVEL);
     for (NoteLine line : events) {
       lines.add(line.event() + " is " + line.level());
       Lines.jsonTypes(json(line.fields())).forEach(field -> lines.add(line.event() + " " + field));

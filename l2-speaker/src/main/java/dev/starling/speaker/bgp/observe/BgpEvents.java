@@ -9,7 +9,7 @@ import dev.starling.speaker.core.bgp.plan.Rejection;
 import dev.starling.speaker.log.NoteLine;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -165,33 +165,29 @@ public final class BgpEvents {
 
   @SuppressWarnings("ReferenceEquality") // Most reports have the same list, which may be long.
   private void routes() {
-    if (before.status().routes() == after.status().routes()) {
+    if (before.status().routes() == after.status().routes() && up(before).equals(up(after))) {
       return;
     }
-    Set<RouteKey> gone = new LinkedHashSet<>();
+    var then = new Recipients(before);
+    var now = new Recipients(after);
+    Map<RouteKey, BgpStatus.Route> gone = new LinkedHashMap<>();
     before.status().routes().stream()
         .filter(BgpStatus.Route::isAnnounced)
-        .forEach(route -> gone.add(key(route)));
+        .forEach(route -> gone.put(key(route), route));
     List<RouteKey> announced = new ArrayList<>();
-    Map<String, List<RouteKey>> withdrawn = new TreeMap<>();
+    Map<String, List<BgpStatus.Route>> ended = new TreeMap<>();
     for (BgpStatus.Route route : after.status().routes()) {
-      boolean was = gone.remove(key(route));
-      if (route.isAnnounced() && !was) {
+      BgpStatus.Route was = gone.remove(key(route));
+      if (now.isDelivered(route) && (was == null || !then.isDelivered(was))) {
         announced.add(key(route));
-      } else if (!route.isAnnounced() && was) {
-        withdrawn.computeIfAbsent(route.withheld(), _ -> new ArrayList<>()).add(key(route));
+      } else if (!route.isAnnounced() && was != null) {
+        ended.computeIfAbsent(route.withheld(), _ -> new ArrayList<>()).add(was);
       }
     }
     if (!gone.isEmpty()) {
-      withdrawn.put("removed", List.copyOf(gone));
+      ended.put("removed", List.copyOf(gone.values()));
     }
-    withdrawn.forEach(
-        (reason, routes) ->
-            add(
-                "routes-withdrawn",
-                Level.INFO,
-                "withdrew " + listed(routes) + because(Reasons.explain(reason)),
-                Map.of("ips", ips(routes), "count", routes.size(), "reason", reason)));
+    ended.forEach(this::ended);
     if (!announced.isEmpty()) {
       add(
           "routes-announced",
@@ -199,6 +195,43 @@ public final class BgpEvents {
           "announced " + listed(announced),
           Map.of("ips", ips(announced), "count", announced.size()));
     }
+  }
+
+  /** Only a route that a session has carried until now is withdrawn. */
+  private void ended(String reason, List<BgpStatus.Route> routes) {
+    var then = new Recipients(before);
+    boolean running = after.frr().daemons().stream().allMatch(FrrState.DaemonState::connected);
+    List<RouteKey> withdrawn = new ArrayList<>();
+    List<RouteKey> unsent = new ArrayList<>();
+    var still = new Recipients(new BgpReport(before.status(), before.routing(), after.frr()));
+    for (BgpStatus.Route route : routes) {
+      boolean sent = then.isDelivered(route) && (running || still.isDelivered(route));
+      (sent ? withdrawn : unsent).add(key(route));
+    }
+    String why = because(Reasons.explain(reason));
+    if (!withdrawn.isEmpty()) {
+      add(
+          "routes-withdrawn",
+          Level.INFO,
+          "withdrew " + listed(withdrawn) + why,
+          Map.of("ips", ips(withdrawn), "count", withdrawn.size(), "reason", reason));
+    }
+    if (!unsent.isEmpty()) {
+      add(
+          "routes-withheld",
+          Level.INFO,
+          "withholds " + listed(unsent) + why + "; no session is up to tell a router",
+          Map.of("ips", ips(unsent), "count", unsent.size(), "reason", reason));
+    }
+  }
+
+  /** Returns the addresses of the BGP sessions and of the BFD sessions that are up. */
+  private static List<Set<String>> up(BgpReport report) {
+    var sessions = new TreeMap<>(report.frr().sessions());
+    sessions.values().removeIf(each -> !each.isEstablished());
+    var bfd = new TreeMap<>(report.frr().bfd());
+    bfd.values().removeIf(each -> !each.isUp());
+    return List.of(sessions.keySet(), bfd.keySet());
   }
 
   private void med() {

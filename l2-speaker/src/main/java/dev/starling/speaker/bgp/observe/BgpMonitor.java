@@ -3,7 +3,6 @@ package dev.starling.speaker.bgp.observe;
 import dev.starling.frr.model.Router;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.bgp.BgpReport;
-import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.log.NoteLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +81,7 @@ public final class BgpMonitor {
     List<String> parts = new ArrayList<>();
     count("BGP sessions", router.neighbors(), recipients::isEstablished, parts);
     count("static BFD", router.staticBfd(), peer -> recipients.isBfdUp(peer.address()), parts);
-    count("routes announced", report.status().routes(), BgpStatus.Route::isAnnounced, parts);
+    count("routes announced", report.status().routes(), recipients::isDelivered, parts);
     return String.join(", ", parts);
   }
 

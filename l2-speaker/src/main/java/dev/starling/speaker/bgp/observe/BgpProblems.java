@@ -22,12 +22,16 @@ final class BgpProblems {
   /** A start, a reconnect or a rolling restart ends within this time. */
   static final Duration GRACE = Duration.ofSeconds(5);
 
+  /** A longer time between two checks means that this process did not run. */
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
   private static final int LISTED_MAX = 8;
 
   /** When each peer was last in Connect. A host that is off makes it alternate with Active. */
   private final Map<PeerAddress, Long> connectingNanos = new HashMap<>();
 
   private Map<List<String>, Long> sinceNanos = Map.of();
+  private long checkedNanos;
   private BgpStatus searched = BgpStatus.NONE;
   private List<Problem> unsent = List.of();
 
@@ -51,12 +55,17 @@ final class BgpProblems {
     for (Problem problem : found) {
       List<String> key = List.of(problem.cause(), problem.peer());
       long since = sinceNanos.getOrDefault(key, nowNanos);
+      // After a pause the report is old, and the guard has stopped the daemons.
+      if (nowNanos - checkedNanos > PAUSE.toNanos() && checkedNanos - since < GRACE.toNanos()) {
+        since = nowNanos;
+      }
       next.put(key, since);
       if (nowNanos - since >= GRACE.toNanos()) {
         lasting.add(problem);
       }
     }
     sinceNanos = next;
+    checkedNanos = nowNanos;
     return lasting;
   }
 

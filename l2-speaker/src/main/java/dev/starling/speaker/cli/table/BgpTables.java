@@ -35,7 +35,10 @@ final class BgpTables {
     bgp.texts("refused").forEach(command -> line.accept("frr", "refuses " + command));
     List<JsonTree> routes = bgp.objects("routes");
     long announced = routes.stream().filter(route -> route.flag("announced")).count();
-    line.accept("routes", announced + " of " + routes.size() + " announced");
+    long delivered = routes.stream().filter(route -> route.flag("delivered")).count();
+    String unsent =
+        announced > delivered ? "; " + (announced - delivered) + " without a session" : "";
+    line.accept("routes", delivered + " of " + routes.size() + " announced" + unsent);
     if (!bgp.objects("peers").isEmpty()) {
       line.accept("withdrawal", fastWithdrawal(bgp.object("fastWithdrawal")));
     }

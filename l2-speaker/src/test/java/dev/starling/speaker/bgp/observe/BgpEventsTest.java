@@ -65,7 +65,21 @@ class BgpEventsTest {
   }
 
   @Test
+  void aRouteIsAnnouncedAndWithdrawnOnlyOverASession() {
+    bgp.route("web", "198.51.100.1", "");
+    assertThat(next()).isEmpty();
+    bgp.session(TOR, "Established", 0, 0, "");
+    assertThat(next()).endsWith("INFO announced the route to 198.51.100.1 (web)");
+    bgp.bgpd = new FrrState.DaemonState(Daemon.BGPD, false, "8.4.4", "", 1);
+    bgp.sessions.clear();
+    bgp.routes.clear();
+    assertThat(next().getLast()).startsWith("INFO withholds").contains("no session is up");
+  }
+
+  @Test
   void routesAreWithdrawnWithTheirReasons() {
+    bgp.session(TOR, "Established", 0, 0, "");
+    next();
     bgp.route("web", "198.51.100.1", "");
     bgp.route("db", "198.51.100.2", "");
     assertThat(next())

@@ -162,9 +162,28 @@ class BgpMonitorTest {
     assertThat(log).hasSize(1 + 2 * NoteLog.LINES_PER_SECOND);
   }
 
-  private List<Problem> lasting() {
+  @Test
+  void aPauseOfTheSpeakerIsNotBlamedOnTheRouter() {
+    bgp.session(TOR, "Active", 0, 0, "");
     monitor.poll();
-    nanos += BgpProblems.GRACE.toNanos();
+    nanos += Duration.ofSeconds(12).toNanos();
+    assertThat(monitor.poll()).isEmpty();
+    assertThat(causes()).containsExactly("bgp_session_down");
+    nanos += Duration.ofSeconds(12).toNanos();
+    assertThat(monitor.poll()).hasSize(1);
+  }
+
+  @Test
+  void aRouteWithoutASessionIsNotCountedAsAnnounced() {
+    bgp.route("web", "198.51.100.1", "");
+    assertThat(monitor.summary()).endsWith("routes announced: 0 of 1");
+  }
+
+  private List<Problem> lasting() {
+    for (int i = 0; i < BgpProblems.GRACE.toSeconds(); i++) {
+      monitor.poll();
+      nanos += Duration.ofSeconds(1).toNanos();
+    }
     return monitor.poll();
   }
 

@@ -14,7 +14,9 @@ class HoldTimeProblemTest {
     samples.bfd(BgpSamples.TOR, "up", 0);
     samples.route("web", "198.51.100.1", "");
     var problems = new BgpProblems();
-    problems.check(samples.report(), 0);
+    for (long nanos = 0; nanos < BgpProblems.GRACE.toNanos(); nanos += 1_000_000_000L) {
+      problems.check(samples.report(), nanos);
+    }
     return problems.check(samples.report(), BgpProblems.GRACE.toNanos());
   }
 
