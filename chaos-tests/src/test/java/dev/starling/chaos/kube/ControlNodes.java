@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Three control-plane nodes with the files of {@code starling manifest static-pod}. Every
@@ -46,7 +47,9 @@ final class ControlNodes implements AutoCloseable {
   private final SortedMap<String, Server> apiServers = new TreeMap<>();
   private final SortedMap<String, StatusPage> pages = new TreeMap<>();
 
-  private ControlNodes(ControlPlaneSetup setup, KubeFolder folder) throws IOException {
+  private ControlNodes(
+      ControlPlaneSetup setup, KubeFolder folder, List<String> options, List<Path> moreImages)
+      throws IOException {
     this.folder = folder;
     Plan plan = Plan.of(NODES.size());
     String prefix = "api" + ProcessHandle.current().pid();
@@ -59,11 +62,13 @@ final class ControlNodes implements AutoCloseable {
             folder);
     KubeTools tools = setup.tools();
     List<Path> images =
-        List.of(
-            SpeakerImage.archive(),
-            Images.pause(tools, folder.path()),
-            Images.busybox(tools, folder.path(), BUSYBOX, List.of("/bin/sh")));
-    Path files = generateFiles(tools);
+        new ArrayList<>(
+            List.of(
+                SpeakerImage.archive(),
+                Images.pause(tools, folder.path()),
+                Images.busybox(tools, folder.path(), BUSYBOX, List.of("/bin/sh"))));
+    images.addAll(moreImages);
+    Path files = generateFiles(tools, options);
     for (String name : NODES) {
       KubeCluster.route(network, plan, name);
       NodeSetup node = KubeCluster.nodeSetup(network, name, setup.controllers(), images);
@@ -78,19 +83,25 @@ final class ControlNodes implements AutoCloseable {
 
   /** Makes the machines and their files, and starts nothing. With controllers it has kube-proxy. */
   static ControlNodes prepare(ControlPlaneSetup setup) throws IOException, InterruptedException {
+    return prepare(setup, List.of(), List.of());
+  }
+
+  /** The same with further options of {@code manifest static-pod}, and further images. */
+  static ControlNodes prepare(ControlPlaneSetup setup, List<String> options, List<Path> images)
+      throws IOException, InterruptedException {
     SpeakerImage.assumeMade();
     KubeFolder folder = KubeFolder.make(setup.tools());
     try {
-      return new ControlNodes(setup, folder);
+      return new ControlNodes(setup, folder, options, images);
     } catch (IOException | RuntimeException e) {
       folder.close();
       throw e;
     }
   }
 
-  private Path generateFiles(KubeTools tools) {
+  private Path generateFiles(KubeTools tools, List<String> options) {
     Path files = folder.file("generated");
-    Command.run(
+    List<String> words =
         List.of(
             tools.home().resolve("bin/starling").toString(),
             "manifest",
@@ -101,7 +112,8 @@ final class ControlNodes implements AutoCloseable {
                 .collect(Collectors.joining(",", "--peers=", "")),
             "--ingress-ip=" + INGRESS_IP,
             "--ingress-check=http://127.0.0.1:10254/healthz",
-            "--output-dir=" + files));
+            "--output-dir=" + files);
+    Command.run(Stream.concat(words.stream(), options.stream()).toList());
     return files;
   }
 

@@ -54,6 +54,7 @@ class ScaleIT {
    * time, on two processors.
    */
   @Test
+  @Tag("long")
   void aThousandServiceIpsMoveAtOnce() {
     LabSetup five = LabSetup.of(5, Needs.lab());
     try (ManyIps many = new ManyIps(five, plan -> Ips.ofBothOwners(plan, 1_000))) {

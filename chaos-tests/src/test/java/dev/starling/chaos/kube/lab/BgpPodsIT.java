@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -169,6 +170,7 @@ class BgpPodsIT {
 
   @Test
   @Order(3)
+  @Tag("long")
   void bfdNamesItsComponentAndRunsWithIt() throws IOException {
     String patch = "--patch={\"spec\":{\"bfdProfile\":\"usual\"}}";
     kubectl.run("patch", "bgppeer", "router", NAMESPACE, "--type=merge", patch);

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -48,23 +47,6 @@ public final class AnnounceReader {
           "static",
           "both",
           "[l2, bgp]");
-
-  /** RFC 1997, 3765, 7999 and 8326, under FRR's names. */
-  private static final Map<String, String> WELL_KNOWN =
-      new TreeMap<>(
-          Map.of(
-              "graceful-shutdown",
-              "65535:0",
-              "blackhole",
-              "65535:666",
-              "no-export",
-              "65535:65281",
-              "no-advertise",
-              "65535:65282",
-              "local-as",
-              "65535:65283",
-              "no-peer",
-              "65535:65284"));
 
   private final Faults faults;
   private final Values values;
@@ -205,11 +187,11 @@ public final class AnnounceReader {
     String text =
         name.matches("[0-9]+:[0-9]+:[0-9]+")
             ? "large:" + name
-            : WELL_KNOWN.getOrDefault(name, name);
+            : Community.WELL_KNOWN.getOrDefault(name, name);
     try {
       communities.add(Community.parse(text));
     } catch (IllegalArgumentException e) {
-      String meant = Nearest.to(name, WELL_KNOWN.keySet());
+      String meant = Nearest.to(name, Community.WELL_KNOWN.keySet());
       faults.add(
           item,
           path,

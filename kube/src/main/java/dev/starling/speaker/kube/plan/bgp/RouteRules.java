@@ -154,17 +154,8 @@ final class RouteRules {
 
   /** The settings take the names of well-known communities, and MetalLB's objects do not. */
   private static String hint(String name) {
-    Integer number =
-        switch (name.toLowerCase(Locale.ROOT).replace('_', '-')) {
-          case "graceful-shutdown" -> 0;
-          case "blackhole" -> 666;
-          case "no-export" -> 65_281;
-          case "no-advertise" -> 65_282;
-          case "local-as", "no-export-subconfed" -> 65_283;
-          case "no-peer", "nopeer" -> 65_284;
-          default -> null;
-        };
-    return number == null ? "" : "; for the well-known community write 65535:" + number;
+    String value = Community.WELL_KNOWN.get(name.toLowerCase(Locale.ROOT).replace('_', '-'));
+    return value == null ? "" : "; for the well-known community write " + value;
   }
 
   private Map<String, Community> aliases(Round round) {
