@@ -234,7 +234,9 @@ class ClusterPlannerTest {
 
     planner.configure(config(routed.replace("[bgp]", "[l2, bgp], bgp: {nodeSelector: rack}")));
     assertThat(changes.getLast().plan().services()).hasSize(1);
-    assertThat(changes.getLast().bgp().services()).isEmpty();
+    assertThat(changes.getLast().bgp().services())
+        .singleElement()
+        .matches(it -> it.ineligible().equals("nodeNotSelected"));
   }
 
   @Test

@@ -19,7 +19,7 @@ class BgpSimTest {
   @Test
   void drainsRestartsAndDemotionsLoseNoPacket() {
     simulate(
-        40,
+        100,
         3,
         5,
         routed -> {
@@ -59,7 +59,7 @@ class BgpSimTest {
   @Test
   void unhealthyNodesAnnounceOnlyWhileNoNodeIsHealthy() {
     simulate(
-        40,
+        100,
         1,
         4,
         routed -> {
@@ -85,7 +85,7 @@ class BgpSimTest {
   @Test
   void theFirstNodeToRecoverTakesOverWithoutAGap() {
     simulate(
-        100,
+        250,
         2,
         4,
         routed -> {
@@ -102,7 +102,7 @@ class BgpSimTest {
   @Test
   void aHealthyNodeWithoutASessionNeitherOwnsNorSilencesOthers() {
     simulate(
-        100,
+        250,
         2,
         4,
         routed -> {
@@ -120,7 +120,7 @@ class BgpSimTest {
   @Test
   void theSurvivorsServeAfterKillsAndPauses() {
     simulate(
-        40,
+        100,
         2,
         5,
         routed -> {
@@ -141,7 +141,7 @@ class BgpSimTest {
   @Test
   void aSplitBetweenTheSpeakersWithdrawsOnlyTheUniqueRoutesOfTheMinority() {
     simulate(
-        80,
+        250,
         3,
         5,
         routed -> {
@@ -166,7 +166,7 @@ class BgpSimTest {
   @Test
   void theOwnerOfAPairKeepsItsRouteWhenTheStandbyFailsOrReturns() {
     simulate(
-        40,
+        100,
         2,
         2,
         routed -> {
@@ -191,7 +191,7 @@ class BgpSimTest {
   @Test
   void theAddressOfARemovedServiceOutlastsItsRoute() {
     simulate(
-        200,
+        500,
         2,
         3,
         routed -> {
@@ -210,7 +210,7 @@ class BgpSimTest {
   @Test
   void filesThatAnnounceOtherIpsAreReportedAfterTenSeconds() {
     simulate(
-        400,
+        500,
         3,
         3,
         routed -> {

@@ -31,7 +31,7 @@ class FastWithdrawalSimTest {
   @Test
   void withoutTheSettingADeadNodeGetsTrafficForTheHoldTime() {
     simulate(
-        200,
+        500,
         3,
         5,
         routed -> {
@@ -46,7 +46,7 @@ class FastWithdrawalSimTest {
   @Test
   void eachDeathLowersTheLevelByOneAndAJoinerTakesIt() {
     simulate(
-        40,
+        100,
         2,
         5,
         routed -> {
@@ -70,7 +70,7 @@ class FastWithdrawalSimTest {
   @Test
   void aNodeThatDiesAsItLowersItsMedIsDisplacedToo() {
     simulate(
-        20,
+        80,
         5,
         5,
         routed -> {
@@ -91,7 +91,7 @@ class FastWithdrawalSimTest {
   @Test
   void aPlannedLeaveKeepsTheLevel() {
     simulate(
-        100,
+        250,
         2,
         5,
         routed -> {
@@ -105,7 +105,7 @@ class FastWithdrawalSimTest {
   @Test
   void aMinorityNeverOutbidsTheMajority() {
     simulate(
-        40,
+        100,
         3,
         5,
         routed -> {
@@ -133,7 +133,7 @@ class FastWithdrawalSimTest {
   @Test
   void bothNodesOfASplitPairKeepTheirShare() {
     simulate(
-        100,
+        250,
         2,
         2,
         routed -> {
@@ -148,7 +148,7 @@ class FastWithdrawalSimTest {
   @Test
   void theLevelWaitsUntilEveryNodeHasTheSetting() {
     simulate(
-        100,
+        250,
         2,
         5,
         routed -> {
@@ -169,7 +169,7 @@ class FastWithdrawalSimTest {
   @Test
   void aDeadNodeWithoutTheSettingDoesNotGetAllTraffic() {
     simulate(
-        200,
+        500,
         4,
         5,
         routed -> {
@@ -195,7 +195,7 @@ class FastWithdrawalSimTest {
   @Test
   void theLevelWaitsWhileAnOlderSpeakerIsAMember() {
     simulate(
-        200,
+        500,
         3,
         5,
         routed -> {
