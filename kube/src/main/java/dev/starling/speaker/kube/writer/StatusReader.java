@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code ServiceL2Status} and {@code ServiceBGPStatus} objects, whoever has written them. */
+/** Reads {@code ServiceL2Status} and {@code ServiceBGPStatus} objects of any speaker. */
 public final class StatusReader implements ObjectReader<SeenStatus> {
   static final String NODE = "metallb.io/node";
   static final String SERVICE_NAME = "metallb.io/service-name";
