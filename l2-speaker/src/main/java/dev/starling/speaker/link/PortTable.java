@@ -29,6 +29,7 @@ public final class PortTable implements LinkOutput {
   private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
   private Deferral deferral = Deferral.NONE;
   private volatile boolean silent;
+  private boolean unpermitted;
 
   public PortTable(LongSupplier clock, LongSupplier permitUntilNanos) {
     this.clock = clock;
@@ -78,6 +79,13 @@ public final class PortTable implements LinkOutput {
   }
 
   @Override
+  public boolean pollUnpermitted() {
+    boolean was = unpermitted;
+    unpermitted = false;
+    return was;
+  }
+
+  @Override
   public void askWitness(String link) {
     Port port = ports.get(link);
     if (port != null) {
@@ -110,6 +118,8 @@ public final class PortTable implements LinkOutput {
 
   private boolean isPermitted() {
     long until = permitUntilNanos.getAsLong();
-    return !silent && (until == Long.MAX_VALUE || until - clock.getAsLong() > 0);
+    boolean held = until == Long.MAX_VALUE || until - clock.getAsLong() > 0;
+    unpermitted |= !held;
+    return held && !silent;
   }
 }

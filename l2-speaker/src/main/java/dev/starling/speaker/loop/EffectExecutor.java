@@ -105,6 +105,11 @@ public final class EffectExecutor {
     membership.viewTaken(view);
   }
 
+  /** Returns whether an announcement was dropped for want of a permit since the last call. */
+  boolean pollUnpermitted() {
+    return ports.pollUnpermitted();
+  }
+
   /** Whether announcements went out of which the core has not heard. */
   boolean hasAnnounced() {
     return announced;

@@ -17,6 +17,9 @@ public interface LinkOutput {
   /** Sends announcements on a link, and returns whether any frame went out. */
   boolean announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items);
 
+  /** Returns whether an announcement was dropped for want of a permit since the last call. */
+  boolean pollUnpermitted();
+
   /** Probes the witnesses of a link. */
   void askWitness(String link);
 

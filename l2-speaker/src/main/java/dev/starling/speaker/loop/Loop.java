@@ -180,6 +180,9 @@ public final class Loop {
       step(new Event.Announced(), executor.pollAnnouncedNanos());
       core.worked(clock.getAsLong() - began);
     }
+    if (executor.pollUnpermitted()) {
+      reportShortLapse();
+    }
     EventQueue.Waiting item = queue.poll(restNanos(clock.getAsLong()));
     long now = clock.getAsLong();
     turnNanos = now;
@@ -217,6 +220,19 @@ public final class Loop {
     if (held != permitHeld) {
       permitHeld = held;
       step(new Event.PermitChanged(held), now);
+    }
+  }
+
+  /*
+   * A lease can lapse during a step and be back before the next. The sender has dropped that
+   * step's announcements, and IPv6 would repeat them only after 1.1 s. The core announces again
+   * once it has heard of the lapse.
+   */
+  private void reportShortLapse() {
+    if (permitHeld && permit.ofGroupNanos() != Long.MAX_VALUE) {
+      permitHeld = false;
+      step(new Event.PermitChanged(false), clock.getAsLong());
+      lookAtPermit(clock.getAsLong());
     }
   }
 

@@ -23,6 +23,7 @@ import dev.starling.speaker.link.PortTable;
 import dev.starling.speaker.link.Ports;
 import dev.starling.speaker.source.FilePlanSource;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,8 @@ class LoopTest {
   private final ScriptedMembership membership =
       new ScriptedMembership(self, new MembershipEvents(queue));
   private final FramePermit permit = new FramePermit(membership::permitUntilNanos, 0);
-  private final PortTable table = new PortTable(this::now, permit);
+  private Runnable beforeSend = () -> {};
+  private final PortTable table = new PortTable(this::sendersNow, permit);
   private final NotificationDispatcher notifications =
       new NotificationDispatcher(
           new NotificationDispatcher.Listener() {
@@ -91,6 +93,11 @@ class LoopTest {
 
   private void configureLinks(Effect.ConfigureLinks request) {
     ports.configure(request);
+  }
+
+  private long sendersNow() {
+    beforeSend.run();
+    return now;
   }
 
   private long now() {
@@ -178,6 +185,29 @@ class LoopTest {
     membership.permit(Long.MAX_VALUE);
     turns(1);
     assertThat(status().state()).isEqualTo(SpeakerState.ACTIVE);
+  }
+
+  @Test
+  void announcementsThatAShortLapseDroppedAreSentAtOnce() throws InterruptedException {
+    InMemoryLink link = joinTwo();
+    link.takeSent();
+    membership.permit(now + 10 * MILLI_NANOS);
+    // The lease lapses after the loop has looked at it, and is renewed before it looks again.
+    beforeSend = () -> now += 20 * MILLI_NANOS;
+    var draining = new Description(true, true, new TreeSet<>(List.of("eth0")));
+    var said = new PeerMessage.Described(2, new ViewId(self, 1), draining, true, new TreeSet<>());
+    membership.receive(other, PeerMessage.encode(said), now);
+    turns(1);
+    assertThat(link.takeSent()).isEmpty();
+
+    beforeSend = () -> {};
+    membership.permit(now + 150 * MILLI_NANOS);
+    turns(1);
+
+    assertThat(link.takeSent())
+        .extracting(frame -> ByteBuffer.wrap(frame).getChar(12))
+        .as("the EtherTypes of ARP and IPv6")
+        .contains((char) 0x0806, (char) 0x86dd);
   }
 
   @Test
