@@ -21,6 +21,7 @@
     <module>arp-ndp</module>
     <module>membership</module>
     <module>frr</module>
+    <module>ipam</module>
     <module>speaker-core</module>
     <module>kube</module>
     <module>l2-speaker</module>
@@ -74,6 +75,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>frr</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>ipam</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>ipam</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>election</artifactId>
     </dependency>
     <dependency>

@@ -1,0 +1,49 @@
+package dev.starling.ipam;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.model.Pools;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * What the allocator is told. It acts once it has a role, the Services, the pools, the namespaces
+ * and the reserved addresses.
+ */
+public sealed interface Input {
+  record RoleChanged(Role role) implements Input {}
+
+  /**
+   * Stops the allocator and drops its Services, until the next {@link ServicesListed}.
+   *
+   * @param reason a clause for the status, such as "MetalLB's controller runs"
+   */
+  record Suspended(String reason) implements Input {}
+
+  /**
+   * All Services of type LoadBalancer, of every class, from a consistent list that began after any
+   * other allocator had ended. Never from the cache file, and never with Services left out.
+   */
+  record ServicesListed(List<Service> services) implements Input {}
+
+  /** A watch event, in the order of the watch. */
+  record ServiceChanged(Service service) implements Input {}
+
+  /** A Service was deleted, or is of another type now. Harmless for an unknown one. */
+  record ServiceRemoved(ServiceKey key) implements Input {}
+
+  record PoolsChanged(Pools pools) implements Input {}
+
+  /** The labels of all namespaces, by name. */
+  record NamespacesChanged(Map<String, SortedMap<String, String>> labels) implements Input {}
+
+  /** The addresses of all nodes, and the gateways that this speaker knows. */
+  record ReservedChanged(Set<ServiceIp> addresses) implements Input {}
+
+  /** Every {@link Call} gets exactly one, within a deadline. */
+  record Answered(long id, Reply reply) implements Input {}
+}

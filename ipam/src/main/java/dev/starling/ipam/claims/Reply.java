@@ -1,0 +1,30 @@
+package dev.starling.ipam.claims;
+
+import dev.starling.ipam.model.Pools;
+import dev.starling.ipam.model.Service;
+import java.util.List;
+import java.util.SortedMap;
+
+/** The answer to a {@link Request}. */
+public sealed interface Reply {
+  record Done() implements Reply {}
+
+  record NotFound() implements Reply {}
+
+  /** A condition did not hold, and nothing was written. */
+  record Conflict() implements Reply {}
+
+  record Claims(List<Claim> claims) implements Reply {}
+
+  record Found(Service service) implements Reply {}
+
+  record PoolsRead(Pools pools, SortedMap<String, String> namespaceLabels) implements Reply {}
+
+  /**
+   * A refusal, or no answer within the deadline. A write may still take effect later.
+   *
+   * @param why for the user: what was asked, and what the server said
+   * @param retryAfterMillis as the server asked; 0 if it did not
+   */
+  record Failed(String why, long retryAfterMillis) implements Reply {}
+}

@@ -1,0 +1,7 @@
+/** The requests to the API server, and the claims that keep an IP from being given twice. */
+@Internal
+@NullMarked
+package dev.starling.ipam.claims;
+
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package dev.starling.ipam.model;
+
+import dev.starling.election.ServiceIp;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * A Service of type LoadBalancer, of any class.
+ *
+ * @param version {@code metadata.resourceVersion}
+ * @param created {@code metadata.creationTimestamp}; the order of the texts is that of the times
+ * @param annotations those in {@link Annotations#READ}
+ * @param ips the IPs of {@code status.loadBalancer.ingress}, in order
+ * @param foreignMark what shows that another allocator manages the Service, such as "the label
+ *     implementation=kube-vip" or "a host name in its status"; empty if nothing does
+ */
+public record Service(
+    ServiceKey key,
+    String uid,
+    long version,
+    String created,
+    SortedMap<String, String> labels,
+    Map<String, String> annotations,
+    Spec spec,
+    List<ServiceIp> ips,
+    String foreignMark) {
+
+  /** The oldest first, in the order in which the speakers settle a conflict over an IP. */
+  public static final Comparator<Service> BY_AGE =
+      Comparator.comparing(Service::created)
+          .thenComparing(Service::uid)
+          .thenComparing(Service::key);
+
+  /**
+   * The fields of {@code spec} that count.
+   *
+   * @param loadBalancerClass empty for none
+   * @param loadBalancerIp as the user wrote it; empty for none
+   * @param families those of {@code clusterIPs}, in order
+   * @param ports each as protocol, slash and number, such as {@code TCP/80}
+   * @param localSelector the selector with {@code externalTrafficPolicy: Local}, otherwise empty
+   */
+  public record Spec(
+      String loadBalancerClass,
+      String loadBalancerIp,
+      List<Family> families,
+      FamilyPolicy familyPolicy,
+      Set<String> ports,
+      Map<String, String> localSelector) {}
+
+  /** {@code spec.ipFamilyPolicy}. */
+  public enum FamilyPolicy {
+    SINGLE_STACK,
+    PREFER_DUAL_STACK,
+    REQUIRE_DUAL_STACK
+  }
+
+  /** Returns the name of the requested pool; empty for none. */
+  public String requestedPool() {
+    return Annotations.value(annotations, Annotations.POOL);
+  }
+
+  /** Returns the annotation with the requested IPs; empty for none. */
+  public String requestedIps() {
+    return Annotations.value(annotations, Annotations.IPS);
+  }
+
+  /** Returns the sharing key; empty for none. */
+  public String sharingKey() {
+    return Annotations.value(annotations, Annotations.SHARING_KEY);
+  }
+
+  /** Returns the pool that an allocator recorded with the IPs; empty for none. */
+  public String recordedPool() {
+    return Annotations.value(annotations, Annotations.FROM_POOL);
+  }
+}
