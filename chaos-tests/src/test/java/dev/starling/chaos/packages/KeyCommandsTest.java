@@ -20,7 +20,6 @@ final class KeyCommandsTest {
   private static final String OLD = "a-key-of-before\n";
   private static final String NEW = "b-new-key-of-now";
   private static final Path README = PackageFiles.HOME.resolve("README.md");
-  private static final Path PAGE = PackageFiles.HOME.resolve("docs/kubernetes.md");
   private static final Path COMMENT =
       PackageFiles.overlay("auto-rotate").resolve("kustomization.yaml");
 
@@ -75,7 +74,10 @@ final class KeyCommandsTest {
   @Test
   void theReadmeInstallsAsThePageDoes() throws IOException {
     String installation =
-        Blocks.of(PAGE, "").stream().filter(KeyCommandsTest::isForKeys).findFirst().orElseThrow();
+        Blocks.of(KubernetesPages.INSTALL, "").stream()
+            .filter(KeyCommandsTest::isForKeys)
+            .findFirst()
+            .orElseThrow();
 
     assertThat(installation).contains("apply --server-side -k kustomize/overlays/dev");
     assertThat(Files.readString(README)).contains(installation);
@@ -97,7 +99,7 @@ final class KeyCommandsTest {
 
   /** The block of the page that replaces the key in the Secret. */
   static String rotation() throws IOException {
-    return Blocks.of(PAGE, "").stream()
+    return Blocks.of(KubernetesPages.KEYS, "").stream()
         .filter(block -> isForKeys(block) && block.contains("create secret"))
         .findFirst()
         .orElseThrow();
@@ -105,7 +107,7 @@ final class KeyCommandsTest {
 
   private static List<String> blocks() throws IOException {
     List<String> blocks = new ArrayList<>();
-    for (Path page : List.of(README, PAGE)) {
+    for (Path page : List.of(README, KubernetesPages.INSTALL, KubernetesPages.KEYS)) {
       Blocks.of(page, "").stream().filter(KeyCommandsTest::isForKeys).forEach(blocks::add);
     }
     assertThat(blocks).hasSize(3);

@@ -14,7 +14,6 @@ import dev.starling.speaker.kube.writes.ServiceEvent;
 import dev.starling.speaker.kube.writes.WriteKind;
 import dev.starling.speaker.kube.writes.WriteNote;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -23,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/kubernetes.md tells every word that a user may meet, and names folders that exist. */
+/** The Kubernetes pages explain every word that a user may meet, and name folders that exist. */
 final class KubernetesPageTest {
   private static final int COLUMNS_OF_SETTINGS = 4;
   private static final Pattern FOLDER = Pattern.compile("`((?:kustomize|manifests)/[\\w/.-]+)`");
@@ -128,7 +127,7 @@ final class KubernetesPageTest {
   }
 
   private static String page() throws IOException {
-    return Files.readString(PackageFiles.HOME.resolve("docs/kubernetes.md"));
+    return KubernetesPages.text();
   }
 
   /** What stands in back quotes in the first column of the tables. */

@@ -19,9 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What docs/kubernetes.md tells a user to apply and to type, on a real API server. */
+/** What the Kubernetes pages tell a user to apply and to type, on a real API server. */
 final class PackagesIT extends PackageCase {
-  private static final Path PAGE = PackageFiles.HOME.resolve("docs/kubernetes.md");
   private static final String PATCHES = "patches:\n";
   private static final Pattern PATCH =
       Pattern.compile("patch daemonset speaker --type (\\w+) \\\\\\s+-p '([^']+)'");
@@ -259,7 +258,7 @@ final class PackagesIT extends PackageCase {
   }
 
   private static String kustomizationOfThePage(String word) throws IOException {
-    return Blocks.of(PAGE, "yaml").stream()
+    return KubernetesPages.blocks("yaml").stream()
         .filter(block -> block.contains("kind: Kustomization") && block.contains(word))
         .findFirst()
         .orElseThrow();
@@ -267,7 +266,7 @@ final class PackagesIT extends PackageCase {
 
   /** The patches of the page that are for any kustomization. */
   private static List<String> patchesOfThePage() throws IOException {
-    return Blocks.of(PAGE, "yaml").stream()
+    return KubernetesPages.blocks("yaml").stream()
         .filter(block -> block.startsWith(PATCHES))
         .map(block -> block.substring(PATCHES.length()))
         .toList();
@@ -294,10 +293,7 @@ final class PackagesIT extends PackageCase {
               containers: [{name: speaker, image: 'metallb:test'}]
         """);
     List<MatchResult> patches =
-        PATCH
-            .matcher(Files.readString(PackageFiles.HOME.resolve("docs/kubernetes.md")))
-            .results()
-            .toList();
+        PATCH.matcher(Files.readString(KubernetesPages.METALLB)).results().toList();
     String selector = "{.spec.template.spec.nodeSelector}";
     String before = read(METALLB, "daemonset/speaker", selector);
     assertThat(patches).hasSize(2);

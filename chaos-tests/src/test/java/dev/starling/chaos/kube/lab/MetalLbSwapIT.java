@@ -28,8 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The swap that {@code docs/kubernetes.md} describes, and the way back, with MetalLB's own
- * controller and speakers. No kubelet is there: what it would do is done here.
+ * The swap that {@code docs/metallb.md} describes, and the way back, with MetalLB's own controller
+ * and speakers. No kubelet is there: what it would do is done here.
  */
 class MetalLbSwapIT extends SwapCase {
   private static final Duration END_LIMIT = Duration.ofSeconds(8);
