@@ -158,6 +158,7 @@ final class ModuleRulesTest {
           "dev.starling.speaker.core.address",
           "dev.starling.speaker.core.health",
           "dev.starling.speaker.core.placement",
+          "dev.starling.speaker.kube.model..",
           "dev.starling.election",
           "java.net",
           "java.nio",

@@ -5,6 +5,7 @@ import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Encodings;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +40,7 @@ public final class ConfigText {
   static ConfigFile.Reading reading(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return ConfigFile.read(
-          in.readNBytes(Settings.MAX_FILE_BYTES + 1), surroundings(), frrSockets());
+          in.readNBytes(Settings.MAX_FILE_BYTES + 1), surroundings(), frrSockets(), variables());
     }
   }
 
@@ -83,6 +84,12 @@ public final class ConfigText {
   public static @Nullable String frrSockets() {
     String folder = System.getenv(FrrSettings.SOCKETS_VARIABLE);
     return folder == null || folder.isEmpty() ? null : folder;
+  }
+
+  /** Returns the variables of this process that give defaults. */
+  @ApiStatus.Internal
+  public static Variables variables() {
+    return new Variables(System.getenv());
   }
 
   private static @Nullable String namespaceOfAccount() {

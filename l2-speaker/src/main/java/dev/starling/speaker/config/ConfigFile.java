@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.InlinePasswords;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.Mistakes;
@@ -42,7 +43,7 @@ public final class ConfigFile {
 
   /** As {@link #parse(byte[], Surroundings)}, of decoded text. */
   public static ConfigResult parse(String content, Surroundings host) {
-    return read(content, false, host, null).result();
+    return read(content, false, host, null, Variables.NONE).result();
   }
 
   /** As {@link #parse(byte[], Surroundings)}, for a caller that also checks the key file. */
@@ -54,14 +55,25 @@ public final class ConfigFile {
   /** As {@link #read(byte[], Surroundings)}, with the value of {@code STARLING_FRR_SOCKETS}. */
   @ApiStatus.Internal
   public static Reading read(byte[] content, Surroundings host, @Nullable String frrSockets) {
+    return read(content, host, frrSockets, Variables.NONE);
+  }
+
+  /** As {@link #read(byte[], Surroundings, String)}, with the variables that give defaults. */
+  @ApiStatus.Internal
+  public static Reading read(
+      byte[] content, Surroundings host, @Nullable String frrSockets, Variables variables) {
     if (content.length > Settings.MAX_FILE_BYTES) {
       return tooLong();
     }
-    return read(Encodings.decode(content), !isValid(content), host, frrSockets);
+    return read(Encodings.decode(content), !isValid(content), host, frrSockets, variables);
   }
 
   private static Reading read(
-      String content, boolean damaged, Surroundings host, @Nullable String frrSockets) {
+      String content,
+      boolean damaged,
+      Surroundings host,
+      @Nullable String frrSockets,
+      Variables variables) {
     if (content.length() > Settings.MAX_FILE_BYTES) {
       return tooLong();
     }
@@ -70,7 +82,7 @@ public final class ConfigFile {
     Reading reading =
         root == null
             ? bad(faults.inOrder())
-            : new ConfigReader(faults, host, frrSockets).read(root);
+            : new ConfigReader(faults, host, frrSockets, variables).read(root);
     if (!(reading.result() instanceof ConfigResult.Bad(List<Fault> found))) {
       return reading;
     }

@@ -5,6 +5,7 @@ import dev.starling.speaker.config.SpeakerConfig.Detection;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
 import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.BgpReader;
 import dev.starling.speaker.config.bgp.BgpSection;
 import dev.starling.speaker.config.bgp.PoolRoutesReader;
@@ -34,8 +35,10 @@ final class ConfigReader {
   private final Addresses addresses;
   private final Surroundings host;
   private final @Nullable String frrSockets;
+  private final Variables variables;
 
-  ConfigReader(Faults faults, Surroundings host, @Nullable String frrSockets) {
+  ConfigReader(Faults faults, Surroundings host, @Nullable String frrSockets, Variables variables) {
+    this.variables = variables;
     this.frrSockets = frrSockets;
     this.faults = faults;
     this.values = new Values(faults);
@@ -63,7 +66,8 @@ final class ConfigReader {
     String cluster = name(file, Settings.CLUSTER);
     boolean oneNodeCluster = flag(file, Settings.ONE_NODE_CLUSTER);
     var routes = new PoolRoutesReader(faults, file.section("bgp") != null || frrSockets != null);
-    KubernetesConfig kubernetes = new KubernetesReader(faults, host.namespace(), routes).read(file);
+    var kubernetesReader = new KubernetesReader(faults, host.namespace(), routes, variables);
+    KubernetesConfig kubernetes = kubernetesReader.read(file);
     PeersReader peersReader = new PeersReader(faults, new PeersReader.Self(node, bind, port));
     List<Peer> peers = byFile ? peersReader.read(file, oneNodeCluster) : List.of();
     Map<InetAddress, String> hosts = byFile ? hosts(bind, peers) : Map.of();
@@ -106,7 +110,8 @@ final class ConfigReader {
         defaults,
         servicesReader.options(),
         bgp,
-        routes.pools());
+        routes.pools(),
+        kubernetesReader.assignment());
   }
 
   private ConfigResult bad() {
@@ -281,7 +286,14 @@ final class ConfigReader {
   private InetSocketAddress http(Section section) {
     YamlNode value = section.value(Settings.HTTP_ADDRESS);
     InetAddress address =
-        value == null ? null : addresses.toListen(value, section.pathOf(Settings.HTTP_ADDRESS));
+        value == null
+            ? variables.read(
+                Variables.HTTP_ADDRESS,
+                section,
+                Settings.HTTP_ADDRESS,
+                faults,
+                (to, node) -> new Addresses(to).toListen(node, ""))
+            : addresses.toListen(value, section.pathOf(Settings.HTTP_ADDRESS));
     if (address == null) {
       address = InetAddress.ofLiteral(defaultOf(Settings.HTTP_ADDRESS));
     }

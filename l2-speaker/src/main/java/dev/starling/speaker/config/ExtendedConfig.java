@@ -2,6 +2,7 @@ package dev.starling.speaker.config;
 
 import dev.starling.frr.model.Password;
 import dev.starling.frr.model.Router;
+import dev.starling.speaker.config.assign.AssignSettings;
 import dev.starling.speaker.config.bgp.BgpSection;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
@@ -31,7 +32,8 @@ public record ExtendedConfig(
     Preference defaults,
     SortedMap<String, ServiceOptions> services,
     BgpSection bgpSection,
-    Map<String, ClusterSettings.Pool> routedPools) {
+    Map<String, ClusterSettings.Pool> routedPools,
+    AssignSettings assignment) {
   /** Copies the map. */
   public ExtendedConfig {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
@@ -74,7 +76,7 @@ public record ExtendedConfig(
   /** Returns these settings with the contents of this node's password files, by file name. */
   public ExtendedConfig withPasswords(Map<String, Password> passwords) {
     return new ExtendedConfig(
-        base, defaults, services, bgpSection.withPasswords(passwords), routedPools);
+        base, defaults, services, bgpSection.withPasswords(passwords), routedPools, assignment);
   }
 
   /** Returns the options of a service of {@link #base}. */

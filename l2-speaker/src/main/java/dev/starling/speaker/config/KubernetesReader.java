@@ -3,6 +3,9 @@ package dev.starling.speaker.config;
 import dev.starling.speaker.config.KubernetesConfig.NodeStates;
 import dev.starling.speaker.config.KubernetesConfig.Pool;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
+import dev.starling.speaker.config.assign.AssignReader;
+import dev.starling.speaker.config.assign.AssignSettings;
+import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.PoolRoutesReader;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
@@ -22,13 +25,18 @@ final class KubernetesReader {
   private final Values values;
   private final @Nullable String namespace;
   private final PoolRoutesReader routes;
+  private final Variables variables;
+  private final AssignReader assignment;
 
   /**
    * A reader.
    *
    * @param namespace the one that the speaker runs in, or null
    */
-  KubernetesReader(Faults faults, @Nullable String namespace, PoolRoutesReader routes) {
+  KubernetesReader(
+      Faults faults, @Nullable String namespace, PoolRoutesReader routes, Variables variables) {
+    this.variables = variables;
+    this.assignment = new AssignReader(faults, variables);
     this.routes = routes;
     this.faults = faults;
     this.values = new Values(faults);
@@ -50,6 +58,7 @@ final class KubernetesReader {
     }
     String prefix = Settings.KUBERNETES + ".";
     Section section = new Section(Section.orEmpty(value), prefix, prefix, faults);
+    assignment.readSwitches(section);
     String own = namespace(section);
     String metallb = optional(section, KubernetesSettings.METALLB_NAMESPACE);
     NodeStates states =
@@ -73,6 +82,11 @@ final class KubernetesReader {
         flag(section, KubernetesSettings.EVENTS),
         optional(section, KubernetesSettings.CACHE_FILE),
         autoRotate(section));
+  }
+
+  /** Returns the settings for assigning that {@link #read} found. */
+  AssignSettings assignment() {
+    return assignment.settings();
   }
 
   private static boolean isFalse(YamlNode given, Setting setting) {
@@ -163,6 +177,7 @@ final class KubernetesReader {
             "keep one of them");
       }
       routes.read(name, pool, KubernetesSettings.POOL_INTERFACES);
+      assignment.readPool(name, pool, at);
       pools.add(
           new Pool(
               name,
@@ -201,9 +216,17 @@ final class KubernetesReader {
   }
 
   private @Nullable Duration autoRotate(Section section) {
-    YamlNode node = given(section, KubernetesSettings.AUTO_ROTATE);
-    String path = section.pathOf(KubernetesSettings.AUTO_ROTATE);
-    return node == null ? null : values.duration(node, path, KubernetesSettings.AUTO_ROTATE);
+    Setting setting = KubernetesSettings.AUTO_ROTATE;
+    if (section.value(setting) == null) {
+      return variables.read(
+          Variables.AUTO_ROTATE,
+          section,
+          setting,
+          faults,
+          (to, node) -> new Values(to).duration(node, "", setting));
+    }
+    YamlNode node = given(section, setting);
+    return node == null ? null : values.duration(node, section.pathOf(setting), setting);
   }
 
   /** Helm charts write "" for a setting that is off. */

@@ -1,6 +1,7 @@
 package dev.starling.speaker.config;
 
 import dev.starling.speaker.config.Setting.Kind;
+import dev.starling.speaker.config.assign.Variables;
 import java.util.List;
 
 /** The part of the table of settings that is about Kubernetes. */
@@ -111,8 +112,8 @@ final class KubernetesSettings {
           1,
           1_000,
           true,
-          "Addresses to announce in a cluster without an IPAddressPool of MetalLB; without effect"
-              + " in one that has any.");
+          "Addresses to announce, and with `assign` to give out, in a cluster without an"
+              + " IPAddressPool of MetalLB; without effect in one that has any.");
   static final Setting POOL_NAME =
       new Setting(
           POOLS.key() + "[].name", Kind.TEXT, null, "required", 1, 253, true, "Name of the pool.");
@@ -176,12 +177,12 @@ final class KubernetesSettings {
           KUBERNETES + "autoRotate",
           Kind.DURATION,
           null,
-          "never",
+          "`" + Variables.AUTO_ROTATE + "`, then never",
           600_000,
           366L * 24 * 3_600_000,
           false,
           "How old a key gets before one speaker writes a new random one into the Secret. Needs"
-              + " the right to patch it.");
+              + " the right to patch it. Empty: never.");
 
   static final List<Setting> ALL =
       List.of(

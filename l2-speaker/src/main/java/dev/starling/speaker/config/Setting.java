@@ -58,7 +58,9 @@ public record Setting(
     /** A list of addresses. */
     ADDRESSES("list of addresses"),
     /** A list of sections. */
-    SECTIONS("list of sections");
+    SECTIONS("list of sections"),
+    /** Keys of Kubernetes labels, each with a value. */
+    LABELS("map of labels");
 
     private final String words;
 
@@ -88,7 +90,8 @@ public record Setting(
       case INTEGER -> min + " to " + max;
       case DURATION -> Durations.text(min) + " to " + Durations.text(max);
       case NAME, TEXT -> "at most " + max + " bytes";
-      case NAMES, ADDRESSES, SECTIONS, ARGUMENTS, STATUS_CODES -> min + " to " + max + " elements";
+      case NAMES, ADDRESSES, SECTIONS, LABELS, ARGUMENTS, STATUS_CODES ->
+          min + " to " + max + " elements";
       case ADDRESS, FLAG, CHOICE, FAILURE_ACTION, ADDRESS_MODE, REMOTE_AS, BFD -> "";
     };
   }

@@ -1,6 +1,8 @@
 package dev.starling.speaker.config;
 
 import dev.starling.speaker.config.Setting.Kind;
+import dev.starling.speaker.config.assign.AssignTable;
+import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.AnnounceTable;
 import dev.starling.speaker.config.bgp.BgpTable;
 import dev.starling.speaker.config.bgp.ClusterTable;
@@ -165,8 +167,15 @@ public final class Settings {
               "Asks the kernel for real-time priority (SCHED_RR), so that a busy node delays the"
                   + " speaker less. Needs CAP_SYS_NICE; without it all goes on as before.");
   static final Setting HTTP_ADDRESS =
-      optional("http.address", Kind.ADDRESS, "127.0.0.1", 0, 0, false)
-          .saying("Where health, status and metrics are served, without a password.");
+      new Setting(
+          "http.address",
+          Kind.ADDRESS,
+          "127.0.0.1",
+          "`" + Variables.HTTP_ADDRESS + "`, then `127.0.0.1`",
+          0,
+          0,
+          false,
+          "Where health, status and metrics are served, without a password.");
   static final Setting HTTP_PORT =
       optional("http.port", Kind.INTEGER, "7473", 1, 65_535, false).saying("Its TCP port.");
 
@@ -211,7 +220,8 @@ public final class Settings {
                   HTTP_ADDRESS,
                   HTTP_PORT),
               KubernetesSettings.ALL.stream(),
-              ClusterTable.OF_POOL.stream())
+              ClusterTable.OF_POOL.stream(),
+              AssignTable.ALL.stream())
           .flatMap(settings -> settings)
           .toList();
 

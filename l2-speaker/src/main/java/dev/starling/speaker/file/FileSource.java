@@ -150,7 +150,8 @@ public final class FileSource {
           unreadable = name + ": cannot be read: " + why + "; give a YAML file";
       case WatchedFile.Content.Bytes found -> {
         unreadable = null;
-        reading = ConfigFile.read(found.bytes(), host, ConfigText.frrSockets());
+        reading =
+            ConfigFile.read(found.bytes(), host, ConfigText.frrSockets(), ConfigText.variables());
       }
     }
   }
@@ -257,6 +258,7 @@ public final class FileSource {
     }
     if (extended != null) {
       fixed.addAll(extended.watchesChanged(next));
+      fixed.addAll(extended.assignment().restartNeeded(next.assignment()));
     }
     return fixed;
   }

@@ -50,7 +50,7 @@ class SettingsTest {
       if (!name.equals("oneNodeCluster")) {
         String full =
             setting.key().startsWith(Settings.KUBERNETES)
-                ? KubernetesConfigTest.FULL + ClusterBgpConfigTest.FULL
+                ? KubernetesConfigTest.FULL + ClusterBgpConfigTest.FULL + AssignConfigTest.FULL
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
                     + PlacementConfigTest.FULL
