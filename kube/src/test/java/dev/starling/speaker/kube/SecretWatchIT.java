@@ -88,11 +88,12 @@ class SecretWatchIT {
   void aKeyThatChangedWhileTheServerWasAwayIsFound() {
     server.body(ONE, secret(5, "one"));
     begin();
-    server.answer(SECRETS, FakeApi.refusal(503, 0));
+    // Unlike a real server, the fake does not begin a watch with the current state.
+    server.answer(ONE, FakeApi.refusal(503, 0));
     server.end(SECRETS);
     await().until(() -> watch.status().state() == KindStatus.State.LOST);
     server.body(ONE, secret(9, "two"));
-    server.answer(SECRETS, null);
+    server.answer(ONE, null);
     await().until(() -> keys.equals(List.of("one", "two")));
   }
 
