@@ -5,12 +5,15 @@ import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.SecretReader;
 import dev.starling.speaker.kube.inputs.SecretReader.KeyValue;
 import dev.starling.speaker.kube.store.ObjectSink;
+import dev.starling.speaker.kube.writer.KeyGenerator;
+import dev.starling.speaker.kube.writer.WriterPlace;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Watches one Secret and hands out the text under one of its keys whenever it becomes another. A
  * Secret that is deleted, or has no text under the key, changes nothing and is told once. The text
- * itself is neither kept nor logged.
+ * itself is neither kept nor logged. A {@link #generating} watch also fills an empty Secret.
  */
 public final class SecretWatch implements AutoCloseable {
   /** The key of the Secret that holds the text. */
@@ -29,7 +32,26 @@ public final class SecretWatch implements AutoCloseable {
   private static final long CLOSE_MILLIS = 1_000;
 
   private final String label;
+  private final SecretReader reader = new SecretReader(KEY);
   private final Reflector<KeyValue> reflector;
+  private final @Nullable KeyGenerator generator;
+  private volatile @Nullable Trouble seen;
+
+  /** Why a generating watch has no key to hand out. */
+  @Internal
+  public sealed interface Trouble {
+    /** The Secret does not exist. */
+    record Missing() implements Trouble {}
+
+    /** The API server does not answer, or refuses the read. */
+    record Unreadable(String why) implements Trouble {}
+
+    /** The Secret is empty, and the last write failed. */
+    record Unwritable(String why) implements Trouble {}
+
+    /** The entry is not UTF-8. */
+    record Malformed(String why) implements Trouble {}
+  }
 
   /**
    * Watches nothing yet.
@@ -43,20 +65,62 @@ public final class SecretWatch implements AutoCloseable {
       String name,
       KubeTimes times,
       Consumer<String> listener) {
+    this(api, namespace, name, times, listener, null);
+  }
+
+  private SecretWatch(
+      ApiConnection api,
+      String namespace,
+      String name,
+      KubeTimes times,
+      Consumer<String> listener,
+      @Nullable KeyGenerator generator) {
+    this.generator = generator;
     label = "Secret " + namespace + "/" + name;
     String path = "/api/v1/namespaces/" + KubeResource.encode(namespace) + "/secrets";
     reflector =
         new Reflector<>(
-            KubeResource.one("secrets", path, name, new SecretReader(KEY)),
+            KubeResource.one("secrets", path, name, reader),
             new Sink(listener),
             api,
             new ApiHealth(() -> "a new key is taken from the file alone"),
             times);
   }
 
+  /** Creates a watch that also writes a new key whenever the Secret exists and has none. */
+  @Internal
+  public static SecretWatch generating(
+      ApiConnection api,
+      String namespace,
+      String name,
+      KubeTimes times,
+      Consumer<String> listener) {
+    var generator =
+        new KeyGenerator(new WriterPlace(namespace, name, KEY), new ApiRequests(api, times));
+    return new SecretWatch(api, namespace, name, times, listener, generator);
+  }
+
   /** Begins. */
   public void start() {
+    if (generator != null) {
+      generator.start();
+    }
     reflector.start();
+  }
+
+  /** Returns what keeps a generating watch from a key; null if nothing does, or for another. */
+  @Internal
+  public @Nullable Trouble trouble() {
+    if (generator == null) {
+      return null;
+    }
+    KindStatus status = status();
+    String error = status.lastError();
+    if (status.state() != KindStatus.State.WATCHING && error != null) {
+      return new Trouble.Unreadable(error);
+    }
+    String fault = generator.fault();
+    return fault == null ? seen : new Trouble.Unwritable(fault);
   }
 
   /** How well the Secret is known; one object means that it has a text. */
@@ -66,6 +130,9 @@ public final class SecretWatch implements AutoCloseable {
 
   @Override
   public void close() {
+    if (generator != null) {
+      generator.close();
+    }
     try {
       reflector.close(CLOSE_MILLIS);
     } catch (InterruptedException _) {
@@ -100,14 +167,14 @@ public final class SecretWatch implements AutoCloseable {
     public void replaced(List<ApiObject<KeyValue>> objects, String version) {
       newest = ApiObject.NO_PLACE;
       if (objects.isEmpty()) {
-        unusable("is not there");
+        missing("is not there");
       }
       objects.forEach(this::changed);
     }
 
     @Override
     public void absent() {
-      unusable("is not there");
+      missing("is not there");
     }
 
     @Override
@@ -115,17 +182,41 @@ public final class SecretWatch implements AutoCloseable {
       if (isOld(object)) {
         return;
       }
-      switch (object.kept()) {
+      KeyValue value = object.kept();
+      if (generator != null && value != null) {
+        seen = null;
+        if (reader.isEmpty(value)) {
+          empty(object.version(), generator);
+          return;
+        }
+        generator.filled();
+      }
+      switch (value) {
         case KeyValue.Text(String text) -> take(text);
-        case KeyValue.Unusable(String why) -> unusable(why);
+        case KeyValue.Unusable(String why) -> unusable(why, new Trouble.Malformed("it is no text"));
         case null -> {}
       }
+    }
+
+    private void empty(String version, KeyGenerator filler) {
+      if (known) {
+        LOG.warn("{} was emptied; the speakers move to a new key", label);
+      }
+      known = false;
+      filler.empty(version);
+    }
+
+    private void missing(String why) {
+      if (generator != null) {
+        generator.missing();
+      }
+      unusable(why, new Trouble.Missing());
     }
 
     @Override
     public void deleted(ApiObject<KeyValue> object) {
       if (!isOld(object)) {
-        unusable("was deleted");
+        missing("was deleted");
       }
     }
 
@@ -159,9 +250,11 @@ public final class SecretWatch implements AutoCloseable {
       }
     }
 
-    private void unusable(String why) {
+    private void unusable(String why, Trouble found) {
       known = false;
-      if (!trouble.equals(why)) {
+      seen = found;
+      // The owner of a generating watch reports the trouble, with a remedy.
+      if (generator == null && !trouble.equals(why)) {
         trouble = why;
         LOG.warn("{} {}; the keys stay as last known", label, why);
       }

@@ -190,6 +190,7 @@ final class RunningSpeaker {
         () -> loop.diagnosis().problems(),
         new BindLinkProblems(config.bind(), membership::problems),
         addresses::problems,
+        plans::keyProblems,
         () -> UnusedPeers.problems(inForce),
         bgpMonitor::poll);
   }

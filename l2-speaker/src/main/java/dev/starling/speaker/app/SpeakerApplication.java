@@ -1,6 +1,7 @@
 package dev.starling.speaker.app;
 
 import dev.starling.arpndp.link.Interfaces;
+import dev.starling.membership.KeyText;
 import dev.starling.speaker.cli.ConfigText;
 import dev.starling.speaker.cli.SpeakerOptions;
 import dev.starling.speaker.cli.SpeakerProcess;
@@ -8,6 +9,7 @@ import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.jvm.ProcessStart;
 import dev.starling.speaker.log.Logging;
+import dev.starling.speaker.source.FirstKey;
 import dev.starling.speaker.source.KubernetesPlanSource;
 import dev.starling.speaker.status.NoteReporter;
 import java.time.Duration;
@@ -103,14 +105,28 @@ public final class SpeakerApplication implements SpeakerProcess {
     FatalErrorHandler fatalErrors = new FatalErrorHandler(Runtime.getRuntime()::halt);
     // A thread that dies is a broken invariant: without its detector a speaker would look healthy.
     Thread.setDefaultUncaughtExceptionHandler((_, cause) -> fatalErrors.accept(cause));
+    List<KeyText> keys =
+        first.keys().isEmpty()
+            ? new FirstKey(source).await(() -> toEnd.getCount() == 0)
+            : first.keys();
+    if (keys.isEmpty()) {
+      LOG.info("ended without a key");
+      Logging.flush();
+      return exitCode;
+    }
+    boolean refused = source.isRefused();
     RunningSpeaker running =
         RunningSpeaker.start(
             source,
-            first,
+            new FileSource.Outcome.Applied(source.inForce().base(), keys),
             new RunningSpeaker.Identity(version, executed),
             fatalErrors,
             this::endForRestart);
     speaker = running;
+    if (refused) {
+      // The status must show a change that was refused during the wait.
+      running.reload();
+    }
     toEnd.await();
     Thread.ofPlatform().daemon().name("end-limit").start(this::haltLater);
     running.end();

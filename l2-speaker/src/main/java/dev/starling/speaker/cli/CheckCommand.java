@@ -92,10 +92,11 @@ final class CheckCommand implements Command {
     }
     List<String> warnings = new ArrayList<>();
     String keyFile = reading.keyFile();
+    Path key = keyFile == null ? null : ConfigText.keyFile(Path.of(name), keyFile);
     String fault =
-        keyFile == null
+        key == null || isGenerated(key, reading.config())
             ? null
-            : keyFault(ConfigText.keyFile(Path.of(name), keyFile), reading.kubernetes(), warnings);
+            : keyFault(key, reading.kubernetes(), warnings);
     if (fault != null) {
       console.err().println(name + ": keyFile: " + fault);
     }
@@ -157,7 +158,7 @@ final class CheckCommand implements Command {
     }
     return arguments.hasMatchedPositional(0)
         ? arguments.matchedPositionalValue(0, "")
-        : defaultFile.require(arguments, "FILE").toString();
+        : defaultFile.orStaticPod().require(arguments, "FILE").toString();
   }
 
   private static List<String> hostWarnings(ExtendedConfig config) {
@@ -193,6 +194,17 @@ final class CheckCommand implements Command {
           + ": "
           + ConfigText.reason(e)
           + "; 'starling keygen' prints a key to put there";
+    }
+  }
+
+  /** Whether the key file is missing or empty, and the speakers generate the key. */
+  private static boolean isGenerated(Path key, @Nullable ExtendedConfig config) {
+    try {
+      return config != null
+          && config.assignment().generateKey()
+          && (Files.notExists(key) || Files.size(key) == 0);
+    } catch (IOException _) {
+      return false;
     }
   }
 

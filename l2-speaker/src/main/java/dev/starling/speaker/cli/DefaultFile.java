@@ -1,5 +1,6 @@
 package dev.starling.speaker.cli;
 
+import dev.starling.speaker.manifest.StaticPod;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.ParameterException;
@@ -9,6 +10,12 @@ import picocli.CommandLine.ParseResult;
 record DefaultFile(Path path) {
   /** Where the systemd unit has it. */
   static final DefaultFile STANDARD = new DefaultFile(Path.of("/etc/starling/starling.yaml"));
+
+  /** Returns the file of the API server's static Pod if only that one exists. */
+  DefaultFile orStaticPod() {
+    Path pod = Path.of(StaticPod.FOLDER, "starling.yaml");
+    return Files.notExists(path) && Files.exists(pod) ? new DefaultFile(pod) : this;
+  }
 
   /**
    * The path. If nothing is there, the command line lacks an argument.

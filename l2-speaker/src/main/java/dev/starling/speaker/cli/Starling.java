@@ -40,7 +40,7 @@ public final class Starling {
             new KeygenCommand(),
             new ManifestCommand(),
             new OwnersCommand(),
-            new StatusCommand(),
+            new StatusCommand(defaultFile),
             new VersionCommand(),
             new HelpCommand());
   }

@@ -11,6 +11,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -19,11 +21,17 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code starling status}. */
 final class StatusCommand implements Command {
-  private static final String DEFAULT_ADDRESS = "127.0.0.1:7473";
   private static final int TIMEOUT_MILLIS = 3_000;
+  private static final int CAUSE_BYTES = 4_096;
 
   /** 20,000 IPs of 250 nodes each fit. */
   private static final int MAX_BYTES = 512 * 1024 * 1024;
+
+  private final DefaultFile defaultFile;
+
+  StatusCommand(DefaultFile defaultFile) {
+    this.defaultFile = defaultFile;
+  }
 
   @Override
   public String name() {
@@ -40,8 +48,12 @@ final class StatusCommand implements Command {
         OptionSpec.builder("-a", "--address")
             .paramLabel("HOST:PORT")
             .type(String.class)
-            .defaultValue(DEFAULT_ADDRESS)
-            .description("The speaker's http.address and http.port (" + DEFAULT_ADDRESS + ").")
+            .description(
+                "The speaker's http.address and http.port (those of "
+                    + defaultFile.path()
+                    + ", else "
+                    + StatusAddresses.DEFAULT
+                    + ").")
             .build());
     spec.addOption(
         OptionSpec.builder("-o", "--output")
@@ -59,8 +71,25 @@ final class StatusCommand implements Command {
     if (!output.equals("table") && !output.equals("json")) {
       throw wrong(arguments, "--output: " + output + " is neither table nor json");
     }
-    String address = arguments.matchedOptionValue("--address", DEFAULT_ADDRESS);
-    byte[] json = fetch(uri(arguments, address), address);
+    Consumer<String> warning = text -> console.err().println("starling status: " + text);
+    List<String> addresses =
+        arguments.hasMatchedOption("--address")
+            ? List.of(arguments.matchedOptionValue("--address", ""))
+            : StatusAddresses.of(defaultFile.orStaticPod().path(), warning);
+    String first = addresses.getFirst();
+    for (String address : addresses) {
+      byte[] json = fetch(uri(arguments, address), address);
+      if (json != null) {
+        if (!address.equals(first)) {
+          warning.accept("no speaker at " + first + "; this is the one at " + address);
+        }
+        return print(json, output, address, console);
+      }
+    }
+    throw new Failure("no speaker at " + first + "; start one, or give --address HOST:PORT");
+  }
+
+  private static int print(byte[] json, String output, String address, Console console) {
     if (output.equals("json")) {
       console.out().print(new String(json, StandardCharsets.UTF_8));
       return ExitCode.OK;
@@ -86,13 +115,15 @@ final class StatusCommand implements Command {
     throw wrong(arguments, "--address: '" + address + "' is not HOST:PORT ([HOST]:PORT for IPv6)");
   }
 
-  private static byte[] fetch(URI uri, String address) {
+  /** Returns null if nothing listens there. */
+  private static byte @Nullable [] fetch(URI uri, String address) {
     try {
       HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
       connection.setConnectTimeout(TIMEOUT_MILLIS);
       connection.setReadTimeout(TIMEOUT_MILLIS);
       connection.setInstanceFollowRedirects(false);
       if (connection.getResponseCode() != 200) {
+        failIfWaiting(connection);
         throw new Failure(
             address
                 + " answers "
@@ -103,9 +134,20 @@ final class StatusCommand implements Command {
         return in.readNBytes(MAX_BYTES);
       }
     } catch (ConnectException e) {
-      throw new Failure("no speaker at " + address + "; start one, or give --address HOST:PORT");
+      return null;
     } catch (IOException e) {
       throw new Failure(address + ": " + e.getMessage() + "; is a speaker running there?");
+    }
+  }
+
+  /** A speaker without a key has no state yet, and answers with the cause. */
+  private static void failIfWaiting(HttpURLConnection connection) throws IOException {
+    try (InputStream in = connection.getErrorStream()) {
+      String text =
+          in == null ? "" : new String(in.readNBytes(CAUSE_BYTES), StandardCharsets.UTF_8);
+      if (text.startsWith("waiting for a key: ")) {
+        throw new Failure("the speaker is " + text.strip().replaceAll("\\p{Cntrl}", " "));
+      }
     }
   }
 

@@ -117,6 +117,10 @@ final class KubernetesReader {
     Setting setting = KubernetesSettings.SECRET;
     YamlNode node = section.section(setting.name());
     if (node instanceof YamlNode.Scalar scalar && scalar.text().isEmpty()) {
+      if (assignment.settings().generateKey()) {
+        String remedy = "name a Secret, or write generateKey: false";
+        faults.add(node, section.pathOf(setting), "is empty, but generateKey needs one", remedy);
+      }
       return "";
     }
     if (node != null && node.isNothing()) {

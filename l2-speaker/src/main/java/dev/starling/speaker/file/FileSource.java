@@ -108,6 +108,18 @@ public final class FileSource {
     return Objects.requireNonNull(extended, "no settings are in force");
   }
 
+  /** Returns the last good keys of the key file; none if it has been empty since the start. */
+  @Internal
+  public List<KeyText> keys() {
+    return keys;
+  }
+
+  /** Whether the files have faults now. */
+  @Internal
+  public boolean isRefused() {
+    return !faults.isEmpty();
+  }
+
   /** What the settings file is called. */
   public String name() {
     return name;
@@ -181,7 +193,14 @@ public final class FileSource {
       watched = new WatchedFile(path, ConfigText.MAX_KEY_BYTES, clock);
       keyFile = watched;
     }
-    return switch (watched.look(asked)) {
+    WatchedFile.Content content = watched.look(asked);
+    if (content != null && content.isEmpty() && generatesKey()) {
+      // The kubelet shows an empty Secret for up to a minute after a speaker has filled it.
+      keyUnreadable = null;
+      latestKeys = new KeyFile(keys, List.of());
+      return true;
+    }
+    return switch (content) {
       case null -> false;
       case WatchedFile.Content.Unreadable(String why) -> {
         keyUnreadable =
@@ -195,6 +214,11 @@ public final class FileSource {
         yield true;
       }
     };
+  }
+
+  private boolean generatesKey() {
+    ExtendedConfig settings = extended == null ? reading.config() : extended;
+    return settings != null && settings.assignment().generateKey();
   }
 
   private Outcome judge(boolean asked) {

@@ -4,6 +4,7 @@ import dev.starling.speaker.cli.ConfigText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
@@ -37,6 +38,14 @@ final class WatchedFile {
 
   /** What a look has found. */
   sealed interface Content {
+    /** Whether the file does not exist or has no bytes. */
+    default boolean isEmpty() {
+      return switch (this) {
+        case Bytes found -> found.bytes.length == 0;
+        case Unreadable(String why) -> why.equals(ConfigText.reason(new NoSuchFileException("")));
+      };
+    }
+
     /** The bytes; one more than the limit where the file is too long. */
     final class Bytes implements Content {
       private final byte[] bytes;

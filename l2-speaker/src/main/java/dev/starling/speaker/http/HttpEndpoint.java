@@ -2,6 +2,7 @@ package dev.starling.speaker.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.starling.membership.Problem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -11,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,8 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final int CHUNKED = 0;
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
+  private static final String NO_PAGE = "no such page; / lists them\n";
+  private static final String WAITING_FOR_KEY = "waiting for a key";
   private static final String INDEX =
       """
       starling
@@ -43,16 +47,14 @@ public final class HttpEndpoint implements AutoCloseable {
       """;
 
   private final InetSocketAddress wanted;
-  private final HttpSources sources;
-  private final Supplier<Findings> findings;
+  private final Function<String, Answer> pages;
   private final ThreadPoolExecutor threads = threads();
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable HttpServer server;
 
-  private HttpEndpoint(InetSocketAddress wanted, HttpSources sources, Supplier<Findings> findings) {
-    this.findings = findings;
+  private HttpEndpoint(InetSocketAddress wanted, Function<String, Answer> pages) {
     this.wanted = wanted;
-    this.sources = sources;
+    this.pages = pages;
   }
 
   /**
@@ -69,8 +71,18 @@ public final class HttpEndpoint implements AutoCloseable {
   @Internal
   public static HttpEndpoint start(
       InetSocketAddress address, HttpSources sources, Supplier<Findings> findings) {
+    return serve(address, path -> answerTo(path, sources, findings));
+  }
+
+  /** Serves the pages of a speaker that cannot start yet: healthy, not ready, and the cause. */
+  @Internal
+  public static HttpEndpoint startWaiting(InetSocketAddress address, Supplier<Problem> cause) {
+    return serve(address, path -> answerWhileWaiting(path, cause.get()));
+  }
+
+  private static HttpEndpoint serve(InetSocketAddress address, Function<String, Answer> pages) {
     limit();
-    HttpEndpoint endpoint = new HttpEndpoint(address, sources, findings);
+    HttpEndpoint endpoint = new HttpEndpoint(address, pages);
     try {
       endpoint.bind();
     } catch (IOException e) {
@@ -174,14 +186,14 @@ public final class HttpEndpoint implements AutoCloseable {
         send(exchange, Answer.text(405, "only GET and HEAD\n"));
         return;
       }
-      send(exchange, answerTo(exchange.getRequestURI().getPath()));
+      send(exchange, pages.apply(exchange.getRequestURI().getPath()));
     } catch (RuntimeException e) {
       LOG.atError().setCause(e).addKeyValue("path", exchange.getRequestURI()).log("no answer");
       throw e;
     }
   }
 
-  private Answer answerTo(String path) {
+  private static Answer answerTo(String path, HttpSources sources, Supplier<Findings> findings) {
     return switch (path) {
       case "/" -> Answer.text(200, INDEX);
       case "/healthz" -> health(sources.health().get());
@@ -193,7 +205,25 @@ public final class HttpEndpoint implements AutoCloseable {
         yield new Answer(
             200, "application/json", CHUNKED, out -> StatusJson.write(report, findings.get(), out));
       }
-      default -> Answer.text(404, "no such page; / lists them\n");
+      default -> Answer.text(404, NO_PAGE);
+    };
+  }
+
+  private static Answer answerWhileWaiting(String path, Problem cause) {
+    return switch (path) {
+      case "/" -> Answer.text(200, INDEX);
+      case "/healthz" -> health(Health.good());
+      case "/readyz", "/status" ->
+          Answer.text(
+              503, WAITING_FOR_KEY + ": " + cause.message() + " Remedy: " + cause.remedy() + "\n");
+      case "/metrics" ->
+          Answer.of(
+              200,
+              METRICS,
+              "# TYPE starling_problems gauge\nstarling_problems{cause=\""
+                  + cause.cause()
+                  + "\",peer=\"\"} 1.0\n");
+      default -> Answer.text(404, NO_PAGE);
     };
   }
 

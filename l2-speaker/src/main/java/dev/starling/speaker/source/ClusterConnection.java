@@ -1,5 +1,6 @@
 package dev.starling.speaker.source;
 
+import dev.starling.membership.Problem;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
@@ -29,6 +30,7 @@ import dev.starling.speaker.loop.GuardedExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -64,6 +66,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private @Nullable BgpFeed bgp;
   private @Nullable RouteRecorder routes;
   private final Object life = new Object();
+  private boolean generatesKey;
   private boolean told;
   private boolean closed;
   private @Nullable Latest latest;
@@ -136,6 +139,22 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     annotations.addAll(BgpPlanner.annotations(settings));
     bgp = new BgpFeed(node, config, listener);
     routes = config.status() || config.events() ? new RouteRecorder(node, thread) : null;
+  }
+
+  /** Also fills the Secret whenever it is empty. Call it before {@link #start}. */
+  void enableKeyGeneration() {
+    generatesKey = true;
+  }
+
+  /** Returns why the Secret would give a new speaker no key. */
+  List<Problem> keyProblems() {
+    Parts running = parts;
+    SecretWatch.Trouble trouble =
+        running == null || running.secret == null ? null : running.secret.trouble();
+    // This speaker has a key, and an absent API server has a report of its own.
+    return trouble == null || trouble instanceof SecretWatch.Trouble.Unreadable
+        ? List.of()
+        : List.of(new KeyProblems(config).of(trouble));
   }
 
   /** Records which Services this node announces by BGP. Does not block. */
@@ -218,8 +237,11 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   }
 
   private SecretWatch secretWatch(ApiConnection api) {
-    return new SecretWatch(
-        api, config.namespace(), config.secret(), KubeTimes.DEFAULTS, listeners.secret);
+    return generatesKey
+        ? SecretWatch.generating(
+            api, config.namespace(), config.secret(), KubeTimes.DEFAULTS, listeners.secret)
+        : new SecretWatch(
+            api, config.namespace(), config.secret(), KubeTimes.DEFAULTS, listeners.secret);
   }
 
   private boolean isWriting() {

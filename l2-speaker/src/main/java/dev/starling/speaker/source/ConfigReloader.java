@@ -67,7 +67,7 @@ public final class ConfigReloader implements AutoCloseable {
   /**
    * A reloader that has not begun.
    *
-   * @param first what {@code source} has given already, and what is in force
+   * @param first what is in force; its keys are those of the Secret if the key file has none
    */
   public ConfigReloader(
       FileSource source,
@@ -80,8 +80,11 @@ public final class ConfigReloader implements AutoCloseable {
     this.targets = targets;
     this.clock = clock;
     config = source.inForce();
-    fileKeys = first.keys();
-    keys = fileKeys;
+    fileKeys = source.keys();
+    keys = first.keys();
+    if (!keys.equals(fileKeys)) {
+      ahead.add(new Ahead(keys, clock.instant()));
+    }
     status = new ConfigStatus(source.name(), clock.instant(), List.of());
     thread = new GuardedExecutor("files", targets.broken);
   }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.source;
 
+import dev.starling.membership.Problem;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.KubernetesConfig;
@@ -38,6 +39,7 @@ public final class KubernetesPlanSource implements PlanSource {
 
   private final SpeakerConfig first;
   private final @Nullable ClusterSettings bgp;
+  private final boolean generatesKey;
   private final Consumer<Throwable> fatalErrors;
   private final GuardedExecutor planning;
   private final ClusterPlanner planner;
@@ -47,6 +49,7 @@ public final class KubernetesPlanSource implements PlanSource {
       ExtendedConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
     first = config.base();
     bgp = config.bgp().enabled() ? config.clusterBgp() : null;
+    generatesKey = config.assignment().generateKey();
     this.fatalErrors = fatalErrors;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
     var host = new HostInterfaces();
@@ -82,8 +85,17 @@ public final class KubernetesPlanSource implements PlanSource {
     if (bgp != null) {
       opened.enableBgp(bgp, planner::acceptBgp);
     }
+    if (generatesKey) {
+      opened.enableKeyGeneration();
+    }
     connection = opened;
     opened.start();
+  }
+
+  @Override
+  public List<Problem> keyProblems() {
+    ClusterConnection open = connection;
+    return open == null ? List.of() : open.keyProblems();
   }
 
   /** Blocks until the snapshot is planned: the caller paces its snapshots by that time. */

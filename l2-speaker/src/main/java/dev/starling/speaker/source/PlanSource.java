@@ -1,6 +1,7 @@
 package dev.starling.speaker.source;
 
 import dev.starling.membership.Peer;
+import dev.starling.membership.Problem;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.core.Event;
@@ -50,6 +51,12 @@ public interface PlanSource extends AutoCloseable {
    * @param keyConverged tests whether every member has that key as its newest
    */
   default void watch(Consumer<String> key, BooleanSupplier keyConverged) {}
+
+  /** Returns why the source cannot keep a key for new speakers. It must not block. */
+  @Internal
+  default List<Problem> keyProblems() {
+    return List.of();
+  }
 
   /** Applies a changed settings file. */
   void reconfigure(ExtendedConfig changed);

@@ -44,6 +44,15 @@ class StarlingTest {
   }
 
   @Test
+  void checkAcceptsAMissingKeyFileIfTheSpeakersGenerateTheKey() throws IOException {
+    String text = "node: n1\nbind: 127.0.0.1\nkeyFile: none\nkubernetes:\n  namespace: here\n";
+    Files.writeString(folder.resolve("starling.yaml"), text);
+    assertThat(run("check")).isEqualTo(2);
+    Files.writeString(folder.resolve("starling.yaml"), text + "  generateKey: true\n");
+    assertThat(run("check")).isZero();
+  }
+
+  @Test
   void ownersAreOneALine() {
     assertThat(run("owners", "--nodes", "node-a,node-b,node-c", "--ip", "10.0.0.1")).isZero();
     assertThat(out).hasToString(lines("node-b", "node-a", "node-c"));

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one entry of a Secret. */
@@ -47,6 +48,12 @@ public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
           }
         });
     return metadata.with(decode(data.get(key)));
+  }
+
+  /** Whether the entry is absent or has no bytes, so that writing it destroys nothing. */
+  @Internal
+  public boolean isEmpty(KeyValue value) {
+    return value.equals(decode(null)) || value.equals(decode(""));
   }
 
   private KeyValue decode(@Nullable String base64) {
