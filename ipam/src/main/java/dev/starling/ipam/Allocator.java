@@ -1,0 +1,148 @@
+package dev.starling.ipam;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.model.Pools;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.rules.Namespaces;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assigns IPs to Services. It is pure and for one thread: the caller passes what it learns to
+ * {@link #accept}, sends what {@link #poll} returns, and polls again at {@link #deadlineNanos}.
+ */
+public final class Allocator {
+  private final String loadBalancerClass;
+  private final Calls calls = new Calls();
+  private Role role = Role.NONE;
+  private @Nullable Pools pools;
+  private @Nullable Namespaces namespaces;
+  private @Nullable Set<ServiceIp> reserved;
+  private boolean reconfigured;
+  private @Nullable Term term;
+  private String suspension = "the Services are not listed yet";
+  private long assignedBefore;
+  private long withdrawnBefore;
+  private long nowNanos;
+
+  /**
+   * Creates an allocator without a role.
+   *
+   * @param loadBalancerClass of the Services to assign to; empty for those without a class
+   */
+  public Allocator(String loadBalancerClass) {
+    this.loadBalancerClass = loadBalancerClass;
+  }
+
+  /** Takes in one input. Call {@link #poll} after a batch of them. */
+  public void accept(Input input, long now) {
+    nowNanos = now;
+    switch (input) {
+      case Input.RoleChanged(Role next) -> role = replaced(role, next);
+      case Input.PoolsChanged(Pools next) -> pools = replaced(pools, next);
+      case Input.NamespacesChanged(var labels) ->
+          namespaces = replaced(namespaces, new Namespaces(Map.copyOf(labels)));
+      case Input.ReservedChanged(var next) -> reserved = replaced(reserved, Set.copyOf(next));
+      case Input.Suspended(String reason) -> suspend(reason);
+      case Input.ServicesListed(List<Service> services) -> listed(services);
+      case Input.ServiceChanged(Service service) -> inTerm(current -> current.changed(service));
+      case Input.ServiceRemoved(ServiceKey key) -> inTerm(current -> current.removed(key));
+      case Input.Answered(long id, Reply reply) -> {
+        // The next request of an operation must follow from the latest pools.
+        configure();
+        calls.answered(id, reply, now);
+      }
+    }
+  }
+
+  private <T> T replaced(@Nullable T old, T next) {
+    reconfigured |= !next.equals(old);
+    return next;
+  }
+
+  private void inTerm(Consumer<Term> action) {
+    if (term != null) {
+      action.accept(term);
+    }
+  }
+
+  private void suspend(String reason) {
+    suspension = reason;
+    if (term != null) {
+      assignedBefore += term.assigned();
+      withdrawnBefore += term.withdrawn();
+    }
+    term = null;
+    calls.abandon();
+  }
+
+  private void listed(List<Service> services) {
+    if (term == null) {
+      term = new Term(loadBalancerClass, calls, () -> nowNanos);
+      reconfigured = true;
+    }
+    term.listed(services);
+  }
+
+  private void configure() {
+    if (reconfigured && term != null && pools != null && namespaces != null && reserved != null) {
+      reconfigured = false;
+      term.configure(role, pools, namespaces, reserved);
+    }
+  }
+
+  /** Does what is due, and returns the requests to send. At most eight are open at a time. */
+  public List<Call> poll(long now) {
+    nowNanos = now;
+    configure();
+    calls.tick(now);
+    if (isActive()) {
+      inTerm(Term::run);
+    }
+    return calls.takeUnsent();
+  }
+
+  /** Returns when to poll again if no input comes; {@link Long#MAX_VALUE} for never. */
+  public long deadlineNanos() {
+    return term == null || !isActive()
+        ? Long.MAX_VALUE
+        : Timers.earlier(term.deadlineNanos(), calls.deadlineNanos());
+  }
+
+  private boolean isActive() {
+    return role != Role.NONE && waitingFor().isEmpty();
+  }
+
+  private String waitingFor() {
+    if (term == null) {
+      return suspension;
+    }
+    if (pools == null) {
+      return "the pools are not listed yet";
+    }
+    if (namespaces == null) {
+      return "the namespaces are not listed yet";
+    }
+    return reserved == null ? "the nodes are not listed yet" : "";
+  }
+
+  /** Returns the state as of the last poll. */
+  public AllocatorStatus status() {
+    Term current = term;
+    return new AllocatorStatus(
+        role,
+        role == Role.NONE ? "" : waitingFor(),
+        current == null ? Collections.emptySortedMap() : current.usage(),
+        current == null ? Collections.emptySortedMap() : current.poolFaults(),
+        current == null ? List.of() : current.findings(),
+        assignedBefore + (current == null ? 0 : current.assigned()),
+        withdrawnBefore + (current == null ? 0 : current.withdrawn()),
+        calls.failed());
+  }
+}

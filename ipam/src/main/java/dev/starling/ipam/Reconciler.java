@@ -1,0 +1,251 @@
+package dev.starling.ipam;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Api;
+import dev.starling.ipam.claims.Outcome;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.rules.AddressBook;
+import dev.starling.ipam.rules.Decision;
+import dev.starling.ipam.rules.Rules;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Takes each Service that is due to its decision, and schedules the write. */
+final class Reconciler {
+  private static final long STANDBY_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long BLOCK_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long WAIT_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long FAILURE_NANOS = Duration.ofMillis(250).toNanos();
+
+  /** A pool is split by two writes, and between them the pools lack some IPs. */
+  static final Duration OBJECTS_GRACE = Duration.ofSeconds(5);
+
+  /** The kubelets bring a changed ConfigMap to their nodes within about two minutes. */
+  static final Duration SETTINGS_GRACE = Duration.ofMinutes(3);
+
+  private final AddressBook book;
+  private final Agenda agenda;
+  private final IpLocks locks;
+  private final Reports reports;
+  private final Api api;
+  private final Supplier<Rules> rules;
+  private final LongSupplier clock;
+  private final Map<ServiceKey, History> histories = new HashMap<>();
+  private final Set<ServiceKey> writing = new HashSet<>();
+  private final Timers<ServiceIp> blocks = new Timers<>();
+  private boolean leader;
+  private long progressNanos;
+  private long assigned;
+  private long withdrawn;
+
+  Reconciler(
+      Agenda agenda,
+      IpLocks locks,
+      Reports reports,
+      Api api,
+      Supplier<Rules> rules,
+      LongSupplier clock) {
+    book = rules.get().book();
+    this.agenda = agenda;
+    this.locks = locks;
+    this.reports = reports;
+    this.api = api;
+    this.rules = rules;
+    this.clock = clock;
+    progressNanos = clock.getAsLong();
+  }
+
+  void lead(boolean leads) {
+    leader = leads;
+    restartWaits();
+  }
+
+  /** Grace periods count from the last change of the pools. */
+  void restartWaits() {
+    histories.values().forEach(History::restartWait);
+  }
+
+  void edited(Service before, Service after) {
+    History history = histories.get(after.key());
+    if (history != null) {
+      history.edited(before, after);
+    }
+  }
+
+  /** Another allocator has given a Service an IP, so a standby is not needed. */
+  void sawProgress(ServiceKey key) {
+    if (!writing.contains(key)) {
+      progressNanos = clock.getAsLong();
+    }
+  }
+
+  void forget(ServiceKey key) {
+    histories.remove(key);
+    reports.resolved(key);
+    agenda.remove(key);
+  }
+
+  void run(Calls calls) {
+    blocks.fire(
+        clock.getAsLong(),
+        ip -> {
+          book.unblock(ip);
+          agenda.addressesChanged();
+        });
+    agenda.tick(clock.getAsLong());
+    Service service;
+    while (calls.hasRoom() && (service = agenda.poll()) != null) {
+      // The end of its write puts the Service on the agenda again.
+      if (!writing.contains(service.key())) {
+        reconcile(service);
+      }
+    }
+  }
+
+  private void reconcile(Service service) {
+    ServiceKey key = service.key();
+    Decision decision = rules.get().decide(service);
+    if (decision instanceof Decision.Write write) {
+      if (isDue(service, write)) {
+        start(service, write);
+      } else {
+        book.plan(key, List.of());
+      }
+      return;
+    }
+    book.plan(key, List.of());
+    History history = histories.get(key);
+    if (history != null && !(decision instanceof Decision.Wait)) {
+      history.settled();
+    }
+    switch (decision) {
+      case Decision.Refuse refusal -> {
+        report(service, refusal);
+        agenda.whenAddressesChange(key);
+      }
+      case Decision.Wait _ -> agenda.at(key, clock.getAsLong() + WAIT_NANOS);
+      case Decision.Leave _, Decision.Write _ -> reports.resolved(key);
+    }
+  }
+
+  private void report(Service service, Decision.Refuse refusal) {
+    long repeatNanos =
+        leader ? reports.refused(service, refusal, clock.getAsLong()) : Long.MAX_VALUE;
+    if (repeatNanos != Long.MAX_VALUE) {
+      agenda.at(service.key(), repeatNanos);
+    }
+  }
+
+  /** Returns whether to write now. If not, it schedules the next decision. */
+  private boolean isDue(Service service, Decision.Write write) {
+    long now = clock.getAsLong();
+    History history = historyOf(service.key());
+    Decision.Withdrawal withdrawal = write.withdrawal();
+    if (!leader && !service.ips().isEmpty()) {
+      return false;
+    }
+    Long contested = history.contestedUntil(service, now);
+    if (contested != null) {
+      String text =
+          "Another writer has changed the IPs or the pool annotation twice after Starling set them."
+              + " Starling leaves the Service alone for %d minutes, or until it is edited";
+      return delay(
+          service, contested, Cause.CONTESTED, text.formatted(History.CONTEST.toMinutes()));
+    }
+    if (!leader) {
+      long since = history.waitingSince(now);
+      long due = (since - progressNanos > 0 ? since : progressNanos) + STANDBY_NANOS;
+      return due - now <= 0 || delay(service, due, Cause.KEPT, "");
+    }
+    if (withdrawal == null || !withdrawal.byPools()) {
+      return true;
+    }
+    Duration grace = rules.get().table().pools().fromSettings() ? SETTINGS_GRACE : OBJECTS_GRACE;
+    long due = history.waitingSince(now) + grace.toNanos();
+    String text = "The Service loses %s in %d s unless this changes: %s";
+    return due - now <= 0
+        || delay(
+            service,
+            due,
+            Cause.KEPT,
+            text.formatted(service.ips(), grace.toSeconds(), withdrawal.why()));
+  }
+
+  private boolean delay(Service service, long dueNanos, Cause cause, String text) {
+    String reason = cause == Cause.CONTESTED ? "OtherAllocator" : "IPKept";
+    report(service, new Decision.Refuse(cause, reason, text));
+    agenda.at(service.key(), dueNanos);
+    return false;
+  }
+
+  private void start(Service service, Decision.Write write) {
+    List<ServiceIp> gained = StatusWrite.gained(service, write);
+    book.plan(service.key(), gained);
+    if (!locks.tryLock(gained)) {
+      locks.await(service.key(), gained);
+      return;
+    }
+    writing.add(service.key());
+    new StatusWrite(service, write, api, rules, outcome -> ended(service, write, outcome)).start();
+  }
+
+  private void ended(Service service, Decision.Write write, Outcome outcome) {
+    ServiceKey key = service.key();
+    writing.remove(key);
+    locks.unlock(StatusWrite.gained(service, write));
+    if (outcome instanceof Outcome.Succeeded) {
+      assigned += service.ips().containsAll(write.ips()) ? 0 : 1;
+      withdrawn += write.ips().containsAll(service.ips()) ? 0 : 1;
+    }
+    Service current = book.get(key);
+    if (current == null || !current.uid().equals(service.uid())) {
+      agenda.now(key);
+      return;
+    }
+    long pauseNanos = historyOf(key).attempted();
+    switch (outcome) {
+      case Outcome.Succeeded _ -> {
+        historyOf(key).wrote(write);
+        reports.written(service, write);
+        book.plan(key, List.of());
+      }
+      case Outcome.Occupied(ServiceIp ip) -> {
+        book.block(ip);
+        blocks.set(ip, clock.getAsLong() + BLOCK_NANOS);
+        pauseNanos = Math.min(pauseNanos, BLOCK_NANOS);
+      }
+      case Outcome.Failed(Reply.Failed failure) -> {
+        String text = "A request to the API server failed: " + failure.why();
+        report(current, new Decision.Refuse(Cause.REQUEST_FAILED, "AllocationFailed", text));
+        pauseNanos = Math.max(pauseNanos, FAILURE_NANOS);
+      }
+      case Outcome.Overtaken _ -> {}
+    }
+    agenda.at(key, clock.getAsLong() + pauseNanos);
+  }
+
+  private History historyOf(ServiceKey key) {
+    return histories.computeIfAbsent(key, _ -> new History());
+  }
+
+  long assigned() {
+    return assigned;
+  }
+
+  long withdrawn() {
+    return withdrawn;
+  }
+
+  long deadlineNanos() {
+    return Timers.earlier(agenda.deadlineNanos(), blocks.deadlineNanos());
+  }
+}

@@ -1,0 +1,100 @@
+package dev.starling.ipam;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.rules.Decision;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The findings, and the Events that tell the user of them and of each assignment. */
+final class Reports {
+  private static final int OUTBOX_MAX = 4_096;
+  private static final int MESSAGE_MAX = 1_000;
+
+  /** The API server drops an Event after an hour, and a Service may be pending for longer. */
+  static final long REPEAT_NANOS = Duration.ofMinutes(50).toNanos();
+
+  private record Told(Finding finding, long nanos) {}
+
+  private final SortedMap<ServiceKey, Told> findings = new TreeMap<>();
+
+  /** The latest Event for each object and reason, oldest first. */
+  private final LinkedHashMap<List<String>, Notice> outbox = new LinkedHashMap<>();
+
+  /** Records a finding, and posts it unless the user has it. Returns when to repeat it. */
+  long refused(Service service, Decision.Refuse refusal, long nowNanos) {
+    String text = refusal.text();
+    text = text.length() > MESSAGE_MAX ? text.substring(0, MESSAGE_MAX) + "..." : text;
+    var finding = new Finding(service.key(), refusal.cause(), service.ips().isEmpty(), text);
+    Told told = findings.get(service.key());
+    if (told == null || !told.finding.equals(finding) || nowNanos - told.nanos >= REPEAT_NANOS) {
+      told = new Told(finding, nowNanos);
+      findings.put(service.key(), told);
+      post(Notice.about(service, !isHarmless(refusal.cause()), refusal.eventReason(), text));
+    }
+    return isHarmless(refusal.cause()) ? Long.MAX_VALUE : told.nanos + REPEAT_NANOS;
+  }
+
+  private static boolean isHarmless(Finding.Cause cause) {
+    return cause == Finding.Cause.FAMILY_MISSING || cause == Finding.Cause.FOREIGN;
+  }
+
+  void resolved(ServiceKey key) {
+    findings.remove(key);
+  }
+
+  /** Posts the Events of a write to {@code before}. */
+  void written(Service before, Decision.Write write) {
+    resolved(before.key());
+    Decision.Withdrawal withdrawal = write.withdrawal();
+    List<ServiceIp> lost = before.ips().stream().filter(ip -> !write.ips().contains(ip)).toList();
+    if (withdrawal != null && !lost.isEmpty()) {
+      String text = "Withdrew " + lost + ": " + withdrawal.why();
+      post(Notice.about(before, false, "ClearAssignment", text));
+    }
+    if (before.ips().containsAll(write.ips())) {
+      return;
+    }
+    String text = "Assigned IP " + write.ips() + " from pool " + write.pool();
+    post(Notice.about(before, false, "IPAllocated", text));
+    List<String> deprecated =
+        before.annotations().keySet().stream()
+            .filter(name -> name.startsWith(Annotations.OLD_PREFIX))
+            .filter(name -> !name.endsWith(Annotations.FROM_POOL))
+            .sorted()
+            .toList();
+    if (!deprecated.isEmpty()) {
+      String advice = "The annotations " + deprecated + " work, but MetalLB's current prefix is ";
+      post(Notice.about(before, true, "deprecatedAnnotation", advice + Annotations.PREFIX));
+    }
+  }
+
+  void post(Notice notice) {
+    outbox.putLast(List.of(notice.namespace(), notice.name(), notice.reason()), notice);
+    if (outbox.size() > OUTBOX_MAX) {
+      outbox.pollFirstEntry();
+    }
+  }
+
+  void send(Calls calls) {
+    while (!outbox.isEmpty() && calls.hasRoomInBackground()) {
+      calls.call(new Request.Post(outbox.pollFirstEntry().getValue()), _ -> {});
+    }
+  }
+
+  List<Finding> findings() {
+    return findings.values().stream().map(Told::finding).toList();
+  }
+
+  void forgetFindings() {
+    findings.clear();
+  }
+}

@@ -1,0 +1,126 @@
+package dev.starling.ipam;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Api;
+import dev.starling.ipam.claims.Claim;
+import dev.starling.ipam.claims.Claims;
+import dev.starling.ipam.claims.Outcome;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.rules.Decision;
+import dev.starling.ipam.rules.Rules;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Carries out one decision: claims each new IP, confirms a withdrawal, and writes the status. */
+final class StatusWrite {
+  private final Service service;
+  private final Decision.Write write;
+  private final Api api;
+  private final Supplier<Rules> rules;
+  private final Consumer<Outcome> then;
+
+  StatusWrite(
+      Service service,
+      Decision.Write write,
+      Api api,
+      Supplier<Rules> rules,
+      Consumer<Outcome> then) {
+    this.service = service;
+    this.write = write;
+    this.api = api;
+    this.rules = rules;
+    this.then = then;
+  }
+
+  static List<ServiceIp> gained(Service service, Decision.Write write) {
+    return write.ips().stream().filter(ip -> !service.ips().contains(ip)).toList();
+  }
+
+  void start() {
+    claim(gained(service, write));
+  }
+
+  private void claim(List<ServiceIp> ips) {
+    if (ips.isEmpty()) {
+      confirm();
+      return;
+    }
+    ServiceIp ip = ips.getFirst();
+    new Claims(api)
+        .acquire(
+            ip,
+            service,
+            rules.get().book().holders(ip),
+            outcome -> {
+              if (outcome instanceof Outcome.Succeeded) {
+                claim(ips.subList(1, ips.size()));
+              } else {
+                then.accept(outcome);
+              }
+            });
+  }
+
+  /* A cache may be behind by any time, so no IP is taken away on its word alone. */
+  private void confirm() {
+    Decision.Withdrawal withdrawal = write.withdrawal();
+    if (withdrawal == null) {
+      send();
+      return;
+    }
+    ServiceKey rival = withdrawal.rival();
+    if (rival == null) {
+      confirmPools();
+      return;
+    }
+    // The reply updates the book, from which the decision is made again.
+    api.call(
+        new Request.ReadService(rival),
+        reply -> {
+          if (reply instanceof Reply.Failed failure) {
+            then.accept(new Outcome.Failed(failure));
+          } else {
+            confirmPools();
+          }
+        });
+  }
+
+  private void confirmPools() {
+    api.call(
+        new Request.ReadPools(service.key().namespace()),
+        reply -> {
+          if (reply instanceof Reply.PoolsRead read && stillHolds(read)) {
+            send();
+          } else {
+            then.accept(Outcome.of(reply));
+          }
+        });
+  }
+
+  private boolean stillHolds(Reply.PoolsRead read) {
+    Rules now = rules.get();
+    SortedMap<String, String> labels = now.namespaces().labels().get(service.key().namespace());
+    return read.pools().equals(now.table().pools())
+        && (labels == null || labels.equals(read.namespaceLabels()))
+        && service.equals(now.book().get(service.key()))
+        && write.equals(now.decide(service));
+  }
+
+  private void send() {
+    api.call(
+        new Request.WriteStatus(Claim.Holder.of(service), write.ips(), write.pool()),
+        reply -> {
+          Outcome outcome = Outcome.of(reply);
+          if (outcome instanceof Outcome.Overtaken) {
+            // The watch may hang, so the next attempt must not depend on it.
+            api.call(new Request.ReadService(service.key()), _ -> then.accept(outcome));
+          } else {
+            then.accept(outcome);
+          }
+        });
+  }
+}

@@ -1,0 +1,186 @@
+package dev.starling.ipam;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.Pools;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.model.Usage;
+import dev.starling.ipam.rules.AddressBook;
+import dev.starling.ipam.rules.Namespaces;
+import dev.starling.ipam.rules.PoolTable;
+import dev.starling.ipam.rules.Rules;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The allocator's state from one complete list of Services until it is suspended. It keeps the book
+ * up to date from the watch and from replies, and runs the work that follows.
+ */
+final class Term {
+  private final Calls calls;
+  private final AddressBook book = new AddressBook(this::vacated);
+  private final Agenda agenda = new Agenda(book);
+  private final Reports reports = new Reports();
+  private final PoolReports poolReports;
+  private final Releases releases;
+  private final Reconciler reconciler;
+  private Rules rules;
+  private boolean leader;
+
+  Term(String loadBalancerClass, Calls calls, LongSupplier clock) {
+    this.calls = calls;
+    rules = new Rules(loadBalancerClass, new PoolTable(Pools.NONE), new Namespaces(Map.of()), book);
+    var locks = new IpLocks(agenda::now);
+    poolReports = new PoolReports(clock);
+    releases = new Releases(book, this::call, locks, clock);
+    reconciler = new Reconciler(agenda, locks, reports, this::call, () -> rules, clock);
+  }
+
+  void configure(Role role, Pools pools, Namespaces namespaces, Set<ServiceIp> reserved) {
+    boolean leads = role == Role.LEADER;
+    boolean newPools = !pools.equals(rules.table().pools());
+    PoolTable table = newPools ? new PoolTable(pools) : rules.table();
+    rules = new Rules(rules.loadBalancerClass(), table, namespaces, book);
+    book.reserve(reserved);
+    if (newPools) {
+      reconciler.restartWaits();
+    }
+    if (leads && (newPools || !leader)) {
+      poolReports.restart(table, reports);
+    }
+    if (leads != leader) {
+      leader = leads;
+      reconciler.lead(leads);
+      reports.forgetFindings();
+      releases.sweep();
+    }
+    book.all().forEach(service -> agenda.now(service.key()));
+  }
+
+  /** A list replaces everything, since the API server may have been restored from a backup. */
+  void listed(List<Service> services) {
+    Set<ServiceKey> keys = services.stream().map(Service::key).collect(Collectors.toSet());
+    book.all().stream()
+        .map(Service::key)
+        .filter(key -> !keys.contains(key))
+        .sorted()
+        .forEach(this::removed);
+    services.stream().filter(each -> !each.equals(book.get(each.key()))).forEach(this::put);
+  }
+
+  void changed(Service service) {
+    Service old = book.get(service.key());
+    if (old == null || !old.uid().equals(service.uid()) || old.version() < service.version()) {
+      put(service);
+    }
+  }
+
+  private void put(Service service) {
+    ServiceKey key = service.key();
+    Service old = book.get(key);
+    if (old != null && !old.uid().equals(service.uid())) {
+      removed(key);
+      old = null;
+    }
+    book.put(service);
+    if (old != null) {
+      reconciler.edited(old, service);
+    }
+    if (old != null && !old.ips().containsAll(service.ips())) {
+      reconciler.sawProgress(key);
+    }
+    if (!service.ips().isEmpty()) {
+      poolReports.addressesChanged();
+      if (!service.sharingKey().isEmpty()) {
+        agenda.addressesChanged();
+      }
+    }
+    agenda.now(key);
+    service.ips().forEach(this::reviewHolders);
+  }
+
+  void removed(ServiceKey key) {
+    book.remove(key);
+    reconciler.forget(key);
+  }
+
+  private void vacated(ServiceIp ip) {
+    agenda.addressesChanged();
+    if (leader) {
+      poolReports.addressesChanged();
+      releases.vacated(ip);
+    }
+  }
+
+  private void reviewHolders(ServiceIp ip) {
+    book.holders(ip).forEach(holder -> agenda.now(holder.key()));
+  }
+
+  /*
+   * A reply updates only a Service that the watch has brought. It could otherwise revive one whose
+   * deletion overtook it, and no later event would remove that again.
+   */
+  private void call(Request request, Consumer<Reply> then) {
+    Service asked = request instanceof Request.ReadService(ServiceKey key) ? book.get(key) : null;
+    calls.call(
+        request,
+        reply -> {
+          if (reply instanceof Reply.Found(Service found) && isCached(found)) {
+            changed(found);
+          } else if (asked != null
+              && !(reply instanceof Reply.Failed)
+              && asked.equals(book.get(asked.key()))) {
+            removed(asked.key());
+          }
+          then.accept(reply);
+        });
+  }
+
+  private boolean isCached(Service service) {
+    Service cached = book.get(service.key());
+    return cached != null && cached.uid().equals(service.uid());
+  }
+
+  void run() {
+    reconciler.run(calls);
+    if (leader) {
+      poolReports.run(rules, calls);
+      releases.run(calls);
+    }
+    reports.send(calls);
+  }
+
+  long deadlineNanos() {
+    long housekeeping = Timers.earlier(poolReports.deadlineNanos(), releases.deadlineNanos());
+    return Timers.earlier(reconciler.deadlineNanos(), leader ? housekeeping : Long.MAX_VALUE);
+  }
+
+  SortedMap<String, Usage> usage() {
+    return leader ? poolReports.usage() : Collections.emptySortedMap();
+  }
+
+  SortedMap<String, String> poolFaults() {
+    return leader ? rules.table().faults() : Collections.emptySortedMap();
+  }
+
+  List<Finding> findings() {
+    return reports.findings();
+  }
+
+  long assigned() {
+    return reconciler.assigned();
+  }
+
+  long withdrawn() {
+    return reconciler.withdrawn();
+  }
+}

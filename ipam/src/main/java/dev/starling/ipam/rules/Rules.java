@@ -1,0 +1,196 @@
+package dev.starling.ipam.rules;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.Pool;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.rules.Decision.Refuse;
+import dev.starling.ipam.rules.Decision.Withdrawal;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a Service keeps its IPs, and has new ones chosen if it does not.
+ *
+ * @param loadBalancerClass of the Services to assign to; empty for those without a class
+ */
+public record Rules(
+    String loadBalancerClass, PoolTable table, Namespaces namespaces, AddressBook book) {
+
+  /** Returns the decision for a Service that is in the book. */
+  public Decision decide(Service service) {
+    if (!service.spec().loadBalancerClass().equals(loadBalancerClass)) {
+      return new Decision.Leave();
+    }
+    String mark = foreignMark(service);
+    if (mark != null) {
+      return new Refuse(
+          Cause.FOREIGN, "OtherAllocator", "Starling leaves this Service alone: it has " + mark);
+    }
+    RequestedIps requested = RequestedIps.of(service);
+    String error = requested.error() != null ? requested.error() : familyError(service);
+    if (error != null) {
+      return new Refuse(Cause.INVALID_REQUEST, "LoadBalancerFailed", "Invalid request: " + error);
+    }
+    if (namespaces.lacksLabelsFor(service, table.pools())) {
+      return new Decision.Wait();
+    }
+    var chooser = new Chooser(service, table, namespaces, book);
+    return service.ips().isEmpty()
+        ? chooser.choose(requested.ips())
+        : review(service, requested.ips(), chooser);
+  }
+
+  private @Nullable String foreignMark(Service service) {
+    if (!service.foreignMark().isEmpty()) {
+      return service.foreignMark();
+    }
+    List<ServiceIp> ips = service.ips();
+    if (ips.isEmpty() || !service.recordedPool().isEmpty()) {
+      return null;
+    }
+    if (ips.stream().anyMatch(book::isReserved)) {
+      return "the address of a node in its status, as from k3s's servicelb";
+    }
+    return table.having(ips) == null ? ips + " from outside the pools" : null;
+  }
+
+  private static @Nullable String familyError(Service service) {
+    int families = service.spec().families().size();
+    if (families == 0) {
+      return "the Service has no cluster IP";
+    }
+    return families < 2 && service.spec().familyPolicy() == Service.FamilyPolicy.REQUIRE_DUAL_STACK
+        ? "the Service requires dual stack, but has one cluster IP"
+        : null;
+  }
+
+  static boolean prefersDualStack(Service service) {
+    return service.spec().familyPolicy() == Service.FamilyPolicy.PREFER_DUAL_STACK
+        && service.spec().families().size() == 2;
+  }
+
+  private Decision review(Service service, List<ServiceIp> requested, Chooser chooser) {
+    Pool pool = table.having(service.ips());
+    Withdrawal withdrawal = ownCause(service, requested, pool);
+    if (withdrawal == null) {
+      withdrawal = sharingConflict(service);
+    }
+    if (withdrawal != null) {
+      return replace(service, withdrawal, chooser.choose(requested));
+    }
+    String wanted = service.requestedPool();
+    if (pool == null || !(wanted.isEmpty() || wanted.equals(pool.name()))) {
+      String recorded = service.recordedPool();
+      if (table.named(recorded) == null) {
+        return keptWithoutPool(service, pool);
+      }
+      String why = "pool " + recorded + " does not have " + service.ips();
+      return replace(service, new Withdrawal(why, true, null), chooser.choose(requested));
+    }
+    String exclusion = namespaces.exclusionOfHolder(pool, service);
+    if (exclusion != null) {
+      return replace(service, new Withdrawal(exclusion, true, null), chooser.choose(requested));
+    }
+    return complete(service, pool, requested.isEmpty(), chooser);
+  }
+
+  /** Returns what the user has changed on the Service that its IPs do not fit, or null. */
+  private static @Nullable Withdrawal ownCause(
+      Service service, List<ServiceIp> requested, @Nullable Pool pool) {
+    List<Family> held = service.ips().stream().map(Family::of).sorted().toList();
+    List<Family> families = service.spec().families().stream().sorted().toList();
+    String wanted = service.requestedPool();
+    String why;
+    if (!held.equals(families) && !(held.size() == 1 && prefersDualStack(service))) {
+      why = "the Service's IP families are " + families;
+    } else if (!requested.isEmpty() && !Set.copyOf(requested).equals(Set.copyOf(service.ips()))) {
+      why = "the Service requests " + requested;
+    } else if (!wanted.isEmpty()
+        && !wanted.equals(service.recordedPool())
+        && (pool == null || !wanted.equals(pool.name()))) {
+      why = "the Service requests pool " + RequestedIps.quoted(wanted);
+    } else {
+      return null;
+    }
+    return new Withdrawal(why, false, null);
+  }
+
+  private @Nullable Withdrawal sharingConflict(Service service) {
+    for (ServiceIp ip : service.ips()) {
+      for (Service other : book.holders(ip)) {
+        boolean rival = Sharing.sameAllocator(service, other) && book.outranks(other, service);
+        String conflict = rival ? Sharing.conflict(service, other) : null;
+        if (conflict != null) {
+          String why = "Service " + other.key() + " has " + ip + ", and " + conflict;
+          return new Withdrawal(why, false, other.key());
+        }
+      }
+    }
+    return null;
+  }
+
+  private Decision replace(Service service, Withdrawal withdrawal, Decision choice) {
+    String doubt = table.doubt();
+    if (doubt != null) {
+      return kept(
+          "The Service keeps %s although %s: no IP is taken away while %s"
+              .formatted(service.ips(), withdrawal.why(), doubt));
+    }
+    return switch (choice) {
+      case Decision.Write write -> new Decision.Write(write.ips(), write.pool(), withdrawal);
+      case Decision.Wait wait -> wait;
+      case Decision.Refuse _, Decision.Leave _ -> new Decision.Write(List.of(), "", withdrawal);
+    };
+  }
+
+  /* A deleted pool can be created again, but a renumbered Service does not get its IP back. */
+  private static Decision keptWithoutPool(Service service, @Nullable Pool having) {
+    String head =
+        "The Service keeps %s although its pool %s does not exist. "
+            .formatted(service.ips(), RequestedIps.quoted(service.recordedPool()));
+    String annotation = Annotations.PREFIX + Annotations.POOL;
+    return kept(
+        having == null
+            ? head
+                + "An IP outside all pools is not announced. Restore the pool, or request another"
+                + " with the annotation "
+                + annotation
+            : head + "Set the annotation " + annotation + " to " + having.name());
+  }
+
+  private static Decision kept(String text) {
+    return new Refuse(Cause.KEPT, "IPKept", text);
+  }
+
+  /** Adds a missing family from the same pool, and records the pool's name. */
+  private Decision complete(Service service, Pool pool, boolean mayAdd, Chooser chooser) {
+    List<ServiceIp> ips = service.ips();
+    if (table.faultOf(pool.name()) != null) {
+      return new Decision.Leave();
+    }
+    Family missing = ips.getFirst().isIpv6() ? Family.IPV4 : Family.IPV6;
+    boolean incomplete =
+        mayAdd
+            && ips.size() == 1
+            && prefersDualStack(service)
+            && namespaces.exclusion(pool, service) == null;
+    ServiceIp added = incomplete ? chooser.pick(pool, missing) : null;
+    if (added != null) {
+      // The election hashes the first IP, so it stays first.
+      return new Decision.Write(List.of(ips.getFirst(), added), pool.name(), null);
+    }
+    if (!pool.name().equals(service.recordedPool())) {
+      return new Decision.Write(ips, pool.name(), null);
+    }
+    return incomplete
+        ? new Refuse(
+            Cause.FAMILY_MISSING,
+            "AdditionalAssignFailed",
+            "The Service prefers dual stack, but " + Chooser.shortage(pool, missing))
+        : new Decision.Leave();
+  }
+}
