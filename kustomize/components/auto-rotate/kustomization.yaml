@@ -1,5 +1,5 @@
-# What the leader needs for `kubernetes.autoRotate`; the setting itself belongs into starling.yaml.
-# Leave the Secret out of what is applied then: applying it again would bring an old key back.
+# The permission for key rotation. components/rotate-daily or `kubernetes.autoRotate` switches it on.
+# Do not apply a Secret that holds a key with it: each apply would bring the old key back.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,6 +1,5 @@
-# For the Prometheus operator: where to scrape, and when to wake somebody. Its CRDs must be there
-# (monitoring.coreos.com). The pages are on the loopback address unless `http.address` in
-# starling.yaml says otherwise, as overlays/monitoring does.
+# For the Prometheus operator, whose CRDs must exist: a ServiceMonitor and the alert rules. The
+# metrics stay on the loopback address unless you add components/expose-metrics or set `http.address`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

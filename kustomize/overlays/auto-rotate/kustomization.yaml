@@ -13,7 +13,4 @@ resources:
   - ../../base
 components:
   - ../../components/auto-rotate
-configMapGenerator:
-  - name: starling
-    behavior: merge
-    files: [starling.yaml]
+  - ../../components/rotate-daily

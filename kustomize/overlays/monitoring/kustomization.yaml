@@ -7,7 +7,4 @@ resources:
   - ../../base
 components:
   - ../../components/monitoring
-configMapGenerator:
-  - name: starling
-    behavior: merge
-    files: [starling.yaml]
+  - ../../components/expose-metrics

@@ -2,6 +2,8 @@ package dev.starling.chaos.packages;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.starling.chaos.kube.KubeTools;
+import dev.starling.chaos.netns.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,7 @@ final class PackageFiles {
           "bgp-beside-metallb-controller",
           "bgp-bfd",
           "dev",
+          "load-balancer",
           "monitoring");
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -92,6 +95,44 @@ final class PackageFiles {
       ports.put(port.path("name").asText(), both);
     }
     return ports;
+  }
+
+  /** The speaker's environment variables that have a literal value. */
+  static SortedMap<String, String> variables(List<JsonNode> objects) {
+    SortedMap<String, String> variables = new TreeMap<>();
+    for (JsonNode each : only(objects, "DaemonSet").at("/spec/template/spec/containers/0/env")) {
+      if (each.has("value")) {
+        variables.put(each.path("name").asText(), each.path("value").asText());
+      }
+    }
+    return variables;
+  }
+
+  /** The objects that a folder with a kustomization stands for. */
+  static List<JsonNode> kustomize(KubeTools tools, Path folder) {
+    List<String> words = new ArrayList<>(tools.kustomize());
+    words.add(folder.toString());
+    return documents(Command.run(words));
+  }
+
+  /** Builds a user's kustomization of the base, beside a copy of {@code kustomize/}. */
+  static List<JsonNode> kustomize(
+      KubeTools tools, Path copy, String namespace, List<String> components, String settings)
+      throws IOException {
+    Path own = Files.createTempDirectory(copy, "own");
+    Files.writeString(own.resolve("starling.yaml"), settings);
+    Files.writeString(
+        own.resolve("kustomization.yaml"),
+        """
+        namespace: %s
+        resources: [../kustomize/base]
+        components: %s
+        configMapGenerator: [{name: starling, behavior: merge, files: [starling.yaml]}]
+        """
+            .formatted(
+                namespace,
+                components.stream().map(name -> "../kustomize/components/" + name).toList()));
+    return kustomize(tools, own);
   }
 
   /** Copies {@code kustomize/} into a folder, to be written to. */

@@ -131,7 +131,7 @@ final class PackageFilesTest {
     List<Path> files =
         PackageFiles.all().stream().filter(file -> file.endsWith("starling.yaml")).toList();
 
-    assertThat(files).hasSizeGreaterThanOrEqualTo(5);
+    assertThat(files).hasSizeGreaterThanOrEqualTo(4);
     for (Path file : files) {
       if (!file.startsWith(PackageFiles.HOME.resolve("manifests"))) {
         JsonNode configuration = PackageFiles.documents(file).getFirst();
@@ -204,13 +204,11 @@ final class PackageFilesTest {
 
   @Test
   void noRuleIsWiderThanItSaysAndEachSaysWhy() throws IOException {
-    for (String file :
-        List.of("base/rbac.yaml", "components/auto-rotate/rbac.yaml", "components/bgp/rbac.yaml")) {
-      Path path = PackageFiles.HOME.resolve("kustomize").resolve(file);
+    for (Path path : PackageFiles.all().stream().filter(f -> f.endsWith("rbac.yaml")).toList()) {
       List<String> lines = Files.readAllLines(path);
       for (int i = 0; i < lines.size(); i++) {
         if (lines.get(i).startsWith("  - apiGroups")) {
-          assertThat(lines.get(i - 1).strip()).as("%s:%d", file, i).matches("#.*|verbs:.*");
+          assertThat(lines.get(i - 1).strip()).as("%s:%d", path, i).matches("#.*|verbs:.*");
         }
       }
       for (JsonNode object : PackageFiles.documents(path)) {

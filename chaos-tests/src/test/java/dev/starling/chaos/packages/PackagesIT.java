@@ -32,6 +32,7 @@ final class PackagesIT extends PackageCase {
         "beside-metallb-controller",
         "bgp-beside-metallb-controller",
         "dev",
+        "load-balancer",
         "monitoring"
       })
   void anOverlayIsAcceptedWithoutAWordAndThenTheSame(String name) {
@@ -56,7 +57,7 @@ final class PackagesIT extends PackageCase {
     assertThat(PackageFiles.documents(manifests.resolve("starling-beside-metallb-controller.yaml")))
         .as("bin/manifests writes it")
         .isEqualTo(build(overlay("beside-metallb-controller")));
-    for (String name : List.of("bgp", "bgp-beside-metallb-controller")) {
+    for (String name : List.of("bgp", "bgp-beside-metallb-controller", "load-balancer")) {
       assertThat(PackageFiles.documents(manifests.resolve("starling-" + name + ".yaml")))
           .as("bin/manifests writes it")
           .isEqualTo(build(overlay(name)));
@@ -118,17 +119,14 @@ final class PackagesIT extends PackageCase {
   void autoRotateAddsOneSettingAndOnePermission() {
     List<JsonNode> added = new ArrayList<>(build(overlay("auto-rotate")));
     List<JsonNode> base = build(copy.resolve("kustomize/base"));
-    String configuration =
-        PackageFiles.only(added, "ConfigMap").path("data").path("starling.yaml").asText();
 
-    JsonNode settings = PackageFiles.documents(configuration).getFirst();
-    assertThat(settings.at("/kubernetes/autoRotate").asText()).isEqualTo("24h");
+    assertThat(PackageFiles.variables(added)).containsEntry("STARLING_AUTO_ROTATE", "24h");
     added.removeAll(base);
     assertThat(added.stream().map(PackagesIT::name))
         .containsExactlyInAnyOrder(
             "Role starling-speaker-rotate",
             "RoleBinding starling-speaker-rotate",
-            "ConfigMap starling");
+            "DaemonSet starling-speaker");
   }
 
   @Test

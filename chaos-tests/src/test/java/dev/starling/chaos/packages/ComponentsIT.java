@@ -1,0 +1,143 @@
+package dev.starling.chaos.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.starling.chaos.kube.KubeNeeds;
+import dev.starling.chaos.kube.KubeTools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The kustomize components combine, and none replaces the user's settings file. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ComponentsIT {
+  private static final String SETTINGS =
+      """
+      keyFile: /etc/starling-key/secretkey
+      kubernetes:
+        pools: [{name: mine, addresses: [192.0.2.100-192.0.2.120]}]
+      """;
+
+  /** Users rely on auto-rotate adding only a permission, and on monitoring opening no port. */
+  private static final Map<String, Map<String, String>> VARIABLES =
+      new TreeMap<>(
+          Map.of(
+              "assign", Map.of("STARLING_ASSIGN", "true"),
+              "auto-rotate", Map.of(),
+              "bfd", Map.of(),
+              "bgp", Map.of("STARLING_FRR_SOCKETS", "/run/starling-frr"),
+              "expose-metrics", Map.of("STARLING_HTTP_ADDRESS", "0.0.0.0"),
+              "generate-key", Map.of("STARLING_GENERATE_KEY", "true"),
+              "monitoring", Map.of(),
+              "rotate-daily", Map.of("STARLING_AUTO_ROTATE", "24h")));
+
+  private KubeTools tools;
+  private Path copy;
+
+  @BeforeAll
+  void copy(@TempDir Path temporary) throws IOException {
+    tools = KubeNeeds.assumeKube();
+    copy = temporary;
+    PackageFiles.copyKustomize(copy);
+  }
+
+  @Test
+  void everyComponentIsTested() throws IOException {
+    try (Stream<Path> folders = Files.list(copy.resolve("kustomize/components"))) {
+      assertThat(folders.map(folder -> folder.getFileName().toString()))
+          .containsExactlyInAnyOrderElementsOf(VARIABLES.keySet());
+    }
+  }
+
+  @Test
+  void eachPairAndAllTogetherAddUp() throws IOException {
+    List<String> all = List.copyOf(VARIABLES.keySet());
+    Map<String, List<JsonNode>> alone = new TreeMap<>();
+    List<List<String>> combinations = new ArrayList<>(List.of(all, all.reversed()));
+    for (String first : all) {
+      alone.put(first, build(withBgpBeforeBfd(List.of(first))));
+      all.stream()
+          .filter(second -> first.compareTo(second) < 0)
+          .forEach(second -> combinations.add(List.of(first, second)));
+    }
+
+    for (List<String> combination : combinations) {
+      List<String> components = withBgpBeforeBfd(combination);
+      List<JsonNode> objects = build(components);
+
+      Map<String, String> variables = new TreeMap<>();
+      for (String component : components) {
+        variables.putAll(VARIABLES.get(component));
+        assertThat(objects)
+            .as("%s in %s", component, components)
+            .containsAll(
+                alone.getOrDefault(component, List.of()).stream()
+                    .filter(object -> !object.path("kind").asText().equals("DaemonSet"))
+                    .toList());
+      }
+      assertThat(PackageFiles.variables(objects)).as("%s", components).isEqualTo(variables);
+      assertThat(settingsOf(objects)).as("%s", components).isEqualTo(SETTINGS);
+      assertThat(objects)
+          .flatMap(object -> object.path("subjects").findValuesAsText("namespace"))
+          .containsOnly("mine");
+    }
+  }
+
+  @Test
+  void anOverlayOfTheBaseKeepsThePoolsOfItsFile() throws IOException {
+    Files.writeString(copy.resolve("kustomize/base/starling.yaml"), SETTINGS);
+
+    for (String overlay : List.of("auto-rotate", "bgp", "bgp-bfd", "monitoring")) {
+      assertThat(settingsOf(overlay(overlay))).as(overlay).isEqualTo(SETTINGS);
+    }
+  }
+
+  @Test
+  void onlyTheLoadBalancerOverlayAssignsOrGeneratesAKey() throws IOException {
+    Files.writeString(copy.resolve("kustomize/overlays/dev/secretkey"), "a-key");
+
+    for (String overlay : PackageFiles.OVERLAYS) {
+      String objects = overlay(overlay).toString();
+      for (String word : List.of("STARLING_ASSIGN", "services/status", "STARLING_GENERATE_KEY")) {
+        assertThat(objects.contains(word))
+            .as("%s in %s", word, overlay)
+            .isEqualTo(overlay.equals("load-balancer"));
+      }
+    }
+  }
+
+  private static List<String> withBgpBeforeBfd(List<String> components) {
+    Set<String> ordered = new LinkedHashSet<>();
+    for (String component : components) {
+      if (component.equals("bfd")) {
+        ordered.add("bgp");
+      }
+      ordered.add(component);
+    }
+    return List.copyOf(ordered);
+  }
+
+  private List<JsonNode> build(List<String> components) throws IOException {
+    return PackageFiles.kustomize(tools, copy, "mine", components, SETTINGS);
+  }
+
+  private List<JsonNode> overlay(String name) {
+    return PackageFiles.kustomize(tools, copy.resolve("kustomize/overlays").resolve(name));
+  }
+
+  private static String settingsOf(List<JsonNode> objects) {
+    return PackageFiles.only(objects, "ConfigMap").at("/data/starling.yaml").asText();
+  }
+}
