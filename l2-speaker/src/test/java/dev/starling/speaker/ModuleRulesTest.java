@@ -41,6 +41,7 @@ final class ModuleRulesTest {
     "dev.starling.speaker.config..",
     "dev.starling.speaker.core..",
     "dev.starling.speaker.keepalived",
+    "dev.starling.speaker.kube.assign.json",
     "dev.starling.speaker.kube.inputs..",
     "dev.starling.speaker.kube.model..",
     "dev.starling.speaker.kube.plan..",

@@ -24,6 +24,7 @@ import java.security.GeneralSecurityException;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -260,7 +261,7 @@ public final class ApiConnection implements AutoCloseable {
     }
   }
 
-  private ApiStatus refusal(HttpResponse<AsyncBody> response, InputStream stream) {
+  ApiStatus refusal(HttpResponse<AsyncBody> response, InputStream stream) {
     String body;
     try {
       body = new String(stream.readNBytes(REFUSAL_BYTES), StandardCharsets.UTF_8);
@@ -278,7 +279,8 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /** What went wrong, in one line. */
-  static String reason(Throwable why) {
+  @Internal
+  public static String reason(Throwable why) {
     if (why instanceof JsonEOFException) {
       return "the answer broke off";
     }

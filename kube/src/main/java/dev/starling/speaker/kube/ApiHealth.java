@@ -2,6 +2,7 @@ package dev.starling.speaker.kube;
 
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,7 +11,8 @@ import org.slf4j.LoggerFactory;
  * number of kinds that are watched. Apart from that it tells of each kind once that the server
  * refuses it: what is forbidden for good must not hide that the server is away. Of any thread.
  */
-final class ApiHealth {
+@Internal
+public final class ApiHealth {
   private static final Logger LOG = LoggerFactory.getLogger(ApiHealth.class);
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -25,7 +27,7 @@ final class ApiHealth {
   private long lostNanos;
 
   /** {@code meanwhile} says what becomes of all that hangs on the news. */
-  ApiHealth(Supplier<String> meanwhile) {
+  public ApiHealth(Supplier<String> meanwhile) {
     this.meanwhile = meanwhile;
   }
 

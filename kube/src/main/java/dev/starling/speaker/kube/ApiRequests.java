@@ -9,31 +9,56 @@ import io.fabric8.kubernetes.client.http.HttpResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Sends what the writer has to send. */
-final class ApiRequests implements ApiCalls {
+@Internal
+public final class ApiRequests implements ApiCalls {
   private final ApiConnection api;
   private final KubeTimes times;
 
-  ApiRequests(ApiConnection api, KubeTimes times) {
+  public ApiRequests(ApiConnection api, KubeTimes times) {
     this.api = api;
     this.times = times;
   }
 
   @Override
   public ApiReply send(ApiRequest request) throws IOException {
-    HttpRequest.Builder http =
-        api.http()
-            .newHttpRequestBuilder()
-            .uri(api.uri(request.path()))
-            .header("Accept", "application/json")
-            .method(request.method(), request.contentType(), request.body());
     ChunkStream stream = new ChunkStream(times.answer());
     HttpResponse<AsyncBody> response =
-        api.send(http, times.answer(), stream, ApiClient.Purpose.CALL);
+        api.send(http(request), times.answer(), stream, ApiClient.Purpose.CALL);
     @Nullable String retryAfter = response.header(ApiConnection.RETRY_AFTER);
     return new ApiReply(response.code(), retryAfter == null ? "" : retryAfter, text(stream));
+  }
+
+  /**
+   * Sends a request once, and returns the body of its answer, of any size. The caller closes it.
+   *
+   * @param millis the time limit for the whole answer, once a connection stands
+   * @throws RefusedException if the status of the answer is not 2xx
+   */
+  public InputStream open(ApiRequest request, long millis) throws IOException {
+    if (request.method().equals("GET")) {
+      return api.get(request.path(), millis, millis);
+    }
+    ChunkStream stream = new ChunkStream(millis, millis);
+    HttpResponse<AsyncBody> response =
+        api.send(http(request), millis, stream, ApiClient.Purpose.CALL);
+    if (response.isSuccessful()) {
+      return stream;
+    }
+    try (stream) {
+      throw new RefusedException(api.refusal(response, stream));
+    }
+  }
+
+  private HttpRequest.Builder http(ApiRequest request) {
+    return api.http()
+        .newHttpRequestBuilder()
+        .uri(api.uri(request.path()))
+        .header("Accept", "application/json")
+        .method(request.method(), request.contentType(), request.body());
   }
 
   /** An answer whose body breaks off is an answer still: the write has happened, or has not. */

@@ -3,6 +3,7 @@ package dev.starling.speaker.kube;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param single the one object to be got by its name instead of listed, or null
  * @param optional whether a server that does not know the kind has none of them
  */
-record KubeResource<T>(
+@Internal
+public record KubeResource<T>(
     String name,
     String path,
     String query,
@@ -24,19 +26,19 @@ record KubeResource<T>(
   private static final int PAGE = 500;
 
   /** Those of a collection. */
-  static <T> KubeResource<T> all(String name, String path, ObjectReader<T> reader) {
+  public static <T> KubeResource<T> all(String name, String path, ObjectReader<T> reader) {
     return new KubeResource<>(name, path, "", null, false, reader);
   }
 
   /** Those of a collection that have the labels. */
-  static <T> KubeResource<T> labelled(
+  public static <T> KubeResource<T> labelled(
       String name, String path, String selector, ObjectReader<T> reader) {
     String query = selector.isEmpty() ? "" : "labelSelector=" + encode(selector);
     return new KubeResource<>(name, path, query, null, false, reader);
   }
 
   /** Those of a collection that the server may not know. */
-  static <T> KubeResource<T> optional(String name, String path, ObjectReader<T> reader) {
+  public static <T> KubeResource<T> optional(String name, String path, ObjectReader<T> reader) {
     return new KubeResource<>(name, path, "", null, true, reader);
   }
 
@@ -47,18 +49,18 @@ record KubeResource<T>(
   }
 
   /** The address of the one object. */
-  String objectPath(String object) {
+  public String objectPath(String object) {
     return path + "/" + encode(object);
   }
 
   /** The address of a page of the list. */
-  String listPath(String next) {
+  public String listPath(String next) {
     String from = next.isEmpty() ? "" : "&continue=" + encode(next);
     return path + "?" + prefix() + "limit=" + PAGE + from;
   }
 
   /** The address of a list that is short, for the version that it has. */
-  String probePath() {
+  public String probePath() {
     return path + "?" + prefix() + "limit=1";
   }
 
@@ -79,7 +81,7 @@ record KubeResource<T>(
     return query.isEmpty() ? "" : query + "&";
   }
 
-  static String encode(String text) {
+  public static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 }

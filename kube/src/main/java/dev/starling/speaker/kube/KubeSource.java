@@ -16,6 +16,7 @@ import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.SpeakerPod;
 import dev.starling.speaker.kube.store.HeapShare;
 import dev.starling.speaker.kube.store.ObjectStore;
+import dev.starling.speaker.kube.store.RestBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -56,10 +57,7 @@ public final class KubeSource implements AutoCloseable {
   /** Each of the other three. */
   @Internal public static final long OTHERS_BYTES = HeapShare.of64(3);
 
-  /** After a snapshot was taken in, that often the time that it took passes before the next. */
-  private static final int REST = 10;
-
-  private static final long REST_MILLIS_MAX = 2_000;
+  private static final long BURST_MILLIS = 500;
 
   private final KubeTimes times;
   private final ApiConnection api;
@@ -79,6 +77,7 @@ public final class KubeSource implements AutoCloseable {
   private final List<Reflector<?>> reflectors;
   private final Reflector<KubeEndpoints> sliceReflector;
   private final Thread publisher;
+  private RestBudget rest = new RestBudget(0);
   private volatile boolean closed;
   private final AtomicLong snapshots = new AtomicLong();
 
@@ -157,6 +156,15 @@ public final class KubeSource implements AutoCloseable {
     return isSynced() ? "services and nodes stay as last known" : "waiting for it";
   }
 
+  /**
+   * Lets a few snapshots follow one another without a rest. A new Service changes twice or more
+   * before it can be announced, and would otherwise wait after each. Call it before {@link #start}.
+   */
+  @Internal
+  public void allowBursts() {
+    rest = new RestBudget(BURST_MILLIS);
+  }
+
   /** Begins. */
   public void start() {
     publisher.start();
@@ -184,6 +192,7 @@ public final class KubeSource implements AutoCloseable {
     try {
       awaitServices();
       sliceReflector.start();
+      long endNanos = System.nanoTime();
       while (!closed) {
         Snapshot next = next();
         long beginNanos = System.nanoTime();
@@ -192,16 +201,14 @@ public final class KubeSource implements AutoCloseable {
           snapshots.incrementAndGet();
           hand(next);
         }
-        TimeUnit.MILLISECONDS.sleep(restMillis(System.nanoTime() - beginNanos));
+        long idleNanos = beginNanos - endNanos;
+        endNanos = System.nanoTime();
+        TimeUnit.MILLISECONDS.sleep(
+            Math.max(times.gather(), rest.restMillis(idleNanos, endNanos - beginNanos)));
       }
     } catch (InterruptedException _) {
       closed = true;
     }
-  }
-
-  private long restMillis(long tookNanos) {
-    long rest = TimeUnit.NANOSECONDS.toMillis(REST * tookNanos);
-    return Math.max(times.gather(), Math.min(rest, REST_MILLIS_MAX));
   }
 
   private void hand(Snapshot snapshot) {

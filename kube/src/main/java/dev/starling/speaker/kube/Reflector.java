@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * version that it has not reached. So it is asked how far it reaches whenever a watch was silent,
  * failed or could not be begun, and all is listed again if that is not far enough.
  */
-final class Reflector<T> implements Runnable {
+@Internal
+public final class Reflector<T> implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Reflector.class);
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -85,7 +87,7 @@ final class Reflector<T> implements Runnable {
     WATCHING
   }
 
-  Reflector(
+  public Reflector(
       KubeResource<T> resource,
       ObjectSink<T> sink,
       ApiConnection api,
@@ -104,21 +106,27 @@ final class Reflector<T> implements Runnable {
             times.retryFirst(), times.retryMax(), () -> ThreadLocalRandom.current().nextLong());
   }
 
-  void start() {
+  public void start() {
     thread = Thread.ofVirtual().name("kube-" + resource.name()).start(this);
   }
 
-  /** Ends it, waiting for at most {@code millis}. */
-  void close(long millis) throws InterruptedException {
+  /** Ends it without waiting. */
+  public void stop() {
     closed = true;
-    Thread running = thread;
-    if (running != null) {
-      running.interrupt();
-      running.join(millis);
+    if (thread != null) {
+      thread.interrupt();
     }
   }
 
-  KindStatus status() {
+  /** Ends it, waiting for at most {@code millis}. */
+  public void close(long millis) throws InterruptedException {
+    stop();
+    if (thread != null) {
+      thread.join(millis);
+    }
+  }
+
+  public KindStatus status() {
     return record.status(sink.count(), sink.dropped(), sink.leftOut());
   }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A real kube-apiserver with its etcd on loopback, of the binaries in {@code KUBEBUILDER_ASSETS} or
  * of those that the tests of the control plane have built. Nothing but the API: no controllers.
  */
-final class RealApi {
+public final class RealApi {
   /** The token of an administrator. */
   private static final String ADMIN = "admin-token";
 
@@ -42,7 +42,7 @@ final class RealApi {
   private @Nullable ApiConnection admin;
 
   /** Starts both. Skips the test where there are no binaries, or fails it where CI=true. */
-  RealApi(Path folder) throws IOException {
+  public RealApi(Path folder) throws IOException {
     this.folder = folder;
     assets = assets();
     port = freePort();
@@ -130,7 +130,7 @@ final class RealApi {
   }
 
   /** Starts the API server, and waits until it answers. */
-  void startServer() throws IOException {
+  public void startServer() throws IOException {
     server =
         run(
             "kube-apiserver",
@@ -143,7 +143,7 @@ final class RealApi {
             "--service-account-issuer=https://kubernetes.default.svc",
             "--service-account-key-file=" + folder.resolve("sa.key"),
             "--service-account-signing-key-file=" + folder.resolve("sa.key"),
-            "--service-cluster-ip-range=10.96.0.0/16",
+            "--service-cluster-ip-range=10.96.0.0/16,fd00:96::/112",
             "--endpoint-reconciler-type=none",
             "--disable-admission-plugins=ServiceAccount");
     await()
@@ -166,7 +166,7 @@ final class RealApi {
   }
 
   /** Ends the API server as a crash would. */
-  void killServer() throws InterruptedException {
+  public void killServer() throws InterruptedException {
     Process process = Objects.requireNonNull(server);
     process.destroyForcibly().waitFor();
     running.remove(process);
@@ -178,32 +178,32 @@ final class RealApi {
     new ProcessBuilder("kill", "-" + signal, pid).start().waitFor();
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 
   /** The way in for the user {@code admin} or {@code speaker}. */
-  KubeAccess access(String user) {
+  public KubeAccess access(String user) {
     return new KubeAccess.Server("https://127.0.0.1:" + port, certificate(), folder.resolve(user));
   }
 
   /** The file with the server's certificate and that of its authority. */
-  Path certificate() {
+  public Path certificate() {
     return folder.resolve("certificates/apiserver.crt");
   }
 
   /** Makes an object; single quotes are double ones. */
-  void create(String path, String object) {
+  public void create(String path, String object) {
     must("POST", path, object);
   }
 
   /** Merges into an object. */
-  void patch(String path, String object) {
+  public void patch(String path, String object) {
     must("PATCH", path, object);
   }
 
   /** Deletes an object. */
-  void delete(String path) {
+  public void delete(String path) {
     must("DELETE", path, "");
   }
 
@@ -241,7 +241,7 @@ final class RealApi {
   }
 
   /** Ends both. */
-  void close() throws InterruptedException {
+  public void close() throws InterruptedException {
     if (admin != null) {
       admin.close();
     }

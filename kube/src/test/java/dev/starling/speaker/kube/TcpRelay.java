@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Forwards TCP on loopback, and can discard a connection's data without closing it. */
-final class TcpRelay implements AutoCloseable {
+public final class TcpRelay implements AutoCloseable {
   /** A loopback address that is not in the API server's certificate. */
   static final String OTHER_ADDRESS = "127.0.0.2";
 
@@ -31,13 +31,13 @@ final class TcpRelay implements AutoCloseable {
     }
   }
 
-  TcpRelay(String address, int target) throws IOException {
+  public TcpRelay(String address, int target) throws IOException {
     this.target = target;
     listener = new ServerSocket(0, 50, InetAddress.ofLiteral(address));
     Thread.ofVirtual().start(this::accept);
   }
 
-  int port() {
+  public int port() {
     return listener.getLocalPort();
   }
 
@@ -46,7 +46,7 @@ final class TcpRelay implements AutoCloseable {
     connections.forEach(each -> each.discarding = true);
   }
 
-  void blackHoleAll() {
+  public void blackHoleAll() {
     discardNew = true;
     blackHoleExisting();
   }

@@ -7,6 +7,7 @@ import dev.starling.membership.KeyStretching;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Problem;
+import dev.starling.membership.View;
 import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
@@ -130,7 +131,8 @@ final class RunningSpeaker {
     inForce = extended;
     bgp = new BgpWorker(this::startDaemons, queue::post, fatalErrors);
     var joined = new CompletableFuture<Boolean>();
-    membership = membership(config, keys, new MembershipEvents(queue, () -> joined.complete(true)));
+    membership =
+        membership(config, keys, new MembershipEvents(queue, view -> onView(view, joined)));
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     fatalErrors.silencedBy(ports::silence);
@@ -293,6 +295,11 @@ final class RunningSpeaker {
     plans.reconfigure(changed);
     addresses.configure(changed);
     applications.reconfigure(changed);
+  }
+
+  private void onView(View view, CompletableFuture<Boolean> joined) {
+    joined.complete(true);
+    plans.viewInstalled(view);
   }
 
   private void ownersChanged(Owners owners) {

@@ -5,27 +5,28 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.PeerMessage;
+import java.util.function.Consumer;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** What the membership tells, as events. An outsider repeats itself, so that may be lost. */
 @Internal
 public final class MembershipEvents implements Membership.Listener {
   private final EventQueue queue;
-  private final Runnable onView;
+  private final Consumer<View> onView;
 
   public MembershipEvents(EventQueue queue) {
-    this(queue, () -> {});
+    this(queue, _ -> {});
   }
 
   /** Runs {@code onView} before it posts a view. */
-  public MembershipEvents(EventQueue queue, Runnable onView) {
+  public MembershipEvents(EventQueue queue, Consumer<View> onView) {
     this.onView = onView;
     this.queue = queue;
   }
 
   @Override
   public void viewInstalled(View view, long nanos) {
-    onView.run();
+    onView.accept(view);
     queue.post(new Event.ViewInstalled(view));
   }
 

@@ -65,6 +65,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private final SortedSet<String> annotations;
   private @Nullable BgpFeed bgp;
   private @Nullable RouteRecorder routes;
+  private @Nullable AssignFeed assign;
   private final Object life = new Object();
   private boolean generatesKey;
   private boolean told;
@@ -157,11 +158,30 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
         : List.of(new KeyProblems(config).of(trouble));
   }
 
+  /** Also assigns IPs. Call it before {@link #start}. */
+  void enableAssign(AssignFeed feed) {
+    assign = feed;
+  }
+
   /** Records which Services this node announces by BGP. Does not block. */
   void routesChanged(BgpReport report) {
     if (routes != null) {
       routes.report(report);
     }
+  }
+
+  private void acceptLive(Snapshot snapshot) {
+    if (assign != null) {
+      KubeStatus status;
+      // The first snapshot may arrive before connect has stored the parts.
+      synchronized (life) {
+        status = sourceStatus();
+      }
+      if (status != null) {
+        assign.snapshot(snapshot, status);
+      }
+    }
+    known.accept(snapshot);
   }
 
   private void deliver(Snapshot snapshot) {
@@ -213,7 +233,11 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
             config.podSelector(),
             annotations,
             KubeTimes.DEFAULTS);
-    KubeSource source = new KubeSource(api, settings, known::accept, listeners.broken);
+    KubeSource source = new KubeSource(api, settings, this::acceptLive, listeners.broken);
+    if (assign != null) {
+      source.allowBursts();
+      assign.connect(api, config);
+    }
     SecretWatch secret = config.secret().isEmpty() ? null : secretWatch(api);
     KubeWrites writes = isWriting() ? writes(api, Protocol.LAYER2) : null;
     source.start();
@@ -345,6 +369,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     synchronized (life) {
       closed = true;
       running = parts;
+    }
+    if (assign != null) {
+      assign.close();
     }
     CompletableFuture<Void> removed = routes == null ? null : routes.beginClose();
     if (running != null && running.writes != null) {

@@ -1,6 +1,8 @@
 package dev.starling.speaker.source;
 
+import dev.starling.ipam.AllocatorStatus;
 import dev.starling.membership.Problem;
+import dev.starling.membership.View;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.KubernetesConfig;
@@ -25,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private final Consumer<Throwable> fatalErrors;
   private final GuardedExecutor planning;
   private final ClusterPlanner planner;
+  private final @Nullable AssignFeed assign;
   private volatile @Nullable ClusterConnection connection;
 
   KubernetesPlanSource(
@@ -51,6 +55,7 @@ public final class KubernetesPlanSource implements PlanSource {
     bgp = config.bgp().enabled() ? config.clusterBgp() : null;
     generatesKey = config.assignment().generateKey();
     this.fatalErrors = fatalErrors;
+    assign = config.assignment().assign() ? new AssignFeed(config, AssignFeed::hostGateways) : null;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
     var host = new HostInterfaces();
     var addressWatch =
@@ -88,6 +93,9 @@ public final class KubernetesPlanSource implements PlanSource {
     if (generatesKey) {
       opened.enableKeyGeneration();
     }
+    if (assign != null) {
+      opened.enableAssign(assign);
+    }
     connection = opened;
     opened.start();
   }
@@ -115,11 +123,37 @@ public final class KubernetesPlanSource implements PlanSource {
   @Override
   public void reconfigure(ExtendedConfig changed) {
     planner.configure(changed);
+    if (assign != null) {
+      assign.configure(changed);
+    }
   }
 
   @Override
   public void ownersChanged(Owners owners) {
     planner.elected(owners);
+    if (assign != null) {
+      assign.ownersChanged(owners);
+    }
+  }
+
+  @Internal
+  @Override
+  public void viewInstalled(View view) {
+    if (assign != null) {
+      assign.viewInstalled(view);
+    }
+  }
+
+  @Internal
+  @Override
+  public @Nullable AllocatorStatus allocatorStatus() {
+    return assign == null ? null : assign.status();
+  }
+
+  @Internal
+  @Override
+  public String allocatorLeader() {
+    return assign == null ? "" : assign.leaderNode();
   }
 
   @Override

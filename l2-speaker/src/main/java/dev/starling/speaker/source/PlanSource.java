@@ -1,7 +1,9 @@
 package dev.starling.speaker.source;
 
+import dev.starling.ipam.AllocatorStatus;
 import dev.starling.membership.Peer;
 import dev.starling.membership.Problem;
+import dev.starling.membership.View;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.core.Event;
@@ -63,6 +65,22 @@ public interface PlanSource extends AutoCloseable {
 
   /** Receives the owners after each change, on the loop's thread. It must not block. */
   default void ownersChanged(Owners owners) {}
+
+  /** Receives each view of the group, on the membership's thread. It must not block. */
+  @Internal
+  default void viewInstalled(View view) {}
+
+  /** Returns the state of this speaker's allocator, or null without {@code kubernetes.assign}. */
+  @Internal
+  default @Nullable AllocatorStatus allocatorStatus() {
+    return null;
+  }
+
+  /** Returns the node whose allocator leads; empty if that is not known, or none assigns. */
+  @Internal
+  default String allocatorLeader() {
+    return "";
+  }
 
   /** Receives each report of BGP, on FRR's thread. It must not block. */
   @Internal

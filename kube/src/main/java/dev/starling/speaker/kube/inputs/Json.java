@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,13 +53,15 @@ public final class Json {
 
   /** Takes in one field of an object. What it does not read of the value is skipped. */
   @FunctionalInterface
-  interface Field {
+  @Internal
+  public interface Field {
     void read(String name, JsonParser json) throws IOException;
   }
 
   /** Reads one element of a list; null for one to be left out. */
   @FunctionalInterface
-  interface Element<T> {
+  @Internal
+  public interface Element<T> {
     @Nullable T read(JsonParser json) throws IOException;
   }
 
@@ -83,7 +86,8 @@ public final class Json {
   }
 
   /** Hands on each field of an object. */
-  static void object(JsonParser json, Field field) throws IOException {
+  @Internal
+  public static void object(JsonParser json, Field field) throws IOException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       skip(json);
       return;
@@ -97,7 +101,8 @@ public final class Json {
   }
 
   /** The elements of a list that are what {@code element} wants. */
-  static <T> List<T> list(JsonParser json, Element<T> element) throws IOException {
+  @Internal
+  public static <T> List<T> list(JsonParser json, Element<T> element) throws IOException {
     if (json.currentToken() != JsonToken.START_ARRAY) {
       skip(json);
       return List.of();
@@ -117,12 +122,14 @@ public final class Json {
   }
 
   /** The texts of a list. */
-  static List<String> texts(JsonParser json) throws IOException {
+  @Internal
+  public static List<String> texts(JsonParser json) throws IOException {
     return list(json, Json::text);
   }
 
   /** The entries of a map of texts whose key is wanted. */
-  static SortedMap<String, String> map(JsonParser json, Predicate<String> wanted)
+  @Internal
+  public static SortedMap<String, String> map(JsonParser json, Predicate<String> wanted)
       throws IOException {
     SortedMap<String, String> map = new TreeMap<>();
     object(
@@ -140,12 +147,14 @@ public final class Json {
     return json.currentToken() == JsonToken.VALUE_STRING ? json.getText() : null;
   }
 
-  static String textOrEmpty(JsonParser json) throws IOException {
+  @Internal
+  public static String textOrEmpty(JsonParser json) throws IOException {
     String text = text(json);
     return text == null ? "" : text;
   }
 
-  static @Nullable Boolean truth(JsonParser json) {
+  @Internal
+  public static @Nullable Boolean truth(JsonParser json) {
     return switch (json.currentToken()) {
       case VALUE_TRUE -> true;
       case VALUE_FALSE -> false;
@@ -154,7 +163,8 @@ public final class Json {
   }
 
   /** A whole number, or {@code otherwise} for what is none or too large. */
-  static int number(JsonParser json, int otherwise) throws IOException {
+  @Internal
+  public static int number(JsonParser json, int otherwise) throws IOException {
     if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) {
       return otherwise;
     }

@@ -7,10 +7,12 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code metadata} of an object, as far as read. */
-final class Metadata {
+@Internal
+public final class Metadata {
   private final Predicate<String> labelWanted;
   private final Predicate<String> annotationWanted;
   private final @Nullable Shared<String> shared;
@@ -33,8 +35,13 @@ final class Metadata {
   }
 
   /** Without annotations, and of the labels just those that are wanted. */
-  static Metadata withLabel(Predicate<String> labelWanted) {
+  public static Metadata withLabel(Predicate<String> labelWanted) {
     return new Metadata(labelWanted, _ -> false, null);
+  }
+
+  /** Without labels, and of the annotations just those that are wanted. */
+  public static Metadata withAnnotation(Predicate<String> annotationWanted) {
+    return new Metadata(_ -> false, annotationWanted, null);
   }
 
   /** Without labels and annotations. */
@@ -43,11 +50,11 @@ final class Metadata {
   }
 
   /** With all labels, and those annotations that are wanted. */
-  static Metadata whole(Predicate<String> annotationWanted, Shared<String> shared) {
+  public static Metadata whole(Predicate<String> annotationWanted, Shared<String> shared) {
     return new Metadata(_ -> true, annotationWanted, shared);
   }
 
-  void read(JsonParser json) throws IOException {
+  public void read(JsonParser json) throws IOException {
     Json.object(json, this::field);
   }
 
@@ -86,32 +93,37 @@ final class Metadata {
     return shared == null ? text : shared.one(text);
   }
 
-  ObjectName name() {
+  public ObjectName name() {
     return new ObjectName(namespace, name);
   }
 
-  String uid() {
+  public String uid() {
     return uid;
   }
 
-  String created() {
+  public String created() {
     return created;
   }
 
-  String version() {
+  public String version() {
     return version;
   }
 
-  SortedMap<String, String> labels() {
+  public SortedMap<String, String> labels() {
     return labels;
   }
 
-  SortedMap<String, String> annotations() {
+  /** Whether {@link #labels} lacks some, because the object has too many. */
+  public boolean hasTooManyLabels() {
+    return tooManyLabels;
+  }
+
+  public SortedMap<String, String> annotations() {
     return annotations;
   }
 
   /** How much memory is taken by the labels and annotations, and by the object as such. */
-  long bytes() {
+  public long bytes() {
     long texts = Weight.of(namespace) + Weight.of(name) + Weight.of(uid) + Weight.of(annotations);
     long ofLabels = shared == null ? Weight.of(labels) : Weight.ofShared(labels, shared);
     return Weight.OBJECT + texts + ofLabels;
@@ -123,7 +135,7 @@ final class Metadata {
   }
 
   /** The object with what is kept of it, or null if it has no name. */
-  <T> @Nullable ApiObject<T> with(@Nullable T kept, long bytes) {
+  public <T> @Nullable ApiObject<T> with(@Nullable T kept, long bytes) {
     if (name.isEmpty()) {
       return null;
     }

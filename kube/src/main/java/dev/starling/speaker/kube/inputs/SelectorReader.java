@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Reads the API's {@code LabelSelector}. A part of the wrong type becomes a requirement that the
  * model refuses: left out it would let the selector choose more than was meant.
  */
-final class SelectorReader {
+@Internal
+public final class SelectorReader {
   private static final Requirement UNREADABLE = new Requirement("", "", List.of());
 
   private SortedMap<String, String> labels = Collections.emptySortedMap();
@@ -22,7 +24,7 @@ final class SelectorReader {
 
   private SelectorReader() {}
 
-  static LabelSelector read(JsonParser json) throws IOException {
+  public static LabelSelector read(JsonParser json) throws IOException {
     SelectorReader reader = new SelectorReader();
     if (json.currentToken() == JsonToken.START_OBJECT) {
       Json.object(json, reader::field);

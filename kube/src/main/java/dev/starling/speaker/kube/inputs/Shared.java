@@ -4,6 +4,7 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * for as long as anything refers to it, so no more than so many are ever in use without being
  * counted.
  */
-final class Shared<T> {
+@Internal
+public final class Shared<T> {
   private static final int SLOTS = 1 << 13;
 
   private final List<@Nullable Slot<T>> slots = new ArrayList<>(Collections.nCopies(SLOTS, null));
@@ -26,10 +28,10 @@ final class Shared<T> {
     }
   }
 
-  Shared() {}
+  public Shared() {}
 
   /** The value itself, or an equal one from before. */
-  T one(T value) {
+  public T one(T value) {
     int index = index(value);
     Slot<T> slot = slots.get(index);
     T known = slot == null ? null : slot.value.get();

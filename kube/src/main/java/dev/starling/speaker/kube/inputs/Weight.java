@@ -3,11 +3,13 @@ package dev.starling.speaker.kube.inputs;
 import dev.starling.speaker.kube.model.LabelSelector;
 import java.util.Collection;
 import java.util.SortedMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** How many bytes of memory things take, roughly. */
-final class Weight {
+@Internal
+public final class Weight {
   /** An object with its name, version and place. */
-  static final int OBJECT = 300;
+  public static final int OBJECT = 300;
 
   /** A reference to something that is there anyway. */
   static final int REFERENCE = 8;
@@ -22,15 +24,15 @@ final class Weight {
 
   private Weight() {}
 
-  static long of(String text) {
+  public static long of(String text) {
     return TEXT + (long) text.length();
   }
 
-  static long of(Collection<String> texts) {
+  public static long of(Collection<String> texts) {
     return texts.stream().mapToLong(text -> REFERENCE + of(text)).sum();
   }
 
-  static long of(SortedMap<String, String> texts) {
+  public static long of(SortedMap<String, String> texts) {
     long sum = 0;
     for (var entry : texts.entrySet()) {
       sum += ENTRY + of(entry.getKey()) + of(entry.getValue());
@@ -51,7 +53,7 @@ final class Weight {
     return text.length() <= FREE_LENGTH_MAX && shared.isShared(text) ? 0 : of(text);
   }
 
-  static long ofSelectors(Collection<LabelSelector> selectors) {
+  public static long ofSelectors(Collection<LabelSelector> selectors) {
     return selectors.stream().mapToLong(Weight::of).sum();
   }
 

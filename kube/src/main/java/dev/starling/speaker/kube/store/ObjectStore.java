@@ -91,6 +91,12 @@ public final class ObjectStore<T> implements ObjectSink<T> {
     return objects.all().isEmpty();
   }
 
+  /** Returns the object of that name, or null. */
+  public @Nullable T get(ObjectName name) {
+    Held<T> held = objects.all().get(name);
+    return held == null ? null : held.object;
+  }
+
   public boolean has(ObjectName name) {
     return objects.all().containsKey(name);
   }

@@ -1,0 +1,26 @@
+package dev.starling.speaker.kube.assign;
+
+import dev.starling.speaker.kube.KubeResource;
+import dev.starling.speaker.kube.KubeTimes;
+
+/**
+ * The settings of an {@link Assigner} that do not change while it runs.
+ *
+ * @param namespace of the speakers, and of the claims
+ * @param metallbNamespace of the IPAddressPools
+ * @param loadBalancerClass empty for Services without a class
+ * @param events whether to post Events
+ */
+public record AssignOptions(
+    String node,
+    String namespace,
+    String metallbNamespace,
+    String loadBalancerClass,
+    boolean events,
+    KubeTimes times) {
+
+  String metallbPath(String resource) {
+    return "/apis/metallb.io/v1beta1/namespaces/%s/%s"
+        .formatted(KubeResource.encode(metallbNamespace), resource);
+  }
+}

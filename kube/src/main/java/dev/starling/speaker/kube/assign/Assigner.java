@@ -1,0 +1,264 @@
+package dev.starling.speaker.kube.assign;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.Allocator;
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.ipam.Call;
+import dev.starling.ipam.Input;
+import dev.starling.ipam.Role;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.claims.Request;
+import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.assign.json.PoolSpec;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one speaker's {@link Allocator} on a thread of its own. It watches only while it has a role.
+ * No method blocks.
+ */
+public final class Assigner implements AutoCloseable {
+  static final String LOADING = "the allocator is listing the cluster's objects";
+  static final String NO_SNAPSHOT = "the API server has not listed the nodes and pools yet";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Assigner.class);
+
+  /** A watch that fails or recovers signals nothing, so its state is polled. */
+  private static final long SUSPENDED_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long GATEWAYS_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RESTART_MILLIS = 5_000;
+  private static final long CLOSE_MILLIS = 500;
+
+  private final ApiConnection api;
+  private final AssignOptions options;
+  private final Supplier<Set<ServiceIp>> gateways;
+  private final Function<Request, Reply> sender;
+  private final AssignLog log = new AssignLog();
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("kube-assign").unstarted(this::run);
+
+  /** Guards the objects of the watches. The allocator works without it. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final Semaphore wakeUps = new Semaphore(0);
+  private volatile Role role = Role.NONE;
+  private volatile List<PoolSpec> settingsPools = List.of();
+  private volatile @Nullable ClusterFacts cluster;
+  private volatile AllocatorStatus status;
+
+  /**
+   * Creates an assigner that has not started, and has no role.
+   *
+   * @param api stays open when this is closed
+   * @param gateways reads this node's gateways
+   */
+  public Assigner(ApiConnection api, AssignOptions options, Supplier<Set<ServiceIp>> gateways) {
+    this(api, options, gateways, UnaryOperator.identity());
+  }
+
+  /** Lets a test delay or alter the requests. */
+  Assigner(
+      ApiConnection api,
+      AssignOptions options,
+      Supplier<Set<ServiceIp>> gateways,
+      UnaryOperator<Function<Request, Reply>> decorator) {
+    this.api = api;
+    this.options = options;
+    this.gateways = gateways;
+    sender = decorator.apply(new RequestSender(api, options, () -> settingsPools)::send);
+    status = new Allocator(options.loadBalancerClass()).status();
+  }
+
+  /** Whether a reason to wait is part of every start. */
+  static boolean isTransient(String reason) {
+    return reason.equals(LOADING) || reason.equals(NO_SNAPSHOT);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  public void setRole(Role next) {
+    if (role != next) {
+      role = next;
+      wakeUps.release();
+    }
+  }
+
+  public void setSettingsPools(List<PoolSpec> pools) {
+    settingsPools = List.copyOf(pools);
+    wakeUps.release();
+  }
+
+  public void setCluster(ClusterFacts facts) {
+    if (!facts.equals(cluster)) {
+      cluster = facts;
+      wakeUps.release();
+    }
+  }
+
+  public AllocatorStatus status() {
+    return status;
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        Session session = new Session();
+        try {
+          while (true) {
+            var _ = wakeUps.tryAcquire(session.turn(), TimeUnit.NANOSECONDS);
+            wakeUps.drainPermits();
+          }
+        } catch (RuntimeException e) {
+          // Every speaker would meet the same error in turn, so it must not end the process.
+          LOG.error("the allocator has failed, and restarts in {} ms", RESTART_MILLIS, e);
+          session.publish(status, "the allocator has failed: " + ApiConnection.reason(e));
+        } finally {
+          session.close();
+        }
+        TimeUnit.MILLISECONDS.sleep(RESTART_MILLIS);
+      }
+    } catch (InterruptedException _) {
+      LOG.debug("closed");
+    }
+  }
+
+  /** Ends the watches and abandons the open calls. */
+  @Override
+  public void close() {
+    thread.interrupt();
+    try {
+      thread.join(CLOSE_MILLIS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The life of one allocator. */
+  private final class Session {
+    private final Allocator allocator = new Allocator(options.loadBalancerClass());
+    private final OpenCalls calls = new OpenCalls(sender, log, wakeUps::release);
+
+    /** The counters go on from those of an allocator that has failed. */
+    private final AllocatorStatus before = status;
+
+    private Role held = Role.NONE;
+    private @Nullable Watches watches;
+    private @Nullable ClusterFacts reservedFor;
+    private @Nullable Set<ServiceIp> reserved;
+    private long reservedNanos;
+
+    /** Feeds the allocator, starts its calls, and returns how long to wait. */
+    long turn() {
+      List<Input> inputs = new ArrayList<>();
+      ClusterFacts facts = cluster;
+      followRole(inputs);
+      Watches open = watches;
+      if (open != null && facts != null) {
+        collectReserved(facts, inputs);
+      }
+      if (open != null) {
+        lock.lock();
+        try {
+          open.collect(facts, settingsPools, inputs);
+        } finally {
+          lock.unlock();
+        }
+      }
+      long now = System.nanoTime();
+      calls.collect(inputs, now);
+      inputs.forEach(input -> allocator.accept(input, now));
+      for (Call call : allocator.poll(now)) {
+        calls.start(call, key -> open == null ? null : open.service(key));
+      }
+      AllocatorStatus own = allocator.status();
+      boolean acts = open != null && own.waitingFor().isEmpty();
+      publish(total(own), acts ? calls.missingRight(now) : own.waitingFor());
+      long poll = open == null ? Long.MAX_VALUE : acts ? POLL_NANOS : SUSPENDED_POLL_NANOS;
+      long deadline = allocator.deadlineNanos();
+      return deadline == Long.MAX_VALUE ? poll : Math.min(poll, deadline - System.nanoTime());
+    }
+
+    private void followRole(List<Input> inputs) {
+      Role next = role;
+      if (next == held) {
+        return;
+      }
+      held = next;
+      inputs.add(new Input.RoleChanged(next));
+      if (next == Role.NONE) {
+        closeWatches();
+        inputs.add(new Input.Suspended(LOADING));
+      } else if (watches == null) {
+        watches = new Watches(api, options, lock, wakeUps::release);
+      }
+    }
+
+    private void collectReserved(ClusterFacts facts, List<Input> inputs) {
+      long now = System.nanoTime();
+      if (facts.equals(reservedFor) && now - reservedNanos < GATEWAYS_NANOS) {
+        return;
+      }
+      reservedFor = facts;
+      reservedNanos = now;
+      Set<ServiceIp> all = new HashSet<>(facts.nodeAddresses());
+      all.addAll(gateways.get());
+      if (!all.equals(reserved)) {
+        reserved = all;
+        inputs.add(new Input.ReservedChanged(all));
+      }
+    }
+
+    private AllocatorStatus total(AllocatorStatus own) {
+      return new AllocatorStatus(
+          own.role(),
+          own.waitingFor(),
+          own.pools(),
+          own.poolFaults(),
+          own.findings(),
+          before.assigned() + own.assigned(),
+          before.withdrawn() + own.withdrawn(),
+          before.failed() + own.failed());
+    }
+
+    void publish(AllocatorStatus next, String waitingFor) {
+      status =
+          new AllocatorStatus(
+              held,
+              waitingFor,
+              next.pools(),
+              next.poolFaults(),
+              next.findings(),
+              next.assigned(),
+              next.withdrawn(),
+              next.failed());
+      log.status(status);
+    }
+
+    private void closeWatches() {
+      if (watches != null) {
+        watches.close();
+        watches = null;
+      }
+    }
+
+    void close() {
+      closeWatches();
+      calls.interrupt();
+    }
+  }
+}

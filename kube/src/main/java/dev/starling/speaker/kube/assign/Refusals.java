@@ -1,0 +1,21 @@
+package dev.starling.speaker.kube.assign;
+
+import dev.starling.speaker.kube.inputs.ApiStatus;
+
+/** Interprets the API server's refusals. */
+final class Refusals {
+  static final String ADVICE = "apply the rights of kustomize/components/assign";
+
+  private Refusals() {}
+
+  /** Whether RBAC refused, as opposed to a quota, an admission policy or a closing namespace. */
+  static boolean lacksRight(String why) {
+    // The text is cut, so only the start of RBAC's sentence is certain to be there.
+    return why.contains("403 ") && why.contains("is forbidden: User \"");
+  }
+
+  /** Whether the API server says that an object is missing. A proxy's 404 proves nothing. */
+  static boolean isMissingObject(ApiStatus status) {
+    return status.code() == ApiStatus.NOT_FOUND && status.text().endsWith("\" not found");
+  }
+}

@@ -1,0 +1,276 @@
+package dev.starling.speaker.kube.assign;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Claim;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.Pools;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.model.Usage;
+import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.ApiRequests;
+import dev.starling.speaker.kube.KubeResource;
+import dev.starling.speaker.kube.RefusedException;
+import dev.starling.speaker.kube.assign.json.Bodies;
+import dev.starling.speaker.kube.assign.json.ClaimFormat;
+import dev.starling.speaker.kube.assign.json.ClaimReader;
+import dev.starling.speaker.kube.assign.json.LoadBalancerReader;
+import dev.starling.speaker.kube.assign.json.NamespaceReader;
+import dev.starling.speaker.kube.assign.json.PoolSpec;
+import dev.starling.speaker.kube.assign.json.PoolSpecReader;
+import dev.starling.speaker.kube.assign.json.PoolValidator;
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.inputs.ApiStatus;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.ObjectList;
+import dev.starling.speaker.kube.inputs.ObjectReader;
+import dev.starling.speaker.kube.inputs.ReadFault;
+import dev.starling.speaker.kube.store.HeapShare;
+import dev.starling.speaker.kube.writer.ApiRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Sends the allocator's requests to the API server, each once. Thread-safe. */
+final class RequestSender {
+  private static final long REQUEST_MILLIS = 10_000;
+  private static final long LIST_MILLIS = 30_000;
+  private static final long LIST_BYTES = HeapShare.of64(4);
+  private static final int CONFLICT = 409;
+  private static final JsonFactory JSON = Json.factory();
+
+  private final ApiRequests api;
+  private final AssignOptions options;
+  private final Supplier<List<PoolSpec>> settingsPools;
+  private final String leases;
+
+  RequestSender(ApiConnection api, AssignOptions options, Supplier<List<PoolSpec>> settingsPools) {
+    this.api = new ApiRequests(api, options.times());
+    this.options = options;
+    this.settingsPools = settingsPools;
+    leases =
+        "/apis/coordination.k8s.io/v1/namespaces/%s/leases"
+            .formatted(KubeResource.encode(options.namespace()));
+  }
+
+  /** Returns the reply within a deadline. */
+  Reply send(Request request) {
+    try {
+      return exchange(request);
+    } catch (RefusedException e) {
+      return refused(request, e);
+    } catch (IOException | RuntimeException e) {
+      return new Reply.Failed("cannot " + action(request) + ": " + ApiConnection.reason(e), 0);
+    }
+  }
+
+  private Reply exchange(Request request) throws IOException {
+    return switch (request) {
+      case Request.ReadClaim(ServiceIp ip) -> readClaim(ip);
+      case Request.ListClaims() ->
+          new Reply.Claims(
+              list(KubeResource.labelled("leases", leases, ClaimFormat.LABEL, new ClaimReader())));
+      case Request.CreateClaim(ServiceIp ip, var holders) ->
+          write(post(leases, Bodies.newClaim(ip, holders)));
+      // A PUT would create a Lease that is missing.
+      case Request.UpdateClaim(Claim read, var holders) ->
+          write(patch(lease(read.ip()), Bodies.holders(read, holders)));
+      case Request.DeleteClaim(Claim read) ->
+          write(
+              new ApiRequest(
+                  "DELETE", lease(read.ip()), "application/json", Bodies.deletion(read)));
+      case Request.ReadService(ServiceKey key) -> service(get(path(key)));
+      case Request.WriteStatus(Claim.Holder service, var ips, String pool) ->
+          service(patch(path(service.key()) + "/status", Bodies.status(service, ips, pool)));
+      case Request.Fence(Claim.Holder service) ->
+          service(patch(path(service.key()) + "/status", Bodies.fence(service)));
+      case Request.ReadPools(String namespace) ->
+          new Reply.PoolsRead(readPools(), readLabels(namespace));
+      case Request.WriteUsage(String pool, Usage usage) ->
+          write(patch(pools().objectPath(pool) + "/status", Bodies.usage(usage)));
+      case Request.Post(Notice notice) -> postEvent(notice);
+    };
+  }
+
+  private Reply refused(Request request, RefusedException refusal) {
+    ApiStatus status = refusal.status();
+    boolean missing =
+        switch (request) {
+          case Request.CreateClaim _, Request.ListClaims _, Request.ReadPools _, Request.Post _ ->
+              false;
+          case Request.WriteUsage _ -> status.code() == ApiStatus.NOT_FOUND;
+          default -> Refusals.isMissingObject(status);
+        };
+    if (missing) {
+      return new Reply.NotFound();
+    }
+    if (status.code() == CONFLICT) {
+      return new Reply.Conflict();
+    }
+    String why = ApiConnection.reason(refusal);
+    return new Reply.Failed(
+        "cannot %s: %s%s"
+            .formatted(
+                action(request), why, Refusals.lacksRight(why) ? "; " + Refusals.ADVICE : ""),
+        Math.min(options.times().retryAfterMax(), status.retryAfterSeconds() * 1_000L));
+  }
+
+  private static String action(Request request) {
+    return switch (request) {
+      case Request.ReadClaim read -> "get the Lease " + ClaimFormat.name(read.ip());
+      case Request.ListClaims _ -> "list the Leases";
+      case Request.CreateClaim create -> "create the Lease " + ClaimFormat.name(create.ip());
+      case Request.UpdateClaim update -> "patch the Lease " + ClaimFormat.name(update.read().ip());
+      case Request.DeleteClaim delete -> "delete the Lease " + ClaimFormat.name(delete.read().ip());
+      case Request.ReadService read -> "get the Service " + read.key();
+      case Request.WriteStatus write -> "patch the status of " + write.service().key();
+      case Request.Fence fence -> "patch the status of " + fence.service().key();
+      case Request.ReadPools read -> "read the pools and the namespace " + read.namespace();
+      case Request.WriteUsage write -> "patch the status of the pool " + write.pool();
+      case Request.Post post -> "create an Event for " + post.notice().name();
+    };
+  }
+
+  private Reply readClaim(ServiceIp ip) throws IOException {
+    Claim claim = read(get(lease(ip)), new ClaimReader()).kept();
+    if (claim == null) {
+      throw new IOException(
+          "its annotation " + ClaimFormat.HOLDERS + " is malformed; delete the Lease");
+    }
+    return new Reply.Claims(List.of(claim));
+  }
+
+  private Reply service(ApiRequest request) throws IOException {
+    Service service = read(request, new LoadBalancerReader()).kept();
+    return service == null ? new Reply.NotFound() : new Reply.Found(service);
+  }
+
+  /** Applies the rule of the speakers' snapshot: both of MetalLB's kinds exist, and a pool does. */
+  private Pools readPools() throws IOException {
+    try {
+      List<PoolSpec> objects = list(pools());
+      if (!objects.isEmpty()) {
+        write(get(options.metallbPath("l2advertisements") + "?limit=1"));
+        return PoolValidator.validate(objects, false);
+      }
+    } catch (RefusedException e) {
+      if (e.status().code() != ApiStatus.NOT_FOUND) {
+        throw e;
+      }
+    }
+    return PoolValidator.validate(settingsPools.get(), true);
+  }
+
+  private SortedMap<String, String> readLabels(String namespace) throws IOException {
+    String path = "/api/v1/namespaces/" + KubeResource.encode(namespace);
+    return Objects.requireNonNull(read(get(path), new NamespaceReader()).kept());
+  }
+
+  private Reply postEvent(Notice notice) throws IOException {
+    boolean aboutPool = notice.namespace().isEmpty();
+    if (!options.events() || (aboutPool && notice.uid().isEmpty())) {
+      return new Reply.Done();
+    }
+    String namespace = aboutPool ? options.metallbNamespace() : notice.namespace();
+    long serial = ThreadLocalRandom.current().nextLong();
+    return write(
+        post(
+            "/api/v1/namespaces/" + KubeResource.encode(namespace) + "/events",
+            Bodies.event(notice, namespace, options.node(), Instant.now(), serial)));
+  }
+
+  private Reply write(ApiRequest request) throws IOException {
+    try (InputStream in = api.open(request, REQUEST_MILLIS)) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return new Reply.Done();
+    }
+  }
+
+  private <T> ApiObject<T> read(ApiRequest request, ObjectReader<T> reader) throws IOException {
+    try (InputStream in = api.open(request, REQUEST_MILLIS);
+        JsonParser json = JSON.createParser(in)) {
+      json.nextToken();
+      ApiObject<T> object = reader.read(json);
+      if (object == null || json.nextToken() != null) {
+        throw new IOException("the answer is no object");
+      }
+      return complete(object);
+    }
+  }
+
+  private <T> List<T> list(KubeResource<T> resource) throws IOException {
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIST_MILLIS);
+    List<T> all = new ArrayList<>();
+    long bytes = 0;
+    String next = "";
+    do {
+      ObjectList<T> page;
+      try (InputStream in = api.open(get(resource.listPath(next)), REQUEST_MILLIS);
+          JsonParser json = JSON.createParser(in)) {
+        page = ObjectList.read(json, resource.reader());
+      }
+      for (ApiObject<T> object : page.objects()) {
+        T kept = complete(object).kept();
+        if (kept != null) {
+          all.add(kept);
+          bytes += object.bytes();
+        }
+      }
+      if (bytes > LIST_BYTES || System.nanoTime() - endNanos > 0) {
+        throw new IOException("the list is too long, at " + all.size() + " objects");
+      }
+      next = page.next();
+    } while (!next.isEmpty());
+    return all;
+  }
+
+  private static <T> ApiObject<T> complete(ApiObject<T> object) throws IOException {
+    ReadFault fault = object.fault();
+    if (fault != null) {
+      throw new IOException(object.name().name() + " " + fault.text());
+    }
+    return object;
+  }
+
+  private KubeResource<PoolSpec> pools() {
+    return KubeResource.all(
+        "ipaddresspools", options.metallbPath("ipaddresspools"), new PoolSpecReader());
+  }
+
+  private String lease(ServiceIp ip) {
+    return leases + "/" + ClaimFormat.name(ip);
+  }
+
+  private static String path(ServiceKey key) {
+    return "/api/v1/namespaces/%s/services/%s"
+        .formatted(KubeResource.encode(key.namespace()), KubeResource.encode(key.name()));
+  }
+
+  private static ApiRequest get(String path) {
+    return new ApiRequest("GET", path, "", "");
+  }
+
+  private static ApiRequest post(String path, String body) {
+    return new ApiRequest("POST", managed(path), "application/json", body);
+  }
+
+  private static ApiRequest patch(String path, String body) {
+    return new ApiRequest("PATCH", managed(path), "application/merge-patch+json", body);
+  }
+
+  private static String managed(String path) {
+    return path + "?fieldManager=" + Bodies.MANAGER;
+  }
+}

@@ -1,0 +1,195 @@
+package dev.starling.speaker.kube.assign;
+
+import dev.starling.ipam.Input;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.KubeResource;
+import dev.starling.speaker.kube.assign.json.ControllerPodReader;
+import dev.starling.speaker.kube.assign.json.LoadBalancerReader;
+import dev.starling.speaker.kube.assign.json.NamespaceReader;
+import dev.starling.speaker.kube.assign.json.PoolSpec;
+import dev.starling.speaker.kube.assign.json.PoolSpecReader;
+import dev.starling.speaker.kube.assign.json.PoolValidator;
+import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.store.HeapShare;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watches of a leader or standby. It turns their news into the allocator's inputs, and suspends
+ * the allocator while anything is not completely known.
+ */
+final class Watches {
+  private static final long SERVICES_BYTES = HeapShare.of64(9);
+  private static final long POOLS_BYTES = HeapShare.of64(3);
+  private static final long NAMESPACES_BYTES = HeapShare.of64(4);
+  private static final long PODS_BYTES = HeapShare.of64(1);
+
+  private final ApiConnection api;
+  private final AssignOptions options;
+  private final ReentrantLock lock;
+  private final Runnable wakeUp;
+  private final List<KindWatch<ObjectName>> controllers = new ArrayList<>();
+  private final KindWatch<SortedMap<String, String>> namespaces;
+
+  /** Runs only while no controller of MetalLB does, so that it begins with a fresh list. */
+  private @Nullable KindWatch<Service> services;
+
+  /** Runs only while the IPAddressPools count. */
+  private @Nullable KindWatch<PoolSpec> pools;
+
+  private @Nullable List<PoolSpec> settingsPoolsSent;
+
+  /** The reason that the allocator was last given; empty while it has the Services. */
+  private @Nullable String suspension;
+
+  Watches(ApiConnection api, AssignOptions options, ReentrantLock lock, Runnable wakeUp) {
+    this.api = api;
+    this.options = options;
+    this.lock = lock;
+    this.wakeUp = wakeUp;
+    for (String selector : ControllerPodReader.SELECTORS) {
+      var reader = new ControllerPodReader(options.loadBalancerClass());
+      controllers.add(
+          open(KubeResource.labelled("pods", "/api/v1/pods", selector, reader), PODS_BYTES));
+    }
+    namespaces =
+        open(
+            KubeResource.all("namespaces", "/api/v1/namespaces", new NamespaceReader()),
+            NAMESPACES_BYTES);
+  }
+
+  private <T> KindWatch<T> open(KubeResource<T> resource, long bytesMax) {
+    var watch = new KindWatch<>(resource, bytesMax, api, options.times(), lock, wakeUp);
+    watch.start();
+    return watch;
+  }
+
+  /**
+   * Adds the inputs that are due. The caller holds the lock.
+   *
+   * @param cluster null until the API server has supplied a snapshot
+   */
+  void collect(@Nullable ClusterFacts cluster, List<PoolSpec> settingsPools, List<Input> inputs) {
+    String controller = followControllers();
+    String poolProblem = cluster == null ? "" : collectPools(cluster, settingsPools, inputs);
+    if (namespaces.takeNews().any()) {
+      inputs.add(new Input.NamespacesChanged(namespaces.byName()));
+    }
+    KindWatch<Service> watch = services;
+    String problem =
+        firstOf(
+            controller,
+            namespaces.problem(),
+            cluster == null ? Assigner.NO_SNAPSHOT : cluster.problem(),
+            poolProblem,
+            watch == null ? "" : watch.problem());
+    if (watch != null && problem.isEmpty()) {
+      collectServices(watch, inputs);
+    } else if (!problem.equals(suspension)) {
+      inputs.add(new Input.Suspended(problem));
+    }
+    suspension = problem;
+  }
+
+  private boolean isSuspended() {
+    return !"".equals(suspension);
+  }
+
+  /** Returns the first problem, and prefers one that will not pass by itself. */
+  private static String firstOf(String... problems) {
+    return Stream.of(problems)
+        .filter(problem -> !problem.isEmpty())
+        .min(Comparator.comparing(Assigner::isTransient))
+        .orElse("");
+  }
+
+  private String followControllers() {
+    String problem = "";
+    boolean news = false;
+    for (KindWatch<ObjectName> watch : controllers) {
+      news |= watch.takeNews().any();
+      String found =
+          watch.objects().stream()
+              .findFirst()
+              .map(pod -> "MetalLB's controller runs as the Pod " + pod)
+              .orElse("");
+      problem = firstOf(problem, watch.problem(), found);
+    }
+    // News without a Pod means that one has come and gone, or may have.
+    if (services != null && (news || !problem.isEmpty())) {
+      services.close();
+      services = null;
+    }
+    if (services == null && problem.isEmpty()) {
+      services =
+          open(
+              KubeResource.all("services", "/api/v1/services", new LoadBalancerReader()),
+              SERVICES_BYTES);
+    }
+    return problem;
+  }
+
+  private String collectPools(ClusterFacts cluster, List<PoolSpec> settings, List<Input> inputs) {
+    if (!cluster.poolObjectsCount()) {
+      if (pools != null) {
+        pools.close();
+        pools = null;
+      }
+      if (!settings.equals(settingsPoolsSent)) {
+        settingsPoolsSent = settings;
+        inputs.add(new Input.PoolsChanged(PoolValidator.validate(settings, true)));
+      }
+      return "";
+    }
+    settingsPoolsSent = null;
+    if (pools == null) {
+      String path = options.metallbPath("ipaddresspools");
+      pools =
+          open(KubeResource.optional("ipaddresspools", path, new PoolSpecReader()), POOLS_BYTES);
+    }
+    if (pools.takeNews().any()) {
+      inputs.add(new Input.PoolsChanged(PoolValidator.validate(pools.objects(), false)));
+    }
+    // Without a pool, the snapshot is about to switch to the pools of the settings.
+    return firstOf(pools.problem(), pools.count() == 0 ? Assigner.LOADING : "");
+  }
+
+  private void collectServices(KindWatch<Service> watch, List<Input> inputs) {
+    KindWatch.News<Service> news = watch.takeNews();
+    if (news.relisted() || isSuspended()) {
+      inputs.add(new Input.ServicesListed(watch.objects()));
+      return;
+    }
+    for (KindWatch.Change<Service> event : news.events()) {
+      Service service = event.object();
+      ObjectName name = event.name();
+      inputs.add(
+          service == null
+              ? new Input.ServiceRemoved(new ServiceKey(name.namespace(), name.name()))
+              : new Input.ServiceChanged(service));
+    }
+  }
+
+  /** Returns a Service as the watch last told it, or null. */
+  @Nullable Service service(ServiceKey key) {
+    return services == null ? null : services.get(new ObjectName(key.namespace(), key.name()));
+  }
+
+  void close() {
+    controllers.forEach(KindWatch::close);
+    namespaces.close();
+    if (services != null) {
+      services.close();
+    }
+    if (pools != null) {
+      pools.close();
+    }
+  }
+}

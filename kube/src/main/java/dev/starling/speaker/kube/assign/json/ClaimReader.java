@@ -1,0 +1,35 @@
+package dev.starling.speaker.kube.assign.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Claim;
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.Metadata;
+import dev.starling.speaker.kube.inputs.ObjectReader;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads Leases as claims. A Lease that is no well-formed claim is not kept. */
+public final class ClaimReader implements ObjectReader<Claim> {
+  @Override
+  public @Nullable ApiObject<Claim> read(JsonParser json) throws IOException {
+    Metadata metadata = Metadata.withAnnotation(ClaimFormat.HOLDERS::equals);
+    Json.object(
+        json,
+        (name, value) -> {
+          if (name.equals("metadata")) {
+            metadata.read(value);
+          }
+        });
+    ServiceIp ip = ClaimFormat.ip(metadata.name().name());
+    String text = metadata.annotations().get(ClaimFormat.HOLDERS);
+    List<Claim.Holder> holders = text == null ? null : ClaimFormat.holders(text);
+    long version = ApiObject.placeOf(metadata.version());
+    if (ip == null || holders == null || version <= 0 || metadata.uid().isEmpty()) {
+      return metadata.with(null, 0);
+    }
+    return metadata.with(new Claim(ip, metadata.uid(), version, holders), metadata.bytes());
+  }
+}

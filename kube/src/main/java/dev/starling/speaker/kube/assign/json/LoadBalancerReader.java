@@ -1,0 +1,205 @@
+package dev.starling.speaker.kube.assign.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.Metadata;
+import dev.starling.speaker.kube.inputs.ObjectReader;
+import dev.starling.speaker.kube.inputs.ReadFault;
+import dev.starling.speaker.kube.inputs.Shared;
+import dev.starling.speaker.kube.inputs.Weight;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads Services for the allocator. Only those of type LoadBalancer are kept. For one thread. */
+public final class LoadBalancerReader implements ObjectReader<Service> {
+  private static final String PURELB = "purelb.io/allocated-by";
+  private static final Set<String> CILIUM =
+      Set.of("cilium.io/IPAMRequestSatisfied", "io.cilium/lb-ipam-request-satisfied");
+
+  /** The spec, and the allocator's own entries for a Service. */
+  private static final int EXTRA_BYTES = 500;
+
+  private final Shared<String> shared = new Shared<>();
+
+  @Override
+  public @Nullable ApiObject<Service> read(JsonParser json) throws IOException {
+    Draft draft =
+        new Draft(
+            Metadata.whole(name -> Annotations.READ.contains(name) || name.equals(PURELB), shared));
+    Json.object(json, draft::field);
+    Metadata metadata = draft.metadata;
+    if (metadata.name().name().isEmpty()) {
+      return null;
+    }
+    var bare = new ApiObject<Service>(metadata.name(), metadata.version(), null);
+    if (!draft.type.equals("LoadBalancer")) {
+      return bare;
+    }
+    // A write on condition of version 0 is unconditional.
+    if (ApiObject.placeOf(metadata.version()) <= 0 || metadata.uid().isEmpty()) {
+      return bare.without(ReadFault.UNREADABLE);
+    }
+    return new ApiObject<>(bare.name(), bare.version(), draft.service(), draft.bytes(), null);
+  }
+
+  private static final class Draft {
+    private final Metadata metadata;
+    private String type = "";
+    private String loadBalancerClass = "";
+    private String loadBalancerIp = "";
+    private String familyPolicy = "";
+    private boolean local;
+    private String clusterIp = "";
+    private List<String> clusterIps = List.of();
+    private List<String> ports = List.of();
+    private SortedMap<String, String> selector = Collections.emptySortedMap();
+    private List<SortedMap<String, String>> ingress = List.of();
+    private List<String> conditions = List.of();
+
+    Draft(Metadata metadata) {
+      this.metadata = metadata;
+    }
+
+    void field(String name, JsonParser json) throws IOException {
+      switch (name) {
+        case "metadata" -> metadata.read(json);
+        case "spec" -> Json.object(json, this::spec);
+        case "status" -> Json.object(json, this::status);
+        default -> {}
+      }
+    }
+
+    private void spec(String name, JsonParser json) throws IOException {
+      switch (name) {
+        case "type" -> type = Json.textOrEmpty(json);
+        case "loadBalancerClass" -> loadBalancerClass = Json.textOrEmpty(json);
+        case "loadBalancerIP" -> loadBalancerIp = Json.textOrEmpty(json);
+        case "ipFamilyPolicy" -> familyPolicy = Json.textOrEmpty(json);
+        case "externalTrafficPolicy" -> local = Json.textOrEmpty(json).equals("Local");
+        case "clusterIP" -> clusterIp = Json.textOrEmpty(json);
+        case "clusterIPs" -> clusterIps = Json.texts(json);
+        case "ports" -> ports = Json.list(json, Draft::port);
+        case "selector" -> selector = Json.map(json, _ -> true);
+        default -> {}
+      }
+    }
+
+    private static String port(JsonParser json) throws IOException {
+      String[] protocol = {"TCP"};
+      int[] number = {0};
+      Json.object(
+          json,
+          (name, value) -> {
+            switch (name) {
+              case "protocol" -> protocol[0] = Json.textOrEmpty(value);
+              case "port" -> number[0] = Json.number(value, 0);
+              default -> {}
+            }
+          });
+      return protocol[0] + "/" + number[0];
+    }
+
+    private void status(String name, JsonParser json) throws IOException {
+      switch (name) {
+        case "loadBalancer" -> Json.object(json, this::loadBalancer);
+        case "conditions" ->
+            conditions = Json.list(json, each -> Json.map(each, "type"::equals).get("type"));
+        default -> {}
+      }
+    }
+
+    private void loadBalancer(String name, JsonParser json) throws IOException {
+      if (name.equals("ingress")) {
+        ingress = Json.list(json, each -> Json.map(each, Set.of("ip", "hostname")::contains));
+      }
+    }
+
+    private List<String> ingress(String field) {
+      return ingress.stream()
+          .map(entry -> entry.getOrDefault(field, ""))
+          .filter(text -> !text.isEmpty())
+          .toList();
+    }
+
+    Service service() {
+      Map<String, String> annotations = new HashMap<>(metadata.annotations());
+      annotations.remove(PURELB);
+      List<ServiceIp> ips = parse(ingress("ip"));
+      var spec =
+          new Service.Spec(
+              loadBalancerClass,
+              loadBalancerIp,
+              parse(clusterIps.isEmpty() ? List.of(clusterIp) : clusterIps).stream()
+                  .map(Family::of)
+                  .distinct()
+                  .toList(),
+              switch (familyPolicy) {
+                case "PreferDualStack" -> Service.FamilyPolicy.PREFER_DUAL_STACK;
+                case "RequireDualStack" -> Service.FamilyPolicy.REQUIRE_DUAL_STACK;
+                default -> Service.FamilyPolicy.SINGLE_STACK;
+              },
+              Set.copyOf(ports),
+              local ? Map.copyOf(selector) : Map.of());
+      return new Service(
+          new ServiceKey(metadata.name().namespace(), metadata.name().name()),
+          metadata.uid(),
+          ApiObject.placeOf(metadata.version()),
+          metadata.created(),
+          metadata.labels(),
+          Map.copyOf(annotations),
+          spec,
+          ips,
+          foreignMark(ips));
+    }
+
+    private static List<ServiceIp> parse(List<String> texts) {
+      return texts.stream().map(ServiceIp::parse).filter(Objects::nonNull).toList();
+    }
+
+    private String foreignMark(List<ServiceIp> ips) {
+      if ("kube-vip".equals(metadata.labels().get("implementation"))) {
+        return "the label implementation=kube-vip";
+      }
+      if (metadata.annotations().containsKey(PURELB)) {
+        return "the annotation " + PURELB;
+      }
+      for (String condition : conditions) {
+        if (CILIUM.contains(condition)) {
+          return "the condition " + condition;
+        }
+      }
+      if (!ingress("hostname").isEmpty()) {
+        return "a host name in its status";
+      }
+      if (ips.size() < ingress("ip").size()) {
+        return "a malformed IP in its status";
+      }
+      // Leaving such a Service out would hide its IPs, and stop assigning for the whole cluster.
+      return metadata.hasTooManyLabels()
+          ? "more than " + ApiObject.LABELS_MAX + " labels, which Starling does not read"
+          : "";
+    }
+
+    long bytes() {
+      return metadata.bytes()
+          + EXTRA_BYTES
+          + Weight.of(List.of(loadBalancerClass, loadBalancerIp))
+          + Weight.of(ports)
+          + Weight.of(ingress("ip"))
+          + (local ? Weight.of(selector) : 0);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package dev.starling.speaker.kube.assign.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.Metadata;
+import dev.starling.speaker.kube.inputs.ObjectReader;
+import dev.starling.speaker.kube.inputs.Shared;
+import java.io.IOException;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the labels of namespaces. For one thread. */
+public final class NamespaceReader implements ObjectReader<SortedMap<String, String>> {
+  private final Shared<String> shared = new Shared<>();
+
+  @Override
+  public @Nullable ApiObject<SortedMap<String, String>> read(JsonParser json) throws IOException {
+    Metadata metadata = Metadata.whole(_ -> false, shared);
+    Json.object(
+        json,
+        (name, value) -> {
+          if (name.equals("metadata")) {
+            metadata.read(value);
+          }
+        });
+    return metadata.with(metadata.labels(), metadata.bytes());
+  }
+}

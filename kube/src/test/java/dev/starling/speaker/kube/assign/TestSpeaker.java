@@ -1,0 +1,79 @@
+package dev.starling.speaker.kube.assign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.Role;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.claims.Request;
+import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.KubeAccess;
+import dev.starling.speaker.kube.KubeSettings;
+import dev.starling.speaker.kube.KubeSource;
+import dev.starling.speaker.kube.model.Snapshot;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** An assigner with the connection and the snapshots that a speaker gives it. */
+final class TestSpeaker implements AutoCloseable {
+  static final String GATEWAY = "192.0.2.1";
+
+  final Assigner assigner;
+  private final ApiConnection api;
+  private final ApiConnection sourceApi;
+  private final KubeSource source;
+
+  /** Starts one. The assigner has a connection of its own, so that its requests can be counted. */
+  TestSpeaker(KubeAccess access, Role role, UnaryOperator<Function<Request, Reply>> decorator)
+      throws IOException {
+    api = new ApiConnection(access, AssignCluster.TIMES);
+    sourceApi = new ApiConnection(access, AssignCluster.TIMES);
+    assigner =
+        new Assigner(
+            api, AssignCluster.options("n1"), () -> Set.of(ServiceIp.of(GATEWAY)), decorator);
+    var settings =
+        new KubeSettings(
+            AssignCluster.HOME,
+            AssignCluster.HOME,
+            "app=none",
+            new TreeSet<>(),
+            AssignCluster.TIMES);
+    source = new KubeSource(sourceApi, settings, this::accept, Throwable::printStackTrace);
+    assigner.setRole(role);
+    assigner.start();
+    source.start();
+  }
+
+  private void accept(Snapshot snapshot) {
+    assigner.setCluster(ClusterFacts.of(snapshot, source.status().kinds()));
+  }
+
+  void awaitActive() {
+    await().until(assigner::status, now -> now.role() != Role.NONE && now.waitingFor().isEmpty());
+  }
+
+  void awaitWaiting(String... parts) {
+    await().untilAsserted(() -> assertThat(assigner.status().waitingFor()).contains(parts));
+  }
+
+  /** Returns the number of the assigner's requests by verb, without pings. */
+  Map<String, Long> requests() {
+    Map<String, Long> counts = new TreeMap<>(api.requests());
+    counts.remove("ping");
+    return counts;
+  }
+
+  @Override
+  public void close() {
+    assigner.close();
+    source.close();
+    api.close();
+    sourceApi.close();
+  }
+}

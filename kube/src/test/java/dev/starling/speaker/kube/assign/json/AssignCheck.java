@@ -1,0 +1,81 @@
+package dev.starling.speaker.kube.assign.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.ipam.claims.Claim;
+import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.Pool;
+import dev.starling.ipam.model.Service;
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.ObjectReader;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What holds for any answer of a server: a reader refuses it, or its result is safe to act on. */
+final class AssignCheck {
+  private static final JsonFactory FACTORY = Json.factory();
+
+  private AssignCheck() {}
+
+  /** Returns what a reader keeps of an object, or null. Single quotes are double ones. */
+  static <T> @Nullable T kept(ObjectReader<T> reader, String object) {
+    ApiObject<T> read = read(reader, object.replace('\'', '"'));
+    return read == null ? null : read.kept();
+  }
+
+  static <T> @Nullable ApiObject<T> read(ObjectReader<T> reader, String text) {
+    try (JsonParser json = FACTORY.createParser(text)) {
+      json.nextToken();
+      ApiObject<T> object = reader.read(json);
+      Json.skip(json);
+      assertThat(json.getParsingContext().inRoot()).as("at the end of the object").isTrue();
+      return object;
+    } catch (IOException _) {
+      return null;
+    }
+  }
+
+  static void check(String text) {
+    Service service = kept(new LoadBalancerReader(), text);
+    if (service != null) {
+      assertThat(service.version()).isPositive();
+      assertThat(service.uid()).isNotEmpty();
+      assertThat(Annotations.READ).containsAll(service.annotations().keySet());
+      assertThat(service.spec().families()).doesNotHaveDuplicates();
+    }
+    PoolSpec spec = kept(new PoolSpecReader(), text);
+    if (spec != null) {
+      check(spec, PoolValidator.validate(List.of(spec), false).all().getFirst());
+    }
+    Claim claim = kept(new ClaimReader(), text);
+    if (claim != null) {
+      assertThat(claim.version()).isPositive();
+      assertThat(claim.holders()).allMatch(holder -> holder.version() > 0);
+      assertThat(ClaimFormat.holders(ClaimFormat.text(claim.holders()))).isEqualTo(claim.holders());
+    }
+    read(new NamespaceReader(), text);
+    read(new ControllerPodReader(""), text);
+  }
+
+  /** A pool without a fault has lost nothing of what the user wrote. */
+  private static void check(PoolSpec spec, Pool pool) {
+    assertThat(pool.fault()).hasSizeLessThan(200).doesNotContain("\n");
+    if (!pool.fault().isEmpty()) {
+      return;
+    }
+    assertThat(pool.ranges()).isNotEmpty().hasSameSizeAs(spec.addresses());
+    PoolSpec.Allocation written = spec.allocation();
+    if (written != null) {
+      Pool.Scope scope = Objects.requireNonNull(pool.scope());
+      assertThat(scope.priority()).isEqualTo(written.priority()).isNotNegative();
+      assertThat(scope.namespaces()).hasSameSizeAs(written.namespaces());
+      assertThat(scope.namespaceSelectors()).hasSameSizeAs(written.namespaceSelectors());
+      assertThat(scope.serviceSelectors()).hasSameSizeAs(written.serviceSelectors());
+    }
+  }
+}
