@@ -3,6 +3,7 @@ package dev.starling.chaos.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.kube.Helm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,8 +50,14 @@ class ReleaseIT {
         .hasSizeGreaterThan(2)
         .allMatch(line -> line.endsWith(speaker) || line.endsWith(frr));
     assertThat(shell.run("cat target/release/starling-bgp.yaml")).contains(speaker, frr);
+    String chart = "target/release/starling-1.2.0-rc1.tgz";
+    Path helm = Helm.assume(4).program();
+    assertThat(shell.run("$1 show chart $2", helm, chart)).contains("version: 1.2.0-rc1");
+    assertThat(shell.run("$1 template $2 --set bgp.enabled=true", helm, chart))
+        .contains(speaker, frr)
+        .doesNotContain("localhost/");
     assertThat(shell.run("cd target/release; sha256sum --check SHA256SUMS"))
-        .contains("arm64.deb", "amd64.tar.gz", "starling.yaml", "starling-frr-sources");
+        .contains("arm64.deb", "amd64.tar.gz", "starling.yaml", "rc1.tgz", "starling-frr-sources");
     assertThat(shell.run("cat calls").lines())
         .satisfiesExactly(
             call -> assertThat(call).startsWith("skopeo").endsWith(IMAGE + "-frr:1.2.0-rc1"),

@@ -32,7 +32,7 @@ record Shell(Path folder, List<String> prefix) {
     shell.run(
         """
         git init -q; git config user.name test; git config user.email test@example.com
-        cp -r "$1"/{bin,manifests,.gitattributes} .
+        cp -r "$1"/{bin,charts,manifests,LICENSE,.gitattributes} .
         printf '<project>\\n  <version>1.2.0-SNAPSHOT</version>\\n</project>\\n' >pom.xml
         git add .; GIT_COMMITTER_DATE='1800000000 +0000' git commit -qm first
         """,

@@ -1,0 +1,117 @@
+{{/* An IP as text that sorts like the address: 8 hex digits, or 32 for IPv6. Empty if it is no IP. */}}
+{{- define "starling.hex" -}}
+{{- $octet := "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])" }}
+{{- $groups := "[0-9a-f]{1,4}(:[0-9a-f]{1,4})*" }}
+{{- if regexMatch (printf `^%s(\.%s){3}$` $octet $octet) . }}
+  {{- range splitList "." . }}{{ printf "%02x" (atoi .) }}{{ end }}
+{{- else if regexMatch (printf "^(%s|(%s)?::(%s)?)$" $groups $groups $groups) (lower .) }}
+  {{- $missing := sub 8 (len (compact (splitList ":" .))) | int }}
+  {{- if ternary (gt $missing 0) (eq $missing 0) (contains "::" .) }}
+    {{- range lower . | replace "::" (printf ":%s" (repeat $missing "0:")) | splitList ":" | compact }}
+      {{- printf "0000%s" . | trunc -4 }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* What is wrong with a range, a prefix or an IP. Empty if it is valid. */}}
+{{- define "starling.rangeFault" -}}
+{{- $parts := regexSplit "[-/]" . 2 }}
+{{- $first := include "starling.hex" (first $parts) }}
+{{- $last := include "starling.hex" (last $parts) }}
+{{- $bits := mul 4 (len $first) }}
+{{- if not $first }}
+  {{- printf "%q is not an IP address" (first $parts) }}
+{{- else if hasPrefix (printf "%s/" (first $parts)) . }}
+  {{- if or (not (regexMatch "^(0|[1-9][0-9]{0,2})$" (last $parts))) (gt (atoi (last $parts)) $bits) }}
+    {{- printf "the prefix length must be 0 to %d" $bits }}
+  {{- end }}
+{{- else if not $last }}
+  {{- printf "%q is not an IP address" (last $parts) }}
+{{- else if ne (len $first) (len $last) }}
+  {{- "it mixes IPv4 and IPv6" }}
+{{- else if gt $first $last }}
+  {{- "it ends before it starts" }}
+{{- end }}
+{{- end }}
+
+{{- define "starling.checkPools" -}}
+{{- $names := list }}
+{{- range $pool := (include "starling.pools" . | fromJson).pools }}
+  {{- if has .name $names }}
+    {{- fail (printf "Two pools are named %q. The value `addresses` forms the pool \"default\"." .name) }}
+  {{- end }}
+  {{- $names = append $names .name }}
+  {{- if not .addresses }}
+    {{- fail (printf "Pool %q has no addresses." .name) }}
+  {{- end }}
+  {{- range $range := .addresses }}
+    {{- with include "starling.rangeFault" $range }}
+      {{- fail (printf "Pool %q has the invalid entry %q: %s. Write a range (192.0.2.100-192.0.2.120), a prefix (192.0.2.64/28) or one IP." $pool.name $range .) }}
+    {{- end }}
+  {{- end }}
+  {{- if and (regexMatch "bgp|static" (toJson .announce)) (not ($.Values.bgp).enabled) }}
+    {{- fail (printf "Pool %q is announced to routers, which needs bgp.enabled=true." .name) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Refuses the settings that the chart writes, or that the Pod and its rights depend on. */}}
+{{- define "starling.checkSettings" -}}
+{{- $settings := .Values.settings | default dict }}
+{{- range $section := list "kubernetes" "http" "bgp" }}
+  {{- if and (get $settings $section) (not (kindIs "map" (get $settings $section))) }}
+    {{- fail (printf "settings.%s must be a map of settings." $section) }}
+  {{- end }}
+{{- end }}
+{{- $values := dict
+  "keyFile" "key.existingSecret"
+  "port" "port"
+  "http.port" "httpPort"
+  "kubernetes.assign" "assign"
+  "kubernetes.autoRotate" "key.autoRotate"
+  "kubernetes.generateKey" "key.existingSecret"
+  "kubernetes.loadBalancerClass" "loadBalancerClass"
+  "kubernetes.pools" "pools"
+  "kubernetes.secret" "key.existingSecret" }}
+{{- range $setting, $value := $values }}
+  {{- $path := splitList "." $setting }}
+  {{- if or (hasKey $settings $setting) (and (rest $path) (hasKey (get $settings (first $path) | default dict) (last $path))) }}
+    {{- fail (printf "The chart sets settings.%s itself. Use the value `%s`." $setting $value) }}
+  {{- end }}
+{{- end }}
+{{- if not (.Values.bgp).enabled }}
+  {{- range $key, $value := $settings }}
+    {{- if and $value (regexMatch `^bgp(\.|$)` $key) }}
+      {{- fail (printf "settings.%s needs bgp.enabled=true." $key) }}
+    {{- end }}
+  {{- end }}
+  {{- if (.Values.bgp).bfd }}
+    {{- fail "bgp.bfd needs bgp.enabled=true." }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* A speaker does not start with a rotation period outside 10m to 8784h. */}}
+{{- define "starling.checkRotation" -}}
+{{- with (.Values.key).autoRotate }}
+  {{- $units := dict "s" 1 "m" 60 "h" 3600 "d" 86400 "w" 604800 }}
+  {{- $seconds := 0 }}
+  {{- range regexFindAll "[0-9]+[smhdw]" . -1 }}
+    {{- $seconds = add $seconds (mul (atoi (regexFind "[0-9]+" .)) (get $units (trunc -1 .))) }}
+  {{- end }}
+  {{- if or (not (regexMatch "^([0-9]{1,9}[smhdw])+$" .)) (lt $seconds 600) (gt $seconds 31622400) }}
+    {{- fail (printf "key.autoRotate is %q. Write a duration from 10m to 366d, such as 24h, or \"\" for never." .) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* `helm upgrade --set` forgets the earlier values, and without pools every Service is unreachable. */}}
+{{- define "starling.checkUpgrade" -}}
+{{- if and .Release.IsUpgrade (not (or .Values.addresses .Values.pools .Values.allowNoPools)) }}
+  {{- $installed := dig "data" "starling.yaml" "{}" (lookup "v1" "ConfigMap" .Release.Namespace "starling") | fromYaml }}
+  {{- if ($installed.kubernetes).pools }}
+    {{- fail "This upgrade would remove every pool, and their IPs would stop answering. Pass your values again, or add --reset-then-reuse-values. To remove the pools, set allowNoPools=true." }}
+  {{- end }}
+{{- end }}
+{{- end }}

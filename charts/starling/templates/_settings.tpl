@@ -1,0 +1,68 @@
+{{/* The name of the Secret with the key. */}}
+{{- define "starling.secret" -}}
+{{ (.Values.key).existingSecret | default "memberlist" }}
+{{- end }}
+
+{{/* The pools of `addresses` and `pools`, as JSON under the key `pools`. */}}
+{{- define "starling.pools" -}}
+{{- $given := .Values.pools | default list }}
+{{- with .Values.addresses }}
+  {{- $given = prepend $given (dict "name" "default" "addresses" .) }}
+{{- end }}
+{{- $pools := list }}
+{{- range $given }}
+  {{- $addresses := .addresses }}
+  {{- if kindIs "string" $addresses }}
+    {{- $addresses = splitList "," $addresses }}
+  {{- end }}
+  {{- $trimmed := list }}
+  {{- range $addresses }}
+    {{- $trimmed = append $trimmed (regexReplaceAll `\s*-\s*` (trim .) "-") }}
+  {{- end }}
+  {{- $pools = append $pools (set (deepCopy .) "addresses" $trimmed) }}
+{{- end }}
+{{- dict "pools" $pools | toJson }}
+{{- end }}
+
+{{/* starling.yaml. Invalid values fail here. */}}
+{{- define "starling.settings" -}}
+{{- include "starling.checkSettings" . }}
+{{- include "starling.checkPools" . }}
+{{- include "starling.checkRotation" . }}
+{{- include "starling.checkUpgrade" . }}
+{{- $settings := deepCopy (.Values.settings | default dict) }}
+{{- $kubernetes := $settings.kubernetes | default dict }}
+{{- $_ := set $settings "kubernetes" $kubernetes }}
+{{- $_ = set $settings "keyFile" "/etc/starling-key/secretkey" }}
+{{- if not (or (hasKey $kubernetes "drainAnnotation") (hasKey $settings "kubernetes.drainAnnotation")) }}
+  {{- $_ = set $kubernetes "drainAnnotation" "starling.dev/drain" }}
+{{- end }}
+{{- with (include "starling.pools" . | fromJson).pools }}
+  {{- $_ = set $kubernetes "pools" . }}
+{{- end }}
+{{- with .Values.loadBalancerClass }}
+  {{- $_ = set $kubernetes "loadBalancerClass" . }}
+{{- end }}
+{{- if ne (include "starling.secret" .) "memberlist" }}
+  {{- $_ = set $kubernetes "secret" (include "starling.secret" .) }}
+{{- end }}
+{{- if ne (int .Values.port) 7946 }}
+  {{- $_ = set $settings "port" (int .Values.port) }}
+{{- end }}
+{{- if ne (int .Values.httpPort) 7473 }}
+  {{- $_ = set $settings "http" (set ($settings.http | default dict) "port" (int .Values.httpPort)) }}
+{{- end }}
+{{- toYaml $settings }}
+{{- end }}
+
+{{/*
+A digest of the settings that need a restart. It leaves out the settings that a running speaker
+reloads, because a rollout resets open TCP connections. An unknown setting causes a rollout.
+*/}}
+{{- define "starling.restartDigest" -}}
+{{- $settings := include "starling.settings" . | fromYaml }}
+{{- $kubernetes := omit $settings.kubernetes "pools" "loadBalancerClass" "ignoreExcludeLabel" "notReady" "outOfService" "cordoned" "excludeInterfaces" }}
+{{- $bgp := omit ($settings.bgp | default dict) "localAs" "routerId" "listenPort" "fastWithdrawal" "announceDelay" "peers" "bfdProfiles" "staticBfd" }}
+{{- $others := omit $settings "kubernetes" "bgp" "prefer" "failback" "witness" "drain" }}
+{{- list $others $kubernetes $bgp | toJson | sha256sum }}
+{{- end }}

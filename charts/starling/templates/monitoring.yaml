@@ -1,0 +1,50 @@
+{{- if (.Values.monitoring).enabled }}
+{{- $own := dict "app.kubernetes.io/name" "starling" "app.kubernetes.io/component" "metrics" }}
+{{- $labels := merge (dict) $own (.Values.monitoring.labels | default dict) }}
+apiVersion: v1
+kind: Service
+metadata:
+  name: starling-metrics
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- toYaml $own | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: starling
+    app.kubernetes.io/component: speaker
+  ports:
+    - name: metrics
+      port: 7473
+      targetPort: pages
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: starling-speaker
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- toYaml $labels | nindent 4 }}
+spec:
+  selector:
+    matchLabels:
+      {{- toYaml $own | nindent 6 }}
+  endpoints:
+    - port: metrics
+      path: /metrics
+      interval: 15s
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_node_name]
+          targetLabel: node
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: starling-speaker
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- toYaml $labels | nindent 4 }}
+spec:
+  {{- (.Files.Get "files/prometheusrule.yaml" | fromYaml).spec | toYaml | nindent 2 }}
+{{- end }}
