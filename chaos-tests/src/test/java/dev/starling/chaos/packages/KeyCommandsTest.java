@@ -74,13 +74,12 @@ final class KeyCommandsTest {
   @Test
   void theReadmeInstallsAsThePageDoes() throws IOException {
     String installation =
-        Blocks.of(KubernetesPages.INSTALL, "").stream()
-            .filter(KeyCommandsTest::isForKeys)
+        Blocks.of(README, "").stream()
+            .filter(block -> block.startsWith("helm install"))
             .findFirst()
             .orElseThrow();
 
-    assertThat(installation).contains("apply --server-side -k kustomize/overlays/dev");
-    assertThat(Files.readString(README)).contains(installation);
+    assertThat(Files.readString(KubernetesPages.INSTALL)).contains(installation);
   }
 
   @Test
@@ -110,7 +109,7 @@ final class KeyCommandsTest {
     for (Path page : List.of(README, KubernetesPages.INSTALL, KubernetesPages.KEYS)) {
       Blocks.of(page, "").stream().filter(KeyCommandsTest::isForKeys).forEach(blocks::add);
     }
-    assertThat(blocks).hasSize(3);
+    assertThat(blocks).hasSize(2);
     blocks.add(Blocks.ofComment(COMMENT));
     return blocks;
   }

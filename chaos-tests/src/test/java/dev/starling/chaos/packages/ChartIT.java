@@ -1,0 +1,307 @@
+package dev.starling.chaos.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.starling.chaos.kube.Helm;
+import dev.starling.chaos.kube.KubeNeeds;
+import dev.starling.chaos.kube.KubeTools;
+import dev.starling.chaos.kube.Outcome;
+import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.Setting;
+import dev.starling.speaker.config.Settings;
+import dev.starling.speaker.config.Surroundings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What Helm renders from the chart, without a cluster. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ChartIT {
+  private static final Path CHART = PackageFiles.HOME.resolve("charts/starling");
+  private static final String NAMESPACE = "mine";
+  private static final String DIGEST = "starling.dev/restart-settings";
+
+  private KubeTools tools;
+  private Helm helm3;
+  private Helm helm4;
+  private Path copy;
+
+  @BeforeAll
+  void findTools(@TempDir Path temporary) throws IOException {
+    tools = KubeNeeds.assumeKube();
+    helm3 = Helm.assume(3);
+    helm4 = Helm.assume(4);
+    copy = temporary;
+    PackageFiles.copyKustomize(copy);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {}                                                 | assign generate-key
+          {assign: false}                                    | generate-key
+          {key: {existingSecret: memberlist}}                | assign
+          {assign: false, key: {existingSecret: memberlist}} | ''
+          {key: {autoRotate: 24h}}               | assign generate-key auto-rotate rotate-daily
+          {monitoring: {enabled: true}}          | assign generate-key monitoring expose-metrics
+          {bgp: {enabled: true}}                 | assign generate-key bgp
+          {bgp: {enabled: true, bfd: true}}      | assign generate-key bgp bfd
+          {key: ~, bgp: ~, monitoring: ~, pools: ~, settings: ~} | assign generate-key
+          """)
+  void eachFeatureEqualsItsComponents(String values, String components) throws IOException {
+    String settings =
+        Files.readString(PackageFiles.overlay("load-balancer").resolve("starling.yaml"));
+    List<String> names =
+        Pattern.compile("\\S+").matcher(components).results().map(MatchResult::group).toList();
+    Map<String, JsonNode> expected =
+        comparable(PackageFiles.kustomize(tools, copy, NAMESPACE, names, settings));
+
+    for (Helm helm : List.of(helm3, helm4)) {
+      Map<String, JsonNode> rendered = comparable(render(helm, values));
+
+      assertThat(rendered.keySet()).isEqualTo(expected.keySet());
+      expected.forEach(
+          (name, object) ->
+              assertThat(rendered.get(name))
+                  .as("%s; bin/manifests copies the alert rules", name)
+                  .isEqualTo(object));
+    }
+  }
+
+  @Test
+  void theValuesReachThePodAndTheSpeakerAcceptsTheSettings() throws IOException {
+    List<JsonNode> objects =
+        render(
+            helm4,
+            """
+            addresses: [192.0.2.100 - 192.0.2.120, 192.0.2.7, "2001:DB8::a-2001:db8::1:0"]
+            pools:
+              - {name: routed, addresses: 198.51.100.0/24, announce: [bgp], autoAssign: false,
+                 serviceAllocation: {priority: 1, serviceSelectors: [{matchLabels: {a: "true"}}]}}
+            loadBalancerClass: example.com/lan
+            image: {repository: images.example.com/starling, tag: "1.10"}
+            imagePullSecrets: [{name: login}]
+            key: {existingSecret: metallb-memberlist, autoRotate: 7d}
+            bgp: {enabled: true, passwordSecrets: [], resources: {requests: {memory: 99Mi}}}
+            port: 7947
+            httpPort: 7474
+            tolerations: [{operator: Exists}]
+            nodeSelector: {edge: "yes"}
+            resources: {limits: {memory: 512Mi}}
+            env: [{name: _JAVA_OPTIONS, value: -Xmx256m}]
+            settings:
+              http: {address: "::"}
+              bgp: {localAs: 4200000001, peers: [{address: 192.0.2.1, as: 65000}]}
+            """);
+
+    String text = PackageFiles.only(objects, "ConfigMap").at("/data/starling.yaml").asText();
+    assertThat(ConfigFile.parse(text, new Surroundings("n1", "192.0.2.11", NAMESPACE)))
+        .isInstanceOf(ConfigResult.Good.class);
+    assertThat(text)
+        .contains("localAs: 4200000001", "port: 7947", "port: 7474", "address: '::'")
+        .contains("secret: metallb-memberlist", "loadBalancerClass: example.com/lan")
+        .contains("192.0.2.100-192.0.2.120", "name: default", "name: routed");
+    JsonNode pod = PackageFiles.only(objects, "DaemonSet").at("/spec/template/spec");
+    assertThat(pod.at("/containers/0/image").asText())
+        .isEqualTo("images.example.com/starling:1.10");
+    assertThat(pod.at("/containers/0/resources/limits/memory").asText()).isEqualTo("512Mi");
+    assertThat(pod.at("/containers/1/resources/requests/memory").asText()).isEqualTo("99Mi");
+    assertThat(pod.at("/imagePullSecrets/0/name").asText()).isEqualTo("login");
+    assertThat(pod.at("/nodeSelector/edge").asText()).isEqualTo("yes");
+    assertThat(pod.path("tolerations")).hasSize(1);
+    assertThat(pod.findPath("secretName").asText()).isEqualTo("metallb-memberlist");
+    assertThat(PackageFiles.ports(pod.at("/containers/0")))
+        .isEqualTo(Map.of("gossip", "7947 7947", "pages", "7474 7474"));
+    assertThat(PackageFiles.variables(objects))
+        .containsEntry("_JAVA_OPTIONS", "-Xmx256m")
+        .containsEntry("STARLING_AUTO_ROTATE", "7d");
+    assertThat(objects)
+        .flatMap(object -> object.path("rules").findParents("resources"))
+        .filteredOn(rule -> rule.path("resources").toString().contains("secrets"))
+        .extracting(rule -> rule.path("resourceNames").toString())
+        .containsExactly("[\"metallb-memberlist\"]", "[\"metallb-memberlist\"]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {adresses: [192.0.2.1]}                        | adresses
+          {bgp: {enable: true}}                          | enable
+          {pools: [{name: a, addresses: 192.0.2.1, autoassign: false}]} | autoassign
+          {pools: [{name: a, addresses: []}]}            | Pool "a" has no addresses
+          {port: 70000}                                  | port
+          {image: {tag: 1.10}}                           | tag
+          {addresses: [192.0.2.100-120]}                 | "120" is not an IP address
+          {addresses: [192.0.2.256]}                     | "192.0.2.256" is not an IP address
+          {addresses: [""]}                              | "" is not an IP address
+          {addresses: [192.0.2.100-192.0.2.99]}          | ends before it starts
+          {addresses: ["2001:db8::1:0-2001:db8::ff"]}    | ends before it starts
+          {addresses: ["2001:db8:1/64"]}                 | is not an IP address
+          {addresses: ["192.0.2.1-2001:db8::1"]}         | mixes IPv4 and IPv6
+          {addresses: [192.0.2.0/33]}                    | must be 0 to 32
+          {addresses: 192.0.2.1, pools: [{name: default, addresses: 192.0.2.2}]} | Two pools
+          {pools: [{name: a, addresses: 192.0.2.1, announce: bgp}]} | needs bgp.enabled
+          {bgp: {bfd: true}}                             | needs bgp.enabled
+          {settings: {bgp: {localAs: 1}}}                | needs bgp.enabled
+          {settings: {kubernetes: {pools: []}}}          | Use the value `pools`
+          {settings: {http.port: 80}}                    | Use the value `httpPort`
+          {settings: {kubernetes: true}}                 | must be a map
+          {key: {autoRotate: 5m}}                        | from 10m to 366d
+          {key: {autoRotate: daily}}                     | from 10m to 366d
+          """)
+  void anInvalidValueIsRefusedWithItsCause(String values, String cause) throws IOException {
+    for (Helm helm : List.of(helm3, helm4)) {
+      Outcome outcome = attempt(helm, values);
+
+      assertThat(outcome.isSuccess()).isFalse();
+      assertThat(outcome.error()).contains(cause);
+    }
+  }
+
+  @Test
+  void onlyASettingThatNeedsARestartReplacesThePods() throws IOException {
+    String before = digest("{addresses: 192.0.2.1, bgp: {enabled: true}}");
+
+    assertThat(
+            digest(
+                """
+                {addresses: 192.0.2.2, loadBalancerClass: a, bgp: {enabled: true},
+                 settings: {failback: 9s, bgp: {localAs: 1}, kubernetes: {cordoned: true}}}
+                """))
+        .isEqualTo(before);
+    for (String setting :
+        List.of("settle: 2s", "kubernetes: {events: false}", "bgp: {guardTimeout: 1s}")) {
+      assertThat(digest("{bgp: {enabled: true}, settings: {%s}}".formatted(setting)))
+          .as(setting)
+          .isNotEqualTo(before);
+    }
+  }
+
+  @Test
+  void theDigestLeavesOutNoSettingThatNeedsARestart() throws IOException {
+    List<String> omitted = new ArrayList<>();
+    Pattern.compile("\\$(\\w+) := omit [^\"]+(\".*\")")
+        .matcher(Files.readString(CHART.resolve("templates/_settings.tpl")))
+        .results()
+        .forEach(
+            line ->
+                Pattern.compile("\\w+")
+                    .matcher(line.group(2))
+                    .results()
+                    .map(key -> (line.group(1) + "." + key.group()).replace("others.", ""))
+                    .forEach(omitted::add));
+    omitted.removeAll(Set.of("kubernetes", "bgp"));
+
+    assertThat(omitted).contains("kubernetes.pools", "bgp.peers", "drain");
+    for (String key : omitted) {
+      assertThat(Settings.ALL)
+          .filteredOn(setting -> setting.key().equals(key) || setting.key().startsWith(key + "["))
+          .as(key)
+          .isNotEmpty()
+          .allMatch(Setting::live);
+    }
+  }
+
+  @Test
+  void theSchemaHasEveryFieldOfAPoolAndThePageEveryValue() throws IOException {
+    JsonNode schema = PackageFiles.documents(CHART.resolve("values.schema.json")).getFirst();
+    for (Setting setting : Settings.ALL) {
+      if (setting.key().startsWith("kubernetes.pools[].")) {
+        assertThat(schema.path("definitions").findValue(setting.name()))
+            .as(setting.key())
+            .isNotNull();
+      }
+    }
+    String page = Files.readString(KubernetesPages.INSTALL);
+    JsonNode values = PackageFiles.documents(CHART.resolve("values.yaml")).getFirst();
+    values
+        .fieldNames()
+        .forEachRemaining(key -> assertThat(page).containsPattern("`" + key + "[`.]"));
+    List<String> examples =
+        Blocks.of(KubernetesPages.INSTALL, "yaml").stream()
+            .filter(block -> block.startsWith("# values.yaml"))
+            .toList();
+    assertThat(examples).isNotEmpty();
+    for (String example : examples) {
+      assertThat(render(helm4, example)).isNotEmpty();
+    }
+  }
+
+  private String digest(String values) throws IOException {
+    return PackageFiles.only(render(helm4, values), "DaemonSet").findPath(DIGEST).asText();
+  }
+
+  private Outcome attempt(Helm helm, String values) throws IOException {
+    Path file = Files.writeString(copy.resolve("values.yaml"), values);
+    return helm.template(List.of("--namespace=" + NAMESPACE, "--values=" + file));
+  }
+
+  private List<JsonNode> render(Helm helm, String values) throws IOException {
+    Outcome outcome = attempt(helm, values);
+    assertThat(outcome.isSuccess()).as(outcome.error()).isTrue();
+    return PackageFiles.documents(outcome.output());
+  }
+
+  /** The objects by name, without the Namespace and the two annotations that only Helm needs. */
+  private static Map<String, JsonNode> comparable(List<JsonNode> objects) {
+    Map<String, JsonNode> byName = new TreeMap<>();
+    for (JsonNode object : objects) {
+      String kind = object.path("kind").asText();
+      switch (kind) {
+        case "ConfigMap" -> {
+          String text = object.at("/data/starling.yaml").asText();
+          object.withObject("/data").set("starling.yaml", PackageFiles.documents(text).getFirst());
+        }
+        case "Secret" ->
+            removeAnnotation(object.withObject("/metadata"), "helm.sh/resource-policy");
+        case "DaemonSet" -> {
+          removeAnnotation(object.withObject("/spec/template/metadata"), DIGEST);
+          ObjectNode pod = object.withObject("/spec/template/spec");
+          keyByName(pod, "volumes");
+          keyByName((ObjectNode) pod.at("/containers/0"), "env");
+          keyByName((ObjectNode) pod.at("/containers/0"), "volumeMounts");
+        }
+        default -> {}
+      }
+      if (!kind.equals("Namespace")) {
+        byName.put(kind + " " + object.at("/metadata/name").asText(), object);
+      }
+    }
+    return byName;
+  }
+
+  private static void removeAnnotation(ObjectNode metadata, String key) {
+    ObjectNode annotations = metadata.withObject("/annotations");
+    annotations.remove(key);
+    if (annotations.isEmpty()) {
+      metadata.remove("annotations");
+    }
+  }
+
+  /** A kustomize patch reorders these lists, and their order means nothing. */
+  private static void keyByName(ObjectNode parent, String list) {
+    JsonNode elements = parent.path(list);
+    ObjectNode byName = parent.putObject(list);
+    elements.forEach(element -> byName.set(element.path("name").asText(), element));
+  }
+}

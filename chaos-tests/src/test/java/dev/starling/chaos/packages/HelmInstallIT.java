@@ -1,0 +1,182 @@
+package dev.starling.chaos.packages;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.starling.chaos.kube.Helm;
+import dev.starling.chaos.kube.Images;
+import dev.starling.chaos.kube.KubeCluster;
+import dev.starling.chaos.kube.KubeClusterSetup;
+import dev.starling.chaos.kube.KubeEvidence;
+import dev.starling.chaos.kube.KubeNeeds;
+import dev.starling.chaos.kube.KubeTools;
+import dev.starling.chaos.kube.Outcome;
+import dev.starling.chaos.kube.SpeakerImage;
+import dev.starling.chaos.kube.lab.KubeLabSetup;
+import dev.starling.chaos.netns.Namespace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The README's commands with real Helm and real Pods, then an upgrade and the removal. */
+final class HelmInstallIT {
+  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final int NODES = 2;
+  private static final String KUBECTL = "kubectl -n starling-system ";
+  private static final String UPGRADE = "helm upgrade starling charts/starling -n starling-system ";
+  private static final String KEEP = UPGRADE + "--reset-then-reuse-values ";
+  private static final String ROLLOUT =
+      KUBECTL + "rollout status ds/starling-speaker --timeout=110s";
+  private static final String KEY = KUBECTL + "get secret memberlist -o jsonpath={.data.secretkey}";
+  private static final String PODS = KUBECTL + "get pods -o name";
+  private static final String GENERATION =
+      KUBECTL + "get ds starling-speaker -o jsonpath={.metadata.generation}";
+  private static final String IP_OF_WEB =
+      "kubectl get service web -o 'jsonpath={.status.loadBalancer.ingress[*].ip}'";
+
+  /** The lab's subnet stands in for the README's. */
+  private static final String SUBNET = "10.77.0.";
+
+  private static final String IP = SUBNET + "100";
+  private static final String WEB_IMAGE = "starling.test/web:1";
+  private static final String WEB =
+      "mkdir /www; echo served >/www/index.html; exec httpd -f -p 80 -h /www";
+
+  @TempDir private Path clone;
+  private @Nullable KubeCluster cluster;
+
+  @RegisterExtension
+  final KubeEvidence evidence = new KubeEvidence(() -> cluster == null ? null : cluster.plane());
+
+  @AfterEach
+  void close() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  /** Helm 4 applies on the server. */
+  @Test
+  void helm4InstallsUpgradesAndRemoves() throws Exception {
+    installUpgradeAndRemove(4);
+  }
+
+  /** Helm 3 computes a three-way patch. */
+  @Test
+  @Tag("long")
+  void helm3InstallsUpgradesAndRemoves() throws Exception {
+    installUpgradeAndRemove(3);
+  }
+
+  private void installUpgradeAndRemove(int major) throws Exception {
+    start(major);
+    run("kubectl create deployment web --image=" + WEB_IMAGE);
+
+    assertThat(run(readme("helm install"))).contains("pod-security.kubernetes.io/enforce");
+    run(readme("kubectl expose"));
+    run(ROLLOUT);
+    awaitServed();
+    assertThat(run(readme("starling status"))).contains(IP, "default/web", "n1", "n2");
+    String key = run(KEY);
+    assertThat(key).isNotEmpty();
+
+    upgrade();
+    assertThat(run(KEY)).isEqualTo(key);
+    awaitServed();
+
+    remove();
+  }
+
+  private void upgrade() throws Exception {
+    assertThat(attempt(UPGRADE + "--set httpPort=7474").error()).contains("remove every pool");
+
+    String generation = run(GENERATION);
+    run(KEEP + "--set 'addresses={%1$s90-%1$s120}'".formatted(SUBNET));
+    assertThat(run(GENERATION)).as("a pool needs no rollout").isEqualTo(generation);
+
+    List<String> pods = run(PODS).lines().toList();
+    run(KEEP + "--set settings.settle=2s");
+    run(ROLLOUT);
+    assertThat(run(PODS).lines()).hasSize(NODES).doesNotContainAnyElementsOf(pods);
+  }
+
+  private void remove() throws Exception {
+    run(block(KubernetesPages.INSTALL, "helm uninstall"));
+    await().atMost(LIMIT).until(() -> run(PODS).isEmpty());
+
+    String kinds = "all,configmaps,secrets,serviceaccounts,roles,rolebindings,leases";
+    assertThat(run(KUBECTL + "get -o name " + kinds).lines())
+        .containsExactlyInAnyOrder(
+            "configmap/kube-root-ca.crt",
+            "serviceaccount/default",
+            "secret/memberlist",
+            "lease.coordination.k8s.io/starling-ip-0a4d0064");
+    assertThat(run("kubectl get clusterroles,clusterrolebindings")).doesNotContain("starling");
+    assertThat(run(IP_OF_WEB)).isEqualTo(IP);
+  }
+
+  private void awaitServed() throws IOException {
+    String curl = readme("curl http");
+    await().atMost(LIMIT).untilAsserted(() -> assertThat(run(IP_OF_WEB)).isEqualTo(IP));
+    await().atMost(LIMIT).untilAsserted(() -> assertThat(run(curl)).contains("served"));
+  }
+
+  private void start(int major) throws IOException, InterruptedException {
+    KubeTools tools = KubeNeeds.assumeNodes();
+    Helm helm = Helm.assume(major);
+    SpeakerImage.assumeMade();
+    List<Path> images =
+        List.of(
+            KubeLabSetup.imageIn(PackageFiles.HOME),
+            Images.busybox(tools, clone, WEB_IMAGE, List.of("/bin/sh", "-c", WEB)));
+    cluster = KubeCluster.start(KubeClusterSetup.of(NODES, tools, images));
+
+    Namespace plane = requireNonNull(cluster.plane().setup().namespace());
+    program("helm", plane, helm.program().toString());
+    program("kubectl", plane, tools.path("kubectl"));
+    program("curl", cluster.network().client(), "timeout 3 busybox wget -Y off -q -O -");
+    Files.createDirectory(clone.resolve("charts"));
+    run("cp -r '%s' charts/".formatted(PackageFiles.HOME.resolve("charts/starling")));
+  }
+
+  private void program(String name, Namespace where, String command) throws IOException {
+    String words = String.join(" ", where.command(List.of(command)));
+    new UserShell(clone).program("lab/" + name, "exec " + words + " \"$@\"");
+  }
+
+  /** The README's command that contains the words, with its continuation lines. */
+  private static String readme(String words) throws IOException {
+    return block(PackageFiles.HOME.resolve("README.md"), words).replace("192.0.2.", SUBNET);
+  }
+
+  private static String block(Path page, String words) throws IOException {
+    return Blocks.of(page, "").stream()
+        .flatMap(block -> block.replace("\\\n", "").lines())
+        .filter(line -> line.contains(words))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private String run(String command) throws IOException, InterruptedException {
+    Outcome outcome = attempt(command);
+    assertThat(outcome.isSuccess()).as("%s%n%s", command, outcome.error()).isTrue();
+    return outcome.output().strip();
+  }
+
+  private Outcome attempt(String command) throws IOException, InterruptedException {
+    String kubeconfig = requireNonNull(cluster).plane().kubeconfig().toString();
+    Map<String, String> environment =
+        Map.of("KUBECONFIG", kubeconfig, "HOME", clone.toString(), "NO_PROXY", "*");
+    return new UserShell(clone).run(command, clone.resolve("lab").toString(), environment);
+  }
+}
