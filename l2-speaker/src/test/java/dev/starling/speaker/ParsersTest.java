@@ -82,6 +82,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "cli.table.JsonTree", "StatusFuzzTest"),
           Map.entry(SPEAKER + "config.Addresses", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.bgp.LabelReader", "ConfigFileFuzzTest"),
+          Map.entry(SPEAKER + "config.assign.PoolAddresses", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Encodings", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.ConfigFile", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Durations", "LiteralsFuzzTest"),

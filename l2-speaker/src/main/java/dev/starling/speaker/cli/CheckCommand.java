@@ -11,6 +11,7 @@ import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.assign.AssignReview;
 import dev.starling.speaker.config.bgp.PasswordFile;
 import dev.starling.speaker.config.bgp.PeerEntry;
 import dev.starling.speaker.exec.ProgramAudit;
@@ -108,6 +109,7 @@ final class CheckCommand implements Command {
       return ExitCode.USAGE;
     }
     console.out().println(name + ": good: " + summary(config.base()));
+    AssignSummary.lines(config).forEach(console.out()::println);
     RoutingSummary.lines(config).forEach(console.out()::println);
     return ExitCode.OK;
   }
@@ -119,6 +121,7 @@ final class CheckCommand implements Command {
     warnings.addAll(CheckWarnings.about(file, config));
     warnings.addAll(AddressWarnings.about(config));
     warnings.addAll(RoutingWarnings.about(config));
+    AssignReview.warnings(config).forEach(warning -> warnings.add(warning.toString()));
     List<String> faults = new ArrayList<>();
     Optional.ofNullable(ProgramAudit.fault(file, config)).ifPresent(faults::add);
     for (PeerEntry peer : config.bgpSection().peersOf(config.base().node())) {

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.bgp.plan.PeerMerge;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.placement.Preference;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,20 @@ public record ExtendedConfig(
     return clusterBgp().annotations().equals(next.clusterBgp().annotations())
         ? List.of()
         : List.of("bgp.autodiscovery[].fromAnnotations");
+  }
+
+  /** Returns the settings that differ and that the allocator and the key read only at the start. */
+  public List<String> assignmentChanged(ExtendedConfig next) {
+    List<String> keys = new ArrayList<>(assignment.restartNeeded(next.assignment));
+    KubernetesConfig was = base.kubernetes();
+    KubernetesConfig now = next.base.kubernetes();
+    if (assignment.assign()
+        && was != null
+        && now != null
+        && !was.loadBalancerClass().equals(now.loadBalancerClass())) {
+      keys.add(KubernetesSettings.LOAD_BALANCER_CLASS.key());
+    }
+    return keys;
   }
 
   /** Returns how FRR's daemons are run. */

@@ -170,6 +170,9 @@ final class KubernetesReader {
     List<Pool> pools = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (int i = 0; i < items.size(); i++) {
+      if (assignment.refusesAsManifest(items.get(i), path + "[" + i + "]")) {
+        continue;
+      }
       String at = path + "[" + i + "].";
       Section pool = new Section(items.get(i), KubernetesSettings.POOLS.key() + "[].", at, faults);
       String name = Objects.requireNonNullElse(optional(pool, KubernetesSettings.POOL_NAME), "");
@@ -206,7 +209,7 @@ final class KubernetesReader {
               ? values.linkName(items.get(i), at)
               : values.text(items.get(i), at, "a prefix or a range of addresses", 100);
       if (text != null) {
-        texts.add(text);
+        texts.add(links ? text : assignment.range(text, items.get(i), at));
       }
     }
     return texts;

@@ -71,7 +71,7 @@ final class KubernetesSettings {
           "Services without one",
           253,
           true,
-          "Announce the Services of this class, and no others.");
+          "Announce the Services of this class, and no others. With `assign` it selects the Services to assign to as well, and a change needs a restart.");
   static final Setting IGNORE_EXCLUDE_LABEL =
       flag(
           "ignoreExcludeLabel",
@@ -126,7 +126,7 @@ final class KubernetesSettings {
           1,
           1_000,
           true,
-          "Prefixes (`192.0.2.0/24`) and ranges (`192.0.2.10-192.0.2.20`).");
+          "Prefixes (`192.0.2.0/24`), ranges (`192.0.2.10-192.0.2.20`) and single addresses.");
   static final Setting POOL_INTERFACES =
       new Setting(
           POOLS.key() + "[].interfaces",

@@ -282,7 +282,7 @@ public final class FileSource {
     }
     if (extended != null) {
       fixed.addAll(extended.watchesChanged(next));
-      fixed.addAll(extended.assignment().restartNeeded(next.assignment()));
+      fixed.addAll(extended.assignmentChanged(next));
     }
     return fixed;
   }

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AssignConfigTest {
   static final String FULL =
@@ -83,6 +85,111 @@ class AssignConfigTest {
         """;
 
     assertThat(good(file, ALL_SET)).isEqualTo(good("keyFile: key\nkubernetes: {}", Map.of()));
+  }
+
+  @Test
+  void anEmptyVariableIsUnset() {
+    assertThat(good("keyFile: key\nkubernetes: {}", Map.of("STARLING_ASSIGN", "")).assignment())
+        .isEqualTo(AssignSettings.OFF);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          STARLING_ASSIGN | ture | kubernetes.assign | "ture" is no boolean
+          STARLING_GENERATE_KEY | 2 | kubernetes.generateKey | "2" is no boolean
+          STARLING_AUTO_ROTATE | 24 | kubernetes.autoRotate | "24" has no unit
+          STARLING_AUTO_ROTATE | 1m | kubernetes.autoRotate | 1m is out of range
+          STARLING_HTTP_ADDRESS | 0.0.0.0:7473 | http.address | "0.0.0.0:7473"
+          """)
+  void aBadVariableIsNamed(String name, String value, String key, String problem) {
+    assertThat(faults("keyFile: key\nkubernetes: {}", Map.of(name, value)))
+        .singleElement()
+        .asString()
+        .contains(key + ": comes from the variable " + name + ", where " + problem);
+  }
+
+  @Test
+  void aSingleAddressIsAPrefix() {
+    String file =
+        FULL.replace("192.0.2.100-192.0.2.120", "10.0.0.1, '2001:DB8::1', ' 10.0.1.0/24'");
+
+    assertThat(good(file, Map.of()).base().kubernetes().pools().getFirst().addresses())
+        .containsExactly("10.0.0.1/32", "2001:db8::1/128", "10.0.1.0/24");
+  }
+
+  @Test
+  void anUnreadableRangeIsAFaultOnlyWithAssign() {
+    String file = "keyFile: key\nkubernetes: {pools: {name: a, addresses: 10.0.0/8}}";
+
+    assertThat(good(file, Map.of()).base().kubernetes().pools().getFirst().addresses())
+        .containsExactly("10.0.0/8");
+    assertThat(faults(file, ALL_SET)).singleElement().asString().contains("is no address");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          assign: true | asign: true | 3 | did you mean kubernetes.assign?
+          -192.0.2.120 | -120 | 6 | did you mean 192.0.2.100-192.0.2.120?
+          -192.0.2.120 | \u2013192.0.2.120 | 6 | typographic dash
+          -192.0.2.120 | -192.0.2.20 | 6 | ends before it starts
+          -192.0.2.120 | -2001:db8::1 | 6 | mixes IPv4 and IPv6
+          0/24 | 0/33 | 8 | no valid prefix length
+          {name: lan, | {kind: IPAddressPool, metadata: {name: lan}, spec: {}, | 6 | has the form of an IPAddressPool
+          autoAssign | auto-assign | 9 | did you mean kubernetes.pools[1].autoAssign?
+          autoAssign: false | protocol: layer2 | 9 | did you mean announce?
+          autoAssign: false | priority: 1 | 9 | did you mean serviceAllocation.priority?
+          avoidBuggyIPs | avoidBuggyIps | 10 | did you mean kubernetes.pools[1].avoidBuggyIPs?
+          priority: 10 | priority: -1 | 12 | is out of range
+          [shop] | [shop, shop] | 13 | is given twice
+          [shop] | [shop-*] | 13 | use namespaceSelectors
+          matchLabels: {example.com/team: web} | team: web | 15 | known here: matchLabels, matchExpressions
+          {example.com/team: web} | team=web | 15 | give labels such as {team: web}
+          team: web | team=web | 15 | a colon and a space
+          team: web | team: a b | 15 | is no label value
+          operator: In | operator: NotInn | 18 | did you mean NotIn?
+          operator: In | operator: exists | 18 | is not allowed with Exists
+          [edge, ""] | [] | 18 | give at least one value for In
+          key: tier, | '' | 18 | key: is missing
+          """)
+  void aMistakeIsOneFaultWithItsLine(String was, String is, int line, String text) {
+    assertThat(faults(FULL.replace(was, is), Map.of()))
+        .singleElement()
+        .asString()
+        .startsWith("f:" + line + ":")
+        .contains(text);
+  }
+
+  @Test
+  void aReloadAppliesThePoolsButNotTheSwitches() {
+    ExtendedConfig before = good(FULL, Map.of());
+
+    assertThat(
+            before.assignmentChanged(good(FULL.replace("priority: 10", "priority: 1"), Map.of())))
+        .isEmpty();
+    assertThat(before.assignmentChanged(good(FULL.replace("true", "false"), Map.of())))
+        .containsExactly("kubernetes.assign", "kubernetes.generateKey");
+  }
+
+  @Test
+  void aChangedClassNeedsARestartOnlyWithAssign() {
+    String before = "keyFile: key\nkubernetes: {}";
+    String after = "keyFile: key\nkubernetes: {loadBalancerClass: a.b/c}";
+
+    assertThat(good(before, Map.of()).assignmentChanged(good(after, Map.of()))).isEmpty();
+    assertThat(good(before, ALL_SET).assignmentChanged(good(after, ALL_SET)))
+        .containsExactly("kubernetes.loadBalancerClass");
+  }
+
+  private static List<String> faults(String yaml, Map<String, String> environment) {
+    return read(yaml, environment).result() instanceof ConfigResult.Bad(List<Fault> faults)
+        ? faults.stream().map(fault -> fault.text("f")).toList()
+        : List.of();
   }
 
   private static ConfigFile.Reading read(String yaml, Map<String, String> environment) {

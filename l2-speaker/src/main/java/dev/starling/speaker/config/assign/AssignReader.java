@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the rows of {@link AssignTable}. */
 public final class AssignReader {
+  private static final Set<String> MANIFEST_KEYS = Set.of("apiVersion", "metadata", "spec");
+
   private final Faults faults;
   private final Variables variables;
   private final Map<String, PoolOptions> pools = new HashMap<>();
@@ -47,6 +49,33 @@ public final class AssignReader {
             !Boolean.FALSE.equals(fields.flag(AssignTable.AUTO_ASSIGN)),
             fields.isSet(AssignTable.AVOID_BUGGY_IPS),
             allocation(pool.section(AssignTable.ALLOCATION), path + AssignTable.ALLOCATION + ".")));
+  }
+
+  /** Returns whether an element of the pools is a whole IPAddressPool, and notes that fault. */
+  public boolean refusesAsManifest(YamlNode pool, String path) {
+    boolean manifest =
+        pool instanceof YamlNode.Entries map
+            && map.entries().stream().anyMatch(entry -> MANIFEST_KEYS.contains(entry.key().text()));
+    if (manifest) {
+      String remedy =
+          "give name and the fields of its spec side by side, as in {name: lan, addresses: [...]},"
+              + " or apply the object with kubectl";
+      faults.add(pool, path, "has the form of an IPAddressPool", remedy);
+    }
+    return manifest;
+  }
+
+  /**
+   * Returns an entry of a pool's addresses in MetalLB's syntax. An unreadable one is a fault only
+   * with {@code assign}, because files with one have always been accepted without it.
+   */
+  public String range(String text, YamlNode node, String path) {
+    String entry = PoolAddresses.normalised(text);
+    Advice fault = assign ? PoolAddresses.fault(entry) : null;
+    if (fault != null) {
+      faults.add(node, path, fault.problem(), fault.remedy());
+    }
+    return entry;
   }
 
   /** Returns what has been read. */

@@ -1,0 +1,62 @@
+package dev.starling.speaker.cli;
+
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.assign.AssignSettings;
+import dev.starling.speaker.config.assign.PoolOptions;
+import dev.starling.speaker.config.assign.PoolOptions.ServiceAllocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/** What {@code starling check} prints about assigning IPs and generating the key. */
+final class AssignSummary {
+  private AssignSummary() {}
+
+  static List<String> lines(ExtendedConfig config) {
+    KubernetesConfig kubernetes = config.base().kubernetes();
+    AssignSettings settings = config.assignment();
+    List<String> lines = new ArrayList<>();
+    if (kubernetes != null && settings.assign()) {
+      String type = kubernetes.loadBalancerClass();
+      lines.add(
+          "assign: to Services %s, from the IPAddressPools in namespace %s%s"
+              .formatted(
+                  type.isEmpty() ? "without a class" : "of class " + type,
+                  kubernetes.metallbNamespace(),
+                  kubernetes.pools().isEmpty()
+                      ? "; this file has no pool"
+                      : ", or if there are none from:"));
+      kubernetes.pools().forEach(pool -> lines.add(line(pool, settings.of(pool.name()))));
+    }
+    if (kubernetes != null && settings.generateKey()) {
+      lines.add("key: generated if the Secret " + kubernetes.secret() + " has none");
+    }
+    return lines;
+  }
+
+  private static String line(KubernetesConfig.Pool pool, PoolOptions options) {
+    List<String> parts = new ArrayList<>(List.of(String.join(", ", pool.addresses())));
+    if (!options.autoAssign()) {
+      parts.add("only on request");
+    }
+    if (options.avoidBuggyIps()) {
+      parts.add("without .0 and .255");
+    }
+    ServiceAllocation allocation = options.serviceAllocation();
+    if (allocation != null) {
+      parts.add("priority " + allocation.priority());
+      List<String> namespaces = new ArrayList<>(new TreeSet<>(allocation.namespaces()));
+      if (!allocation.namespaceSelectors().isEmpty()) {
+        namespaces.add("those that a selector matches");
+      }
+      if (!namespaces.isEmpty()) {
+        parts.add("namespaces: " + String.join(", ", namespaces));
+      }
+      if (!allocation.serviceSelectors().isEmpty()) {
+        parts.add("only Services that a selector matches");
+      }
+    }
+    return "  pool " + pool.name() + ": " + String.join("; ", parts);
+  }
+}

@@ -1,0 +1,128 @@
+package dev.starling.speaker.config.assign;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesConfig.Pool;
+import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
+import dev.starling.speaker.kube.model.AddressRange;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds likely mistakes in valid settings for assigning, for {@code check} and the status. */
+public final class AssignReview {
+  private static final int WARNINGS_MAX = 32;
+
+  private final ExtendedConfig config;
+  private final AssignSettings settings;
+  private final List<Advice> warnings = new ArrayList<>();
+
+  private record Entry(Pool pool, String text, AddressRange range) {
+    @Override
+    public String toString() {
+      return text + " of pool " + Faults.shown(pool.name());
+    }
+  }
+
+  private AssignReview(ExtendedConfig config) {
+    this.config = config;
+    settings = config.assignment();
+  }
+
+  /** Returns at most 32 warnings. Each begins with the key of its setting. */
+  public static List<Advice> warnings(ExtendedConfig config) {
+    KubernetesConfig kubernetes = config.base().kubernetes();
+    return kubernetes == null ? List.of() : new AssignReview(config).review(kubernetes);
+  }
+
+  private List<Advice> review(KubernetesConfig kubernetes) {
+    List<Entry> entries = new ArrayList<>();
+    kubernetes.pools().forEach(pool -> addEntries(pool, entries));
+    overlaps(entries);
+    if (settings.assign()) {
+      entries.forEach(this::unusable);
+    } else if (!settings.pools().values().stream().allMatch(PoolOptions.DEFAULT::equals)) {
+      warn(
+          "autoAssign, avoidBuggyIPs and serviceAllocation have no effect without assigning",
+          "set kubernetes.assign: true, unless the Pods have " + Variables.ASSIGN + "=true");
+    }
+    return warnings.stream().limit(WARNINGS_MAX).toList();
+  }
+
+  private void addEntries(Pool pool, List<Entry> entries) {
+    for (String text : pool.addresses()) {
+      Advice fault = PoolAddresses.fault(text);
+      if (fault != null) {
+        String problem = ", so pool " + Faults.shown(pool.name()) + " lacks it";
+        warn(fault.problem() + problem, fault.remedy());
+      } else if (AddressRange.parse(text) instanceof AddressRange range) {
+        entries.add(new Entry(pool, text, range));
+      }
+    }
+  }
+
+  private void overlaps(List<Entry> entries) {
+    String effect =
+        settings.assign()
+            ? ", and a pool with an overlap gives out no IP"
+            : ", and an IP in both belongs to the pool whose name sorts first";
+    Entry widest = null;
+    for (Entry each :
+        entries.stream().sorted(Comparator.comparing(entry -> entry.range.first())).toList()) {
+      if (widest != null && widest.range.contains(each.range.first())) {
+        warn(each + " overlaps " + widest + effect, "list each address once");
+      }
+      if (widest == null || widest.range.last().compareTo(each.range.last()) < 0) {
+        widest = each;
+      }
+    }
+  }
+
+  /** Warns of the first sign that the allocator would give out addresses that do not work. */
+  private void unusable(Entry entry) {
+    PoolOptions options = settings.of(entry.pool.name());
+    if (!options.autoAssign()) {
+      return;
+    }
+    AddressRange range = entry.range;
+    InetAddress first = range.first().address();
+    ServiceIp written = ServiceIp.parse(entry.text.replaceFirst("/.*", ""));
+    ClusterSettings.Pool routed = config.routedPools().get(entry.pool.name());
+    if (first.isAnyLocalAddress() || first.isLoopbackAddress() || first.isMulticastAddress()) {
+      warn(
+          entry + " starts at " + range.first() + ", which no client can reach",
+          "list only free addresses of your network, or set autoAssign: false");
+    } else if (written != null && !written.equals(range.first())) {
+      warn(
+          "%s means all of %s-%s".formatted(entry, range.first(), range.last()),
+          "to start at " + written + ", give a range");
+    } else if (range.contains(new ServiceIp(config.base().bind()))) {
+      warn(
+          entry + " contains this node's address, and so may contain those of other hosts",
+          "list only addresses that no host has and no DHCP server gives out");
+    } else if (!options.avoidBuggyIps()
+        && (routed == null || routed.layer2())
+        && hasBuggyIp(range)) {
+      warn(
+          entry + " has an address that ends in .0 or .255, which is unusable on a /24 network",
+          "set avoidBuggyIPs: true");
+    }
+  }
+
+  private static boolean hasBuggyIp(AddressRange range) {
+    if (range.first().isIpv6()) {
+      return false;
+    }
+    byte[] first = range.first().address().getAddress();
+    byte[] last = range.last().address().getAddress();
+    boolean oneBlock = first[0] == last[0] && first[1] == last[1] && first[2] == last[2];
+    return !oneBlock || first[3] == 0 || last[3] == (byte) 255;
+  }
+
+  private void warn(String problem, String remedy) {
+    warnings.add(new Advice("kubernetes.pools: " + problem, remedy));
+  }
+}
