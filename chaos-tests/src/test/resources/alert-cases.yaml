@@ -507,3 +507,111 @@ tests:
           - exp_labels: {severity: critical, ip: 198.51.100.1}
             exp_annotations: {summary: 'No node announces 198.51.100.1 to a router'}
       - {alertname: StarlingNoRoute, eval_time: 11m, exp_alerts: []}
+
+  - name: no speaker assigns
+    interval: 1m
+    input_series:
+      - {series: 'starling_allocator_active{node="n1"}', values: 1x4 0x9 1x9}
+      - {series: 'starling_allocator_active{node="n2"}', values: 0x24}
+    alert_rule_test:
+      - {alertname: StarlingAllocatorWaiting, eval_time: 8m, exp_alerts: []}
+      - alertname: StarlingAllocatorWaiting
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: 'No speaker leads the assignment of IPs'}
+      - {alertname: StarlingAllocatorWaiting, eval_time: 16m, exp_alerts: []}
+
+  - name: the allocator's requests fail once, and later for long
+    interval: 1m
+    input_series:
+      - {series: 'starling_allocator_failed_requests_total{node="n1"}', values: 0 0 1x17 2+2x15 32x15}
+    alert_rule_test:
+      - {alertname: StarlingAllocatorFailing, eval_time: 13m, exp_alerts: []}
+      - {alertname: StarlingAllocatorFailing, eval_time: 28m, exp_alerts: []}
+      - alertname: StarlingAllocatorFailing
+        eval_time: 33m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: 'Requests of the allocator keep failing'}
+      - {alertname: StarlingAllocatorFailing, eval_time: 45m, exp_alerts: []}
+
+  - name: Services stay pending while the leader changes
+    interval: 1m
+    input_series:
+      - {series: 'starling_allocator_pending_services{node="n1", cause="noAddress"}', values: 0x4 2x2 stale}
+      - {series: 'starling_allocator_pending_services{node="n2", cause="noAddress"}', values: _x7 2x6 0x9}
+      - {series: 'starling_allocator_pending_services{node="n2", cause="foreign"}', values: 5x24}
+    alert_rule_test:
+      - {alertname: StarlingServicePending, eval_time: 8m, exp_alerts: []}
+      - alertname: StarlingServicePending
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: '2 Services have no IP'}
+      - {alertname: StarlingServicePending, eval_time: 16m, exp_alerts: []}
+
+  - name: a pool fills up, and then grows
+    interval: 1m
+    input_series:
+      - {series: 'starling_pool_addresses{node="n1", pool="lan", family="ipv4"}', values: 20x34 40x9}
+      - {series: 'starling_pool_addresses_in_use{node="n1", pool="lan", family="ipv4"}', values: 16x4 17x19 20x19}
+      - {series: 'starling_pool_addresses{node="n1", pool="one", family="ipv4"}', values: 1x44}
+      - {series: 'starling_pool_addresses_in_use{node="n1", pool="one", family="ipv4"}', values: 1x44}
+    alert_rule_test:
+      - {alertname: StarlingPoolNearlyExhausted, eval_time: 18m, exp_alerts: []}
+      - alertname: StarlingPoolNearlyExhausted
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: warning, pool: lan, family: ipv4}
+            exp_annotations: {summary: 'Pool lan has few free ipv4 addresses'}
+      - {alertname: StarlingPoolNearlyExhausted, eval_time: 27m, exp_alerts: []}
+      - {alertname: StarlingPoolExhausted, eval_time: 28m, exp_alerts: []}
+      - alertname: StarlingPoolExhausted
+        eval_time: 32m
+        exp_alerts:
+          - exp_labels: {severity: warning, pool: lan, family: ipv4}
+            exp_annotations: {summary: 'Pool lan has no free ipv4 address'}
+      - {alertname: StarlingPoolExhausted, eval_time: 37m, exp_alerts: []}
+
+  - name: a pool is faulty, which raises one alert
+    interval: 1m
+    input_series:
+      - {series: 'starling_pool_faulty{node="n1", pool="lan"}', values: 0x4 1x4 0x9}
+      - {series: 'starling_problems{node="n1", cause="pool_faulty"}', values: _x5 1x4 stale}
+    alert_rule_test:
+      - {alertname: StarlingPoolFaulty, eval_time: 6m, exp_alerts: []}
+      - alertname: StarlingPoolFaulty
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, pool: lan}
+            exp_annotations: {summary: 'Pool lan is faulty'}
+      - {alertname: StarlingPoolFaulty, eval_time: 11m, exp_alerts: []}
+      - {alertname: StarlingProblem, eval_time: 8m, exp_alerts: []}
+
+  - name: another allocator contests a Service
+    interval: 1m
+    input_series:
+      - {series: 'starling_allocator_findings{node="n1", cause="contested"}', values: 0x4 1x9 0x9}
+      - {series: 'starling_allocator_findings{node="n1", cause="foreign"}', values: 3x24}
+    alert_rule_test:
+      - {alertname: StarlingAllocatorContested, eval_time: 4m, exp_alerts: []}
+      - alertname: StarlingAllocatorContested
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: 'Another allocator overwrites the IPs of 1 Services'}
+      - {alertname: StarlingAllocatorContested, eval_time: 16m, exp_alerts: []}
+
+  - name: IPs are kept for longer than the wait before a renumbering
+    interval: 1m
+    input_series:
+      - {series: 'starling_allocator_findings{node="n1", cause="kept"}', values: 0x4 3x9 0x9}
+    alert_rule_test:
+      - {alertname: StarlingIpKept, eval_time: 9m, exp_alerts: []}
+      - alertname: StarlingIpKept
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: '3 Services keep an IP that the pools do not allow'}
+      - {alertname: StarlingIpKept, eval_time: 16m, exp_alerts: []}

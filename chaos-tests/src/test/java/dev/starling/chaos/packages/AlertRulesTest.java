@@ -3,6 +3,7 @@ package dev.starling.chaos.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.starling.ipam.model.Finding;
 import dev.starling.membership.DropReason;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerState;
@@ -135,6 +136,9 @@ final class AlertRulesTest {
   private static List<String> causes() {
     List<String> causes = new ArrayList<>(words(FlightRecord.Cause.values()));
     causes.addAll(List.of("settings_differ", "bgp_session_down", "bfd_down", "bgp_route_unsent"));
+    causes.addAll(List.of("assign_waiting", "assign_failing", "assign_contested"));
+    causes.addAll(List.of("service_pending", "pool_faulty", "ip_kept"));
+    Stream.of(Finding.Cause.values()).map(Finding.Cause::word).forEach(causes::add);
     return causes;
   }
 

@@ -12,6 +12,8 @@ import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.speaker.address.AddressWorker;
+import dev.starling.speaker.assignment.AssignmentProblems;
+import dev.starling.speaker.assignment.AssignmentReport;
 import dev.starling.speaker.bgp.BgpWorker;
 import dev.starling.speaker.bgp.observe.BgpMonitor;
 import dev.starling.speaker.bgp.observe.UnusedPeers;
@@ -194,7 +196,8 @@ final class RunningSpeaker {
         addresses::problems,
         plans::keyProblems,
         () -> UnusedPeers.problems(inForce),
-        bgpMonitor::poll);
+        bgpMonitor::poll,
+        new AssignmentProblems(plans::allocatorStatus, System::nanoTime));
   }
 
   /**
@@ -275,19 +278,20 @@ final class RunningSpeaker {
             applications::status);
     metrics.countAddressErrors(addresses::errors);
     metrics.readBgp(bgp::report);
+    metrics.readAllocator(plans::allocatorStatus);
     reporter.count(metrics);
     refusals.count(metrics);
-    http =
-        HttpEndpoint.start(
-            first.config().http(),
-            statusProvider.http(metrics),
-            () ->
-                new Findings(
-                    problems.current(),
-                    loop.diagnosis().links(),
-                    addresses.report(),
-                    applications.status(),
-                    bgp.report()));
+    http = HttpEndpoint.start(first.config().http(), statusProvider.http(metrics), this::findings);
+  }
+
+  private Findings findings() {
+    return new Findings(
+        problems.current(),
+        loop.diagnosis().links(),
+        addresses.report(),
+        applications.status(),
+        bgp.report(),
+        AssignmentReport.of(plans.allocatorStatus(), plans.allocatorLeader(), inForce));
   }
 
   private void reconfigure(ExtendedConfig changed) {

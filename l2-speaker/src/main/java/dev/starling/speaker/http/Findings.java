@@ -2,17 +2,20 @@ package dev.starling.speaker.http;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.address.AddressReport;
+import dev.starling.speaker.assignment.AssignmentReport;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.hooks.ApplicationStatus;
 import java.util.List;
 import java.util.Map;
 import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the speaker's checks have found, for the status.
  *
  * @param links the result for each link that is checked
+ * @param assignment null for a speaker that assigns no IPs
  */
 @Internal
 public record Findings(
@@ -20,16 +23,17 @@ public record Findings(
     Map<String, LinkEvidence> links,
     AddressReport addresses,
     ApplicationStatus applications,
-    BgpReport bgp) {
+    BgpReport bgp,
+    @Nullable AssignmentReport assignment) {
   static final Findings NONE = new Findings(List.of(), Map.of());
 
-  /** Creates findings without BGP. */
+  /** Creates findings without BGP and an allocator. */
   public Findings(
       List<Problem> problems,
       Map<String, LinkEvidence> links,
       AddressReport addresses,
       ApplicationStatus applications) {
-    this(problems, links, addresses, applications, BgpReport.NONE);
+    this(problems, links, addresses, applications, BgpReport.NONE, null);
   }
 
   /** Creates findings without the host's addresses, health checks and commands. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.address.AddressReport;
+import dev.starling.speaker.assignment.AssignmentReport;
 import dev.starling.speaker.bgp.observe.BgpFields;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerStatus;
@@ -13,6 +14,7 @@ import dev.starling.speaker.log.FlightStory;
 import dev.starling.speaker.log.JsonValues;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -54,15 +56,17 @@ public final class StatusJson {
       json.writeNumberField("expected", speaker.expected());
       json.writeBooleanField("witnessed", speaker.witnessed());
       problems(json, "problems", findings.problems());
-      if (!findings.addresses().warnings().isEmpty()) {
-        problems(json, "warnings", findings.addresses().warnings());
-      }
+      warnings(json, findings);
       permit(json, speaker.permit());
       view(json, speaker.view());
       links(json, speaker, findings.links());
       ips(json, speaker, findings.addresses());
       if (BgpFields.isInUse(findings.bgp())) {
         value(json, "bgp", BgpFields.of(findings.bgp()));
+      }
+      AssignmentReport assignment = findings.assignment();
+      if (assignment != null) {
+        value(json, "assignment", assignment.fields());
       }
       applications(json, findings.applications());
       failovers(json, speaker);
@@ -76,6 +80,17 @@ public final class StatusJson {
       json.writeStringField("scheduling", report.scheduling());
       json.writeEndObject();
       json.writeRaw('\n');
+    }
+  }
+
+  private static void warnings(JsonGenerator json, Findings findings) throws IOException {
+    List<Problem> warnings = new ArrayList<>(findings.addresses().warnings());
+    AssignmentReport assignment = findings.assignment();
+    if (assignment != null) {
+      warnings.addAll(assignment.warnings());
+    }
+    if (!warnings.isEmpty()) {
+      problems(json, "warnings", warnings);
     }
   }
 

@@ -31,6 +31,11 @@
  *              active), waitingFor [], med}, rejectedCount, rejected [{object, reason, detail,
  *              fault}], routes [{ip, service, announced, delivered (over a session that is up),
  *              reason (or empty), why, prefixes [], static, peers []}]}
+ * assignment   only with kubernetes.assign: {role (leader, standby or none), waitingFor (or empty),
+ *              leader (a node, or empty), namespace, podSelector, assignments, withdrawals,
+ *              failedRequests, and filled on the leader: pools [{name, assignedIPv4, availableIPv4,
+ *              assignedIPv6, availableIPv6, fault (or empty)}], pendingCount, findingCount,
+ *              findings [{service, cause, pending, message}] (at most 200, pending first)}
  * checks       only with health checks: [{service, name, state (untested, passing or failing),
  *              ageMillis, onFailure, passes, failures, tookMillis, lastError (or empty),
  *              lastErrorAgoMillis (or -1)}]

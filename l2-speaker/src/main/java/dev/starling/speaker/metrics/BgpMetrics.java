@@ -1,5 +1,8 @@
 package dev.starling.speaker.metrics;
 
+import static dev.starling.speaker.metrics.Metric.counter;
+import static dev.starling.speaker.metrics.Metric.gauge;
+
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.StaticBfdPeer;
@@ -183,13 +186,5 @@ final class BgpMetrics {
     }
     sample.set(ANNOUNCED, announced);
     withheld.forEach((reason, count) -> sample.set(WITHHELD, count, reason));
-  }
-
-  private static Metric gauge(String title, String doc, String... labels) {
-    return new Metric(title, Metric.Type.GAUGE, List.of(labels), doc);
-  }
-
-  private static Metric counter(String title, String doc, String... labels) {
-    return new Metric(title, Metric.Type.COUNTER, List.of(labels), doc);
   }
 }

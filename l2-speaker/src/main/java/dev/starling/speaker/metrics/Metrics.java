@@ -263,7 +263,7 @@ public final class Metrics {
 
   /** Every metric, in the order of the page's table. */
   public static final List<Metric> ALL =
-      withBgp(
+      withFeatures(
           STATE,
           STATE_CHANGES,
           PROBLEMS,
@@ -314,7 +314,9 @@ public final class Metrics {
 
   private Metrics() {}
 
-  private static List<Metric> withBgp(Metric... others) {
-    return Stream.concat(Stream.of(others), BgpMetrics.ALL.stream()).toList();
+  private static List<Metric> withFeatures(Metric... others) {
+    return Stream.of(List.of(others), BgpMetrics.ALL, AssignMetrics.ALL)
+        .flatMap(List::stream)
+        .toList();
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.metrics;
 
 import dev.starling.election.Subnet;
+import dev.starling.ipam.AllocatorStatus;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.core.FlightRecord;
@@ -42,6 +43,7 @@ public final class SpeakerMetrics {
   private @Nullable Exposition exposition;
   private volatile LongSupplier addressErrors = () -> 0;
   private volatile Supplier<BgpReport> bgp = () -> BgpReport.NONE;
+  private volatile Supplier<@Nullable AllocatorStatus> allocator = () -> null;
 
   /** Reads from {@code sources} at each scrape. */
   public SpeakerMetrics(MetricSources sources) {
@@ -87,6 +89,12 @@ public final class SpeakerMetrics {
     bgp = source;
   }
 
+  /** Reads the state of the allocator from {@code source} at each scrape; null means none. */
+  @Internal
+  public void readAllocator(Supplier<@Nullable AllocatorStatus> source) {
+    allocator = source;
+  }
+
   /** Counts a note. */
   public void note(Note note) {
     switch (note) {
@@ -128,6 +136,7 @@ public final class SpeakerMetrics {
     links(sample, status, needed);
     frames(sample);
     BgpMetrics.sample(bgp.get(), sample);
+    AssignMetrics.sample(allocator.get(), sample);
     applications(sample, applications.get());
     sources
         .datagramsDropped()

@@ -94,7 +94,7 @@ class BgpTablesTest {
     var out = new ByteArrayOutputStream();
     StatusJson.write(
         StatusTableTest.report(),
-        new Findings(List.of(), Map.of(), AddressReport.NONE, ApplicationStatus.NONE, bgp),
+        new Findings(List.of(), Map.of(), AddressReport.NONE, ApplicationStatus.NONE, bgp, null),
         out);
     return out.toString(UTF_8);
   }

@@ -44,7 +44,7 @@ class BgpSurfaceTest {
     Baseline.assertKept("bgp-log.txt", lines);
   }
 
-  private static String json(Object value) throws IOException {
+  static String json(Object value) throws IOException {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
       JsonValues.write(json, value);

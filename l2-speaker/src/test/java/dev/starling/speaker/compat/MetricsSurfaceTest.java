@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.assignment.AllocatorSamples;
 import dev.starling.speaker.bgp.observe.BgpSamples;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.metrics.KubernetesNumbers;
@@ -54,6 +55,7 @@ class MetricsSurfaceTest {
                 () -> kubernetes));
     Examples.notes().forEach(metrics::note);
     metrics.readBgp(BgpSamples::full);
+    metrics.readAllocator(AllocatorSamples::troubled);
     Baseline.assertKept("metrics.txt", Lines.series(metrics.scrape()));
   }
 

@@ -2,9 +2,11 @@ package dev.starling.speaker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.ipam.Role;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.PageTable;
 import dev.starling.speaker.Samples;
+import dev.starling.speaker.assignment.AllocatorSamples;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.bgp.observe.BgpSamples;
 import dev.starling.speaker.core.Note;
@@ -79,6 +81,31 @@ class SpeakerMetricsTest {
   }
 
   @Test
+  void onlyTheActiveLeaderHasTheSeriesOfPoolsAndServices() {
+    assertThat(metrics.scrape()).doesNotContain("starling_allocator", "starling_pool");
+
+    metrics.readAllocator(AllocatorSamples::troubled);
+    assertThat(metrics.scrape())
+        .contains(
+            "starling_allocator_active 1.0",
+            "starling_allocator_assignments_total 24.0",
+            "starling_allocator_findings{cause=\"kept\"} 1.0",
+            "starling_allocator_pending_services{cause=\"kept\"} 0.0",
+            "starling_allocator_pending_services{cause=\"noAddress\"} 1.0",
+            "starling_pool_addresses{family=\"ipv4\",pool=\"dual\"} 10.0",
+            "starling_pool_addresses{family=\"ipv6\",pool=\"dual\"} 9.223372036854776E18",
+            "starling_pool_addresses_in_use{family=\"ipv4\",pool=\"dual\"} 3.0",
+            "starling_pool_faulty{pool=\"lan\"} 0.0",
+            "starling_pool_faulty{pool=\"typo\"} 1.0")
+        .doesNotContain("family=\"ipv6\",pool=\"lan\"");
+
+    metrics.readAllocator(() -> AllocatorSamples.idle(Role.LEADER, "MetalLB's controller runs"));
+    assertThat(metrics.scrape())
+        .contains("starling_allocator_active 0.0", "starling_allocator_role{role=\"leader\"} 1.0")
+        .doesNotContain("starling_pool", "starling_allocator_pending");
+  }
+
+  @Test
   void checksAndCommandsHaveTheirSeries() {
     applications = ApplicationSamples.failing();
     assertThat(metrics.scrape())
@@ -92,6 +119,7 @@ class SpeakerMetricsTest {
   void theTableAndTheRegistryAgree() {
     applications = ApplicationSamples.failing();
     metrics.readBgp(BgpSamples::full);
+    metrics.readAllocator(AllocatorSamples::troubled);
     Samples.NOTES.forEach(metrics::note);
     String scraped = metrics.scrape();
     SortedMap<String, String> types = new TreeMap<>();

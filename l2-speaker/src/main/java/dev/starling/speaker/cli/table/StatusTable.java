@@ -33,6 +33,7 @@ public final class StatusTable {
     links(status);
     ips(status);
     new BgpTables(status.object("bgp")).tables().forEach(this::section);
+    new AssignmentTables(status.object("assignment")).tables().forEach(this::section);
     section(BgpTables.notAnnounced(status.object("kubernetes")));
     checks(status);
     commands(status);
@@ -105,6 +106,7 @@ public final class StatusTable {
     }
     group(status.object("membership"));
     new BgpTables(status.object("bgp")).summary(this::line);
+    new AssignmentTables(status.object("assignment")).summary(this::line);
   }
 
   private void refusal(JsonTree config) {

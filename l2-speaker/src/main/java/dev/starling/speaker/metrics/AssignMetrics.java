@@ -1,0 +1,119 @@
+package dev.starling.speaker.metrics;
+
+import static dev.starling.speaker.metrics.Metric.counter;
+import static dev.starling.speaker.metrics.Metric.gauge;
+
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.ipam.Role;
+import dev.starling.ipam.model.Finding;
+import dev.starling.speaker.assignment.AssignmentReport;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The metrics of the allocator. A speaker without {@code kubernetes.assign} has none of them. */
+final class AssignMetrics {
+  private static final Metric ROLE =
+      gauge(
+          "starling_allocator_role",
+          "1 for this speaker's role in assigning IPs: leader, standby or none.",
+          "role");
+  private static final Metric ACTIVE =
+      gauge("starling_allocator_active", "1 while this speaker leads and waits for nothing.");
+  private static final Metric ASSIGNMENTS =
+      counter("starling_allocator_assignments_total", "Writes that gave a Service an IP.");
+  private static final Metric WITHDRAWALS =
+      counter("starling_allocator_withdrawals_total", "Writes that took an IP from a Service.");
+  private static final Metric FAILED =
+      counter(
+          "starling_allocator_failed_requests_total",
+          "Requests of the allocator that the API server refused or did not answer.");
+  private static final Metric FINDINGS =
+      gauge(
+          "starling_allocator_findings",
+          "Services that do not have the IPs that they should, by cause. Only the leader has it.",
+          "cause");
+  private static final Metric PENDING =
+      gauge(
+          "starling_allocator_pending_services",
+          "Those of these Services that have no IP. Only the leader has it.",
+          "cause");
+  private static final Metric ADDRESSES =
+      gauge(
+          "starling_pool_addresses",
+          "Addresses of the pool, by family: ipv4 or ipv6. Only the leader has it.",
+          "pool",
+          "family");
+  private static final Metric IN_USE =
+      gauge(
+          "starling_pool_addresses_in_use",
+          "Addresses of the pool that a Service has; a shared one counts once. Only the leader has it.",
+          "pool",
+          "family");
+  private static final Metric FAULTY =
+      gauge(
+          "starling_pool_faulty",
+          "1 while a fault keeps the pool from giving out IPs. Only the leader has it.",
+          "pool");
+
+  static final List<Metric> ALL =
+      List.of(
+          ROLE,
+          ACTIVE,
+          ASSIGNMENTS,
+          WITHDRAWALS,
+          FAILED,
+          FINDINGS,
+          PENDING,
+          ADDRESSES,
+          IN_USE,
+          FAULTY);
+
+  private AssignMetrics() {}
+
+  static void sample(@Nullable AllocatorStatus status, Sample sample) {
+    if (status == null) {
+      return;
+    }
+    for (Role role : Role.values()) {
+      sample.set(ROLE, role == status.role() ? 1 : 0, AssignmentReport.word(role));
+    }
+    boolean active = status.role() == Role.LEADER && status.waitingFor().isEmpty();
+    sample.set(ACTIVE, active ? 1 : 0);
+    sample.set(ASSIGNMENTS, status.assigned());
+    sample.set(WITHDRAWALS, status.withdrawn());
+    sample.set(FAILED, status.failed());
+    // Any other speaker does not know these values, and 0 would say that all is well.
+    if (active) {
+      findings(status.findings(), sample);
+      pools(status, sample);
+    }
+  }
+
+  private static void findings(List<Finding> findings, Sample sample) {
+    for (Finding.Cause cause : Finding.Cause.values()) {
+      List<Finding> found = findings.stream().filter(each -> each.cause() == cause).toList();
+      sample.set(FINDINGS, found.size(), cause.word());
+      sample.set(PENDING, found.stream().filter(Finding::pending).count(), cause.word());
+    }
+  }
+
+  private static void pools(AllocatorStatus status, Sample sample) {
+    status
+        .pools()
+        .forEach(
+            (pool, usage) -> {
+              family(pool, "ipv4", usage.assignedIpv4(), usage.availableIpv4(), sample);
+              family(pool, "ipv6", usage.assignedIpv6(), usage.availableIpv6(), sample);
+              sample.set(FAULTY, 0, pool);
+            });
+    status.poolFaults().keySet().forEach(pool -> sample.set(FAULTY, 1, pool));
+  }
+
+  /* A family without addresses has no series, since it would look exhausted. */
+  private static void family(String pool, String family, long used, long free, Sample sample) {
+    if (used > 0 || free > 0) {
+      sample.set(ADDRESSES, (double) used + free, pool, family);
+      sample.set(IN_USE, used, pool, family);
+    }
+  }
+}

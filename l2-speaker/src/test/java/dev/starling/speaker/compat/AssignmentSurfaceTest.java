@@ -1,0 +1,17 @@
+package dev.starling.speaker.compat;
+
+import dev.starling.speaker.assignment.AllocatorSamples;
+import dev.starling.speaker.assignment.AssignmentReport;
+import dev.starling.speaker.loop.Configs;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class AssignmentSurfaceTest {
+  @Test
+  void theStatusKeepsItsFields() throws IOException {
+    var config = Configs.extended("{bind: 192.0.2.1, keyFile: key, kubernetes: {namespace: lb}}");
+    var report = new AssignmentReport(AllocatorSamples.troubled(), "n1", config);
+    Baseline.assertKept(
+        "assignment-status.txt", Lines.jsonTypes(BgpSurfaceTest.json(report.fields())));
+  }
+}
