@@ -10,7 +10,7 @@ import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.kube.ApiConnection;
-import dev.starling.speaker.kube.KubeStatus;
+import dev.starling.speaker.kube.KubeSource;
 import dev.starling.speaker.kube.KubeTimes;
 import dev.starling.speaker.kube.assign.AssignOptions;
 import dev.starling.speaker.kube.assign.Assigner;
@@ -53,7 +53,7 @@ final class AssignFeed implements AutoCloseable {
   }
 
   /** Starts the allocator's thread. */
-  void connect(ApiConnection api, KubernetesConfig config) {
+  void connect(ApiConnection api, KubernetesConfig config, KubeSource source) {
     var options =
         new AssignOptions(
             node,
@@ -62,7 +62,7 @@ final class AssignFeed implements AutoCloseable {
             config.loadBalancerClass(),
             config.events(),
             KubeTimes.DEFAULTS);
-    var started = new Assigner(api, options, gateways);
+    var started = new Assigner(api, options, () -> source.status().kinds(), gateways);
     synchronized (this) {
       assigner = started;
       started.setSettingsPools(pools);
@@ -72,10 +72,10 @@ final class AssignFeed implements AutoCloseable {
   }
 
   /** Takes a snapshot from the API server. One from the cache file must not come here. */
-  void snapshot(Snapshot snapshot, KubeStatus status) {
+  void snapshot(Snapshot snapshot) {
     Assigner running = running();
     if (running != null) {
-      running.setCluster(ClusterFacts.of(snapshot, status.kinds()));
+      running.setCluster(ClusterFacts.of(snapshot));
     }
   }
 

@@ -172,14 +172,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
 
   private void acceptLive(Snapshot snapshot) {
     if (assign != null) {
-      KubeStatus status;
-      // The first snapshot may arrive before connect has stored the parts.
-      synchronized (life) {
-        status = sourceStatus();
-      }
-      if (status != null) {
-        assign.snapshot(snapshot, status);
-      }
+      assign.snapshot(snapshot);
     }
     known.accept(snapshot);
   }
@@ -236,7 +229,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     KubeSource source = new KubeSource(api, settings, this::acceptLive, listeners.broken);
     if (assign != null) {
       source.allowBursts();
-      assign.connect(api, config);
+      assign.connect(api, config, source);
     }
     SecretWatch secret = config.secret().isEmpty() ? null : secretWatch(api);
     KubeWrites writes = isWriting() ? writes(api, Protocol.LAYER2) : null;

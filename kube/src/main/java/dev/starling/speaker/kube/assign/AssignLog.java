@@ -40,6 +40,10 @@ final class AssignLog {
     }
   }
 
+  void refused(String why) {
+    LOG.atWarn().addKeyValue("event", "write-refused").log(why);
+  }
+
   void status(AllocatorStatus status) {
     if (status.role() == role && status.waitingFor().equals(waitingFor)) {
       return;

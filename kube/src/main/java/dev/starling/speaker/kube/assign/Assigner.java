@@ -9,6 +9,7 @@ import dev.starling.ipam.Role;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.KindStatus;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,6 +45,7 @@ public final class Assigner implements AutoCloseable {
 
   private final ApiConnection api;
   private final AssignOptions options;
+  private final Supplier<List<KindStatus>> kinds;
   private final Supplier<Set<ServiceIp>> gateways;
   private final Function<Request, Reply> sender;
   private final AssignLog log = new AssignLog();
@@ -63,27 +65,34 @@ public final class Assigner implements AutoCloseable {
    * Creates an assigner that has not started, and has no role.
    *
    * @param api stays open when this is closed
+   * @param kinds returns the state of the watches behind {@link #setCluster}
    * @param gateways reads this node's gateways
    */
-  public Assigner(ApiConnection api, AssignOptions options, Supplier<Set<ServiceIp>> gateways) {
-    this(api, options, gateways, UnaryOperator.identity());
+  public Assigner(
+      ApiConnection api,
+      AssignOptions options,
+      Supplier<List<KindStatus>> kinds,
+      Supplier<Set<ServiceIp>> gateways) {
+    this(api, options, kinds, gateways, UnaryOperator.identity());
   }
 
   /** Lets a test delay or alter the requests. */
   Assigner(
       ApiConnection api,
       AssignOptions options,
+      Supplier<List<KindStatus>> kinds,
       Supplier<Set<ServiceIp>> gateways,
       UnaryOperator<Function<Request, Reply>> decorator) {
     this.api = api;
     this.options = options;
+    this.kinds = kinds;
     this.gateways = gateways;
     sender = decorator.apply(new RequestSender(api, options, () -> settingsPools)::send);
     status = new Allocator(options.loadBalancerClass()).status();
   }
 
   /** Whether a reason to wait is part of every start. */
-  static boolean isTransient(String reason) {
+  public static boolean isTransient(String reason) {
     return reason.equals(LOADING) || reason.equals(NO_SNAPSHOT);
   }
 
@@ -161,6 +170,8 @@ public final class Assigner implements AutoCloseable {
     private @Nullable ClusterFacts reservedFor;
     private @Nullable Set<ServiceIp> reserved;
     private long reservedNanos;
+    private String clusterProblem = "";
+    private long checkedNanos = System.nanoTime() - POLL_NANOS;
 
     /** Feeds the allocator, starts its calls, and returns how long to wait. */
     long turn() {
@@ -169,12 +180,13 @@ public final class Assigner implements AutoCloseable {
       followRole(inputs);
       Watches open = watches;
       if (open != null && facts != null) {
+        checkCluster();
         collectReserved(facts, inputs);
       }
       if (open != null) {
         lock.lock();
         try {
-          open.collect(facts, settingsPools, inputs);
+          open.collect(facts, clusterProblem, settingsPools, inputs);
         } finally {
           lock.unlock();
         }
@@ -205,6 +217,15 @@ public final class Assigner implements AutoCloseable {
         inputs.add(new Input.Suspended(LOADING));
       } else if (watches == null) {
         watches = new Watches(api, options, lock, wakeUps::release);
+      }
+    }
+
+    /** A node that is left out changes no snapshot, so the snapshot's watches are polled. */
+    private void checkCluster() {
+      long now = System.nanoTime();
+      if (now - checkedNanos >= POLL_NANOS || !clusterProblem.isEmpty()) {
+        checkedNanos = now;
+        clusterProblem = ClusterFacts.problem(kinds.get());
       }
     }
 

@@ -12,25 +12,31 @@ import java.util.stream.Collectors;
  * What the allocator takes from the speaker's own snapshot, so that both agree.
  *
  * @param poolObjectsCount whether the IPAddressPools count, and not the pools of the settings
- * @param problem why the nodes or pools are not completely known; empty if they are
  */
-public record ClusterFacts(Set<ServiceIp> nodeAddresses, boolean poolObjectsCount, String problem) {
+public record ClusterFacts(Set<ServiceIp> nodeAddresses, boolean poolObjectsCount) {
   private static final Set<String> NEEDED = Set.of("nodes", "ipaddresspools");
 
   /** Takes the facts from a snapshot that came from the API server, not from the cache file. */
-  public static ClusterFacts of(Snapshot snapshot, List<KindStatus> kinds) {
+  public static ClusterFacts of(Snapshot snapshot) {
     Set<ServiceIp> addresses =
         snapshot.nodes().values().stream()
             .flatMap(node -> node.addresses().stream())
             .map(address -> ServiceIp.parse(address.text()))
             .filter(Objects::nonNull)
             .collect(Collectors.toUnmodifiableSet());
-    String problem =
-        kinds.stream()
-            .filter(kind -> NEEDED.contains(kind.name()) && kind.leftOut() > 0)
-            .map(kind -> KindWatch.incomplete(kind.name()))
-            .findFirst()
-            .orElse("");
-    return new ClusterFacts(addresses, snapshot.metalLb() != null, problem);
+    return new ClusterFacts(addresses, snapshot.metalLb() != null);
+  }
+
+  /** Returns why the snapshot's watches do not know all of the facts; empty if they do. */
+  static String problem(List<KindStatus> kinds) {
+    for (KindStatus kind : kinds) {
+      if (NEEDED.contains(kind.name()) && kind.leftOut() > 0) {
+        return KindWatch.incomplete(kind.name());
+      }
+      if (NEEDED.contains(kind.name()) && kind.state() == KindStatus.State.LOST) {
+        return KindWatch.failing(kind.name(), String.valueOf(kind.lastError()));
+      }
+    }
+    return "";
   }
 }

@@ -82,12 +82,16 @@ final class KindWatch<T> implements ObjectSink<T> {
     if (failing && error != null) {
       return Refusals.lacksRight(error)
           ? "the speaker may not list and watch " + kind + "; " + Refusals.ADVICE
-          : "the watch of " + kind + " fails: " + error;
+          : failing(kind, error);
     }
     if (incomplete) {
       return incomplete(kind);
     }
     return store.isListed() ? "" : Assigner.LOADING;
+  }
+
+  static String failing(String kind, String error) {
+    return "the watch of " + kind + " fails: " + error;
   }
 
   static String incomplete(String kind) {

@@ -45,7 +45,7 @@ final class OpenCalls {
   /** A call, and for a write of the status the IPs that it replaces. */
   private record Open(Request request, List<ServiceIp> before, Thread thread) {}
 
-  private record Refusal(String why, long nanos) {}
+  private record Refusal(String why, boolean stops, long nanos) {}
 
   OpenCalls(Function<Request, Reply> sender, AssignLog log, Runnable wakeUp) {
     this.sender = sender;
@@ -95,23 +95,34 @@ final class OpenCalls {
         log.written(write, call.before());
       }
     }
-    // IPs are assigned without Events and without the pools' status.
-    boolean needed = !(request instanceof Request.Post || request instanceof Request.WriteUsage);
     if (!(reply instanceof Reply.Failed(String why, _))) {
       refusals.remove(request.getClass());
-    } else if (Refusals.lacksRight(why) && needed) {
-      // The first text stays, so that each Service does not change the status.
-      refusals.merge(
-          request.getClass(),
-          new Refusal(why, nowNanos),
-          (old, _) -> new Refusal(old.why, nowNanos));
+    } else if (Refusals.lacksRight(why)) {
+      refused(request, why, nowNanos);
     }
   }
 
-  /** Returns a recent refusal for lack of a right; empty if there is none. */
+  /** The first text stays, so that the status does not change with each Service. */
+  private void refused(Request request, String why, long nowNanos) {
+    // IPs are assigned without Events and without the pools' status.
+    boolean stops = !(request instanceof Request.Post || request instanceof Request.WriteUsage);
+    Refusal first = refusals.get(request.getClass());
+    refusals.put(request.getClass(), new Refusal(first == null ? why : first.why, stops, nowNanos));
+    if (first == null && !stops) {
+      log.refused(why);
+    }
+  }
+
+  /** Returns a recent refusal that stops assigning for lack of a right; empty if there is none. */
   String missingRight(long nowNanos) {
-    refusals.values().removeIf(refusal -> nowNanos - refusal.nanos > REFUSAL_NANOS);
-    return refusals.values().stream().map(Refusal::why).findFirst().orElse("");
+    refusals
+        .values()
+        .removeIf(refusal -> refusal.stops && nowNanos - refusal.nanos > REFUSAL_NANOS);
+    return refusals.values().stream()
+        .filter(Refusal::stops)
+        .map(Refusal::why)
+        .findFirst()
+        .orElse("");
   }
 
   void interrupt() {

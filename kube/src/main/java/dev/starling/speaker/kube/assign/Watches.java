@@ -75,8 +75,13 @@ final class Watches {
    * Adds the inputs that are due. The caller holds the lock.
    *
    * @param cluster null until the API server has supplied a snapshot
+   * @param clusterProblem why those facts are incomplete; empty if they are not
    */
-  void collect(@Nullable ClusterFacts cluster, List<PoolSpec> settingsPools, List<Input> inputs) {
+  void collect(
+      @Nullable ClusterFacts cluster,
+      String clusterProblem,
+      List<PoolSpec> settingsPools,
+      List<Input> inputs) {
     String controller = followControllers();
     String poolProblem = cluster == null ? "" : collectPools(cluster, settingsPools, inputs);
     if (namespaces.takeNews().any()) {
@@ -87,7 +92,7 @@ final class Watches {
         firstOf(
             controller,
             namespaces.problem(),
-            cluster == null ? Assigner.NO_SNAPSHOT : cluster.problem(),
+            cluster == null ? Assigner.NO_SNAPSHOT : clusterProblem,
             poolProblem,
             watch == null ? "" : watch.problem());
     if (watch != null && problem.isEmpty()) {

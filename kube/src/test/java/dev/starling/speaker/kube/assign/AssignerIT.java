@@ -19,6 +19,7 @@ import dev.starling.speaker.kube.CapturedLog;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.TcpRelay;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
+import dev.starling.speaker.kube.inputs.ApiObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +47,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -300,6 +304,28 @@ class AssignerIT {
     assertThat(cluster.ips("one")).containsExactly("192.0.2.10");
   }
 
+  @Test
+  void nothingIsAssignedWhileANodeIsLeftOut() throws IOException {
+    cluster.createPool("lan", "{'addresses':['192.0.2.10/31']}");
+    TestSpeaker speaker = leader();
+    speaker.awaitActive();
+    String labels =
+        IntStream.rangeClosed(0, ApiObject.LABELS_MAX)
+            .mapToObj(i -> "'k" + i + "':'v'")
+            .collect(Collectors.joining(","));
+    cluster.server.create(
+        "/api/v1/nodes",
+        """
+        {'metadata':{'name':'odd','labels':{%s}},
+         'status':{'addresses':[{'type':'InternalIP','address':'192.0.2.10'}]}}
+        """
+            .formatted(labels));
+    speaker.awaitWaiting("some nodes");
+    cluster.createService("careful");
+    cluster.server.patch("/api/v1/nodes/odd", "{'metadata':{'labels':null}}");
+    cluster.awaitIps("careful", "192.0.2.11");
+  }
+
   private static PoolSpec settingsPool(String range) {
     return new PoolSpec("own", "", List.of(range), true, false, null, "");
   }
@@ -431,6 +457,36 @@ class AssignerIT {
         .hasSizeGreaterThan(1);
   }
 
+  @Test
+  @Tag("long")
+  void aThousandServicesTakeThreeWritesEachAndLittleMemory() throws IOException {
+    cluster.createPool("large", "{'addresses':['198.18.0.0/22']}");
+    TestSpeaker speaker = leader();
+    speaker.awaitActive();
+    IntStream.range(0, 1_000).parallel().forEach(i -> cluster.createService("many-" + i));
+    await()
+        .atMost(Duration.ofMinutes(3))
+        .until(() -> speaker.assigner.status().assigned() == 1_000);
+    var last = new AtomicReference<>(speaker.requests());
+    staysTrue(2_000, () -> last.getAndSet(speaker.requests()).equals(speaker.requests()));
+    long requests = speaker.requests().values().stream().mapToLong(Long::longValue).sum();
+    long watching = namespaceWatches();
+    long leading = usedHeap();
+    speaker.assigner.setRole(Role.NONE);
+    await().until(() -> namespaceWatches() < watching);
+    long bytes = leading - usedHeap();
+
+    System.out.printf("1,000 Services: %s, %d KiB of heap%n", speaker.requests(), bytes >> 10);
+    assertThat(cluster.claims()).hasSize(1_000);
+    assertThat(requests).isLessThan(3_300);
+    assertThat(bytes).isLessThan(5 << 20);
+  }
+
+  private static long usedHeap() {
+    System.gc();
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
   private static Function<Request, Reply> withJitter(Function<Request, Reply> sender) {
     return request -> {
       LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(30_000_000));
@@ -479,8 +535,9 @@ class AssignerIT {
       await().until(() -> !cluster.ips("rival").isEmpty() || !cluster.ips("early").isEmpty());
       resumed.complete(true);
       await().until(answered::isDone);
-      staysTrue(
-          300, () -> claims == (cluster.ips("rival").isEmpty() || cluster.ips("early").isEmpty()));
+      if (claims) {
+        staysTrue(300, () -> cluster.ips("rival").isEmpty() || cluster.ips("early").isEmpty());
+      }
 
       assertThat(doubles.ips()).isEqualTo(claims ? Set.of() : Set.of("192.0.2.10"));
     } finally {

@@ -34,9 +34,6 @@ final class TestSpeaker implements AutoCloseable {
       throws IOException {
     api = new ApiConnection(access, AssignCluster.TIMES);
     sourceApi = new ApiConnection(access, AssignCluster.TIMES);
-    assigner =
-        new Assigner(
-            api, AssignCluster.options("n1"), () -> Set.of(ServiceIp.of(GATEWAY)), decorator);
     var settings =
         new KubeSettings(
             AssignCluster.HOME,
@@ -45,13 +42,20 @@ final class TestSpeaker implements AutoCloseable {
             new TreeSet<>(),
             AssignCluster.TIMES);
     source = new KubeSource(sourceApi, settings, this::accept, Throwable::printStackTrace);
+    assigner =
+        new Assigner(
+            api,
+            AssignCluster.options("n1"),
+            () -> source.status().kinds(),
+            () -> Set.of(ServiceIp.of(GATEWAY)),
+            decorator);
     assigner.setRole(role);
     assigner.start();
     source.start();
   }
 
   private void accept(Snapshot snapshot) {
-    assigner.setCluster(ClusterFacts.of(snapshot, source.status().kinds()));
+    assigner.setCluster(ClusterFacts.of(snapshot));
   }
 
   void awaitActive() {
