@@ -6,6 +6,8 @@ import dev.starling.chaos.nodes.Speaker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +25,8 @@ public abstract class ChaosCase {
   protected static final Duration EXIT_LIMIT = Duration.ofSeconds(8);
 
   private static final long RELOAD_MILLIS = 100;
+
+  private final Set<String> drained = new TreeSet<>();
 
   /** The lab, with a speaker on each node. */
   protected Lab lab;
@@ -58,6 +62,9 @@ public abstract class ChaosCase {
   final void isWellAgain() {
     Watch back = Watch.since(lab, lab.network().heal());
     nodes.forEach(this::startIfEnded);
+    // A test that has failed halfway may have left a speaker frozen or drained.
+    nodes.forEach(node -> speaker(node).signal(Posix.SIGCONT));
+    List.copyOf(drained).forEach(node -> drain(node, false));
     Steadiness.await(lab);
     judgeReturn(back);
   }
@@ -101,6 +108,11 @@ public abstract class ChaosCase {
 
   /** Tells a speaker to hand everything over, or to take part again. */
   protected final void drain(String node, boolean drain) {
+    if (drain) {
+      drained.add(node);
+    } else {
+      drained.remove(node);
+    }
     lab.files().configure(node, lab.files().settings(node).withDrain(drain));
     speaker(node).signal(Posix.SIGHUP);
     Patience.pause(RELOAD_MILLIS);
