@@ -40,8 +40,12 @@ class ClusterSizeChaosIT {
   private static final long QUEUED_BYTES_MAX = 212_992;
 
   @Test
-  void theSurvivorOfTwoTakesOverWhenItsWitnessAnswers() {
-    oneOfTwoTakesOver(UnaryOperator.identity());
+  void theSurvivorOfTwoTakesOverFromAnOwnerThatIsCutOffOrDeafWhenItsWitnessAnswers() {
+    try (Lab lab = joined(LabSetup.of(2, Needs.lab()).withObserver())) {
+      String owner = lab.plan().firstOwner();
+      takeOverAndHeal(lab, lab.network().onSwitch(Network.cut(owner)));
+      takeOverAndHeal(lab, lab.network().rule(Network.deafen(owner)));
+    }
   }
 
   @Test
@@ -56,17 +60,20 @@ class ClusterSizeChaosIT {
 
   private static void oneOfTwoTakesOver(UnaryOperator<SpeakerSettings> change) {
     try (Lab lab = joined(LabSetup.of(2, Needs.lab()).withObserver().with(change))) {
-      String owner = lab.plan().firstOwner();
-      String other = lab.plan().nextOwner();
-
-      Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
-      Steadiness.await(lab, Expected.of(List.of(other)));
-      watch.oneOwner().takenOverWithin(owner, Bounds.LAST_ONE_MILLIS).clientEndsAt(other);
-
-      Watch healed = Watch.since(lab, lab.network().heal());
-      Steadiness.await(lab);
-      healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+      takeOverAndHeal(lab, lab.network().onSwitch(Network.cut(lab.plan().firstOwner())));
     }
+  }
+
+  private static void takeOverAndHeal(Lab lab, long faultNanos) {
+    String owner = lab.plan().firstOwner();
+    String other = lab.plan().nextOwner();
+    Watch watch = Watch.since(lab, faultNanos);
+    Steadiness.await(lab, Expected.of(List.of(other)));
+    watch.oneOwner().takenOverWithin(owner, Bounds.LAST_ONE_MILLIS).clientEndsAt(other);
+
+    Watch healed = Watch.since(lab, lab.network().heal());
+    Steadiness.await(lab);
+    healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
   }
 
   @Test
@@ -83,22 +90,6 @@ class ClusterSizeChaosIT {
       lab.network().heal();
       Steadiness.await(lab);
       watch.oneOwner().clientEndsAt(owner);
-    }
-  }
-
-  @Test
-  void oneOfTwoThatIsCutOffKeepsSilentAndTheOtherServes() {
-    try (Lab lab = joined(LabSetup.of(2, Needs.lab()).withObserver())) {
-      String owner = lab.plan().firstOwner();
-      String other = lab.plan().nextOwner();
-
-      Watch watch = Watch.since(lab, lab.network().rule(Network.deafen(owner)));
-      Steadiness.await(lab, Expected.of(List.of(other)));
-      watch.oneOwner().takenOverWithin(owner, Bounds.LAST_ONE_MILLIS).clientEndsAt(other);
-
-      Watch healed = Watch.since(lab, lab.network().heal());
-      Steadiness.await(lab);
-      healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
     }
   }
 

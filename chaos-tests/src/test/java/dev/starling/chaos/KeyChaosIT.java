@@ -124,13 +124,14 @@ class KeyChaosIT extends ChaosCase {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"KILL", "POWER_OFF", "FREEZE", "CUT", "SPLIT", "LOSS", "RESTART"})
+  @EnumSource(names = {"KILL", "FREEZE", "CUT", "SPLIT", "LOSS", "RESTART"})
   void theKeyMayChangeBesideAFailure(Trouble failure) {
     changeBeside(failure);
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LINK_DOWN", "MUTE", "DEAF", "DRAIN", "RELOADS", "PART", "DUPLICATES"})
+  @EnumSource(
+      names = {"POWER_OFF", "LINK_DOWN", "MUTE", "DEAF", "DRAIN", "RELOADS", "PART", "DUPLICATES"})
   @Tag("long")
   void theKeyMayChangeBesideAnyFailure(Trouble failure) {
     changeBeside(failure);

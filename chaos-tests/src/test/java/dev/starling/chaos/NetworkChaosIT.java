@@ -56,9 +56,18 @@ class NetworkChaosIT extends ChaosCase {
   }
 
   /** Kernels that have given each other up ask for each other once a second only. */
-  @ParameterizedTest
-  @ValueSource(longs = {3_300, 3_600})
-  void aSplitHealsAsSoonIfTheKernelsHaveForgottenEachOther(long millis) {
+  @Test
+  void aSplitHealsAsSoonIfTheKernelsHaveForgottenEachOther() {
+    splitAndForgetFor(3_300);
+  }
+
+  @Test
+  @Tag("long")
+  void aSplitHealsAsSoonAtAnotherMomentBetweenTheKernelsQuestions() {
+    splitAndForgetFor(3_600);
+  }
+
+  private void splitAndForgetFor(long millis) {
     // The client, the observer and the witness are with the one.
     lab.network().rule(Network.island(others(heir)));
     nodes.forEach(node -> lab.network().node(node).ip("neigh flush dev " + Network.CARD));

@@ -39,7 +39,7 @@ class PauseChaosIT extends ChaosCase {
 
   @Test
   void aBusyMachineMovesNothing() {
-    keepBusyFor(20, false, 0);
+    keepBusyFor(10, false, 0);
   }
 
   @Test

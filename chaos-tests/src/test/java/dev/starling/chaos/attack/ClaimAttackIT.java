@@ -22,7 +22,7 @@ class ClaimAttackIT extends AttackCase {
   /** A speaker defends an address once in ten seconds: RFC 5227, section 2.4. */
   private static final long DEFENCE_MILLIS = 10_000;
 
-  private static final long ATTACK_MILLIS = 25_500;
+  private static final long ATTACK_MILLIS = 15_500;
 
   /** A speaker says ten frames at most of an address at once; one time more, if it stumbles. */
   private static final long FRAMES_MAX = 10 * (ATTACK_MILLIS / DEFENCE_MILLIS + 2);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The objects of a cluster without kubelets and controllers, as these would have made them. */
@@ -45,17 +46,20 @@ final class Cluster {
 
   /** Adds a node for each machine. */
   void addNodes() {
-    for (String node : plan.nodes()) {
-      kubectl.apply(
-          """
-          apiVersion: v1
-          kind: Node
-          metadata:
-            name: %1$s
-            labels: {kubernetes.io/os: linux, kubernetes.io/hostname: %1$s}
-          """
-              .formatted(node));
-    }
+    applyForEachNode(
+        """
+        apiVersion: v1
+        kind: Node
+        metadata:
+          name: %1$s
+          labels: {kubernetes.io/os: linux, kubernetes.io/hostname: %1$s}
+        """
+            ::formatted);
+  }
+
+  /** Starts kubectl once for all nodes. */
+  private void applyForEachNode(Function<String, String> yaml) {
+    kubectl.apply(plan.nodes().stream().map(yaml).collect(Collectors.joining("---\n")));
   }
 
   /** Adds the speakers' Pods, as {@link #addPods(String, String)}. */
@@ -65,8 +69,8 @@ final class Cluster {
 
   /** Adds a Pod on the network of each node, as a kubelet would show it. */
   void addPods(String name, String labels) {
+    applyForEachNode(node -> pod(name, node, labels));
     for (String node : plan.nodes()) {
-      kubectl.apply(pod(name, node, labels));
       podAt(name + "-" + node, Plan.ipv4Of(node));
     }
   }
@@ -219,13 +223,13 @@ final class Cluster {
   /** Puts everything back that a test may have changed, but for the Service's IPs. */
   void makeWell() {
     kubectl.run("delete", "l2advertisements,ipaddresspools", "--all", "-n", namespace);
-    kubectl.apply(Workload.pools(namespace));
-    for (String node : plan.nodes()) {
-      condition(node, "NetworkUnavailable", "False");
-      label("node", node, "node.kubernetes.io/exclude-from-external-load-balancers-");
-      label("node", node, "starling.test/rack-");
-    }
-    endpoints(plan.nodes());
+    kubectl.apply(Workload.pools(namespace) + "---\n" + slice("web", plan.nodes()));
+    List<String> words = new ArrayList<>(List.of("label", "node"));
+    words.addAll(plan.nodes());
+    words.add("node.kubernetes.io/exclude-from-external-load-balancers-");
+    words.add("starling.test/rack-");
+    kubectl.run(words, "");
+    condition(plan.nodes(), "NetworkUnavailable", "False");
   }
 
   /** Replaces the key in the Secret. */
@@ -262,14 +266,17 @@ final class Cluster {
 
   /** Says that a node has a condition. */
   void condition(String node, String type, String value) {
-    kubectl.run(
-        "patch",
-        "node",
-        node,
-        "--subresource=status",
-        "--type=strategic",
+    condition(List.of(node), type, value);
+  }
+
+  private void condition(List<String> nodes, String type, String value) {
+    List<String> words = new ArrayList<>(List.of("patch", "node"));
+    words.addAll(nodes);
+    words.addAll(List.of("--subresource=status", "--type=strategic"));
+    words.add(
         "--patch={\"status\":{\"conditions\":[{\"type\":\"%s\",\"status\":\"%s\"}]}}"
             .formatted(type, value));
+    kubectl.run(words, "");
   }
 
   /** Sets, or with a dash at its end removes, a label. */

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Speakers fed by an API server that is well, dead or frozen. */
 class KubeSpeakersIT extends SpeakersCase {
   private static final Duration BACK_LIMIT = Duration.ofSeconds(60);
-  private static final int ASSIGNMENTS = 20;
   private static final long AWAY_MILLIS = 3_000;
 
   /** As long as the announcements of an owner that has just claimed take. */
@@ -68,19 +67,20 @@ class KubeSpeakersIT extends SpeakersCase {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "WELL,KILL",
-    "WELL,CUT",
-    "WELL,FREEZE",
-    "WELL,MUTE",
-    "DEAD,KILL",
-    "DEAD,CUT",
-    "DEAD,FREEZE",
-    "DEAD,MUTE",
-    "FROZEN,KILL",
-    "FROZEN,CUT"
-  })
+  @CsvSource({"WELL,KILL", "WELL,CUT", "WELL,FREEZE", "WELL,MUTE", "DEAD,CUT", "FROZEN,KILL"})
   void theNextOwnerTakesOverHoweverTheApiServerIs(Api api, Fault fault) {
+    failOver(api, fault);
+  }
+
+  /** The other pairs: the cases above have each fault, and each state of the API server. */
+  @ParameterizedTest
+  @CsvSource({"DEAD,KILL", "DEAD,FREEZE", "DEAD,MUTE", "FROZEN,CUT"})
+  @Tag("long")
+  void theNextOwnerTakesOverAfterEveryFaultWithoutTheApiServer(Api api, Fault fault) {
+    failOver(api, fault);
+  }
+
+  private void failOver(Api api, Fault fault) {
     make(api);
 
     Watch watch = Watch.since(lab, strike(fault));
@@ -223,9 +223,19 @@ class KubeSpeakersIT extends SpeakersCase {
 
   @Test
   void aServiceThatGetsItsIpsIsAnnouncedAtOnce() throws IOException {
+    assignRepeatedly(5);
+  }
+
+  @Test
+  @Tag("long")
+  void aServiceThatGetsItsIpsTwentyTimesIsAnnouncedAtOnce() throws IOException {
+    assignRepeatedly(20);
+  }
+
+  private void assignRepeatedly(int times) throws IOException {
     List<Double> all = new ArrayList<>();
     try (ApiProxy proxy = ApiProxy.start(plane)) {
-      for (int i = 0; i < ASSIGNMENTS; i++) {
+      for (int i = 0; i < times; i++) {
         cluster.assign(List.of());
         awaitSilence();
         long since =
