@@ -79,4 +79,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The timed tests run one at a time. Those tagged parallel follow, two at a time. -->
+    <profile>
+      <id>system</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration>
+                  <groups>!parallel</groups>
+                </configuration>
+              </execution>
+              <execution>
+                <id>parallel</id>
+                <goals><goal>integration-test</goal><goal>verify</goal></goals>
+                <configuration>
+                  <groups>parallel</groups>
+                  <forkCount>2</forkCount>
+                  <!-- The slowest classes come early in this order. -->
+                  <runOrder>alphabetical</runOrder>
+                  <summaryFile>${project.build.directory}/failsafe-reports/parallel-summary.xml</summaryFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -11,10 +11,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host that only a name server could tell the address of, while that does not answer. */
+@Tag("parallel")
 class NamelessHostIT {
   private static final String ADDRESS = "127.0.78.53";
 

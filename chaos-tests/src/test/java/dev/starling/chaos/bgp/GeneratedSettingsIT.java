@@ -27,9 +27,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the settings of {@code starling manifest} with BGP. No API server ever exists. */
+@Tag("parallel")
 class GeneratedSettingsIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String API = "198.51.100.10";

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("parallel")
 class HostPackagesIT {
   private static final String UNPACKED = "/opt/my programs";
   private static final String FILES = "cd /etc/starling; stat -c '%n %a %U' *; sha256sum *";

@@ -6,10 +6,12 @@ import dev.starling.chaos.Needs;
 import dev.starling.chaos.kube.Helm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/release} on tiny images, with stand-ins for the programs that upload. */
+@Tag("parallel")
 class ReleaseIT {
   private static final String IMAGE = "images.example.com/team/starling";
   private static final String RELEASE = "PATH=$PWD/stub:$PATH STARLING_IMAGE=$1 bin/release $2 $3";

@@ -25,12 +25,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What bin/image makes: built twice, the second time without the AOT cache. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("parallel")
 class ImageIT {
   private static final Duration BUILD_LIMIT = Duration.ofMinutes(8);
   private static final long UNPACKED_BYTES_GOAL = 120_000_000;

@@ -13,12 +13,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The test control plane is a real one, and does what tests of an API server's failures need. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("parallel")
 class KubeControlPlaneIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 

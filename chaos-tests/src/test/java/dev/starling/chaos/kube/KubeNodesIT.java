@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two real nodes run what a real control plane tells them, without power and with it again. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("parallel")
 class KubeNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String IMAGE = "starling.test/busybox:1";

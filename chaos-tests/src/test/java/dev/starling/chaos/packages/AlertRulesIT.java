@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Prometheus' own engine evaluates the alert rules on the series in {@code alert-cases.yaml}. */
+@Tag("parallel")
 final class AlertRulesIT {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 

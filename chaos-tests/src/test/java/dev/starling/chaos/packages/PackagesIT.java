@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the Kubernetes pages tell a user to apply and to type, on a real API server. */
+@Tag("parallel")
 final class PackagesIT extends PackageCase {
   private static final String PATCHES = "patches:\n";
   private static final Pattern PATCH =

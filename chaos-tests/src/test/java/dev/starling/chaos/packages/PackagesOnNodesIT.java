@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("parallel")
 final class PackagesOnNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final int NODES = 2;

@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the speaker's ServiceAccount and Pod may do, asked of a real API server. */
+@Tag("parallel")
 final class PermissionsIT extends PackageCase {
   private static final String USER = "system:serviceaccount:" + NAMESPACE + ":starling-speaker";
 

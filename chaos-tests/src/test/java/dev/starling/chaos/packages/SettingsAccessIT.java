@@ -6,10 +6,12 @@ import dev.starling.chaos.Needs;
 import dev.starling.chaos.netns.Command;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rule for a settings file with commands, on mounts that only root can make. */
+@Tag("parallel")
 class SettingsAccessIT {
   private static final String SCRIPT =
       """

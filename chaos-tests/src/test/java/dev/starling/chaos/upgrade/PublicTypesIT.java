@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("upgrade")
+@Tag("parallel")
 class PublicTypesIT {
   @Test
   void theBaselinesPublicTypesStayBinaryAndSourceCompatible() throws Exception {

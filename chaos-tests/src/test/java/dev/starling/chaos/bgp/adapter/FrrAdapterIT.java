@@ -10,10 +10,12 @@ import dev.starling.chaos.netns.Remains;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drives real FRR daemons, and checks what BIRD receives. {@link Peers} has both sides. */
+@Tag("parallel")
 class FrrAdapterIT {
   @ParameterizedTest
   @ValueSource(strings = {"8", "10"})

@@ -11,9 +11,11 @@ import dev.starling.chaos.netns.Posix;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real speakers and FRR announce to BIRD what MetalLB's own CRDs say. n3 has a node peer. */
+@Tag("parallel")
 class KubeBgpIT extends SpeakersCase {
   private static final String NAMESPACE = Installation.NAMESPACE;
   private static final List<String> ALL = List.of("n1", "n2", "n3");

@@ -15,12 +15,14 @@ import java.net.NetworkInterface;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What MetalLB's own end-to-end tests of its layer 2 mode expect of its speaker ({@code e2etest} in
  * its repository: l2.go, interface_selector.go, node_selector.go, service_selector.go), row by row.
  */
+@Tag("parallel")
 class MetalLbRowsIT extends SpeakersCase {
   private static final String EXCLUDE = "node.kubernetes.io/exclude-from-external-load-balancers";
 
