@@ -84,10 +84,11 @@ public final class Allocator {
 
   private void listed(List<Service> services) {
     if (term == null) {
-      term = new Term(loadBalancerClass, calls, () -> nowNanos);
+      term = new Term(loadBalancerClass, services, calls, () -> nowNanos);
       reconfigured = true;
+    } else {
+      term.listed(services);
     }
-    term.listed(services);
   }
 
   private void configure() {

@@ -32,6 +32,15 @@ final class Reconciler {
   /** The kubelets bring a changed ConfigMap to their nodes within about two minutes. */
   static final Duration SETTINGS_GRACE = Duration.ofMinutes(3);
 
+  private static final Decision.Refuse CONTESTED =
+      new Decision.Refuse(
+          Cause.CONTESTED,
+          "OtherAllocator",
+          "Another writer has twice changed the IPs or the pool annotation that Starling set."
+              + " Starling leaves the Service alone for "
+              + History.CONTEST.toMinutes()
+              + " minutes, or until it is edited");
+
   private final AddressBook book;
   private final Agenda agenda;
   private final IpLocks locks;
@@ -147,44 +156,32 @@ final class Reconciler {
 
   /** Returns whether to write now. If not, it schedules the next decision. */
   private boolean isDue(Service service, Decision.Write write) {
-    long now = clock.getAsLong();
-    History history = historyOf(service.key());
-    Decision.Withdrawal withdrawal = write.withdrawal();
     if (!leader && !service.ips().isEmpty()) {
       return false;
     }
-    Long contested = history.contestedUntil(service, now);
-    if (contested != null) {
-      String text =
-          "Another writer has changed the IPs or the pool annotation twice after Starling set them."
-              + " Starling leaves the Service alone for %d minutes, or until it is edited";
-      return delay(
-          service, contested, Cause.CONTESTED, text.formatted(History.CONTEST.toMinutes()));
-    }
-    if (!leader) {
+    long now = clock.getAsLong();
+    History history = historyOf(service.key());
+    Decision.Withdrawal withdrawal = write.withdrawal();
+    Long contestedUntil = history.contestedUntil(service, now);
+    long due = now;
+    if (contestedUntil != null) {
+      due = contestedUntil;
+      report(service, CONTESTED);
+    } else if (!leader) {
       long since = history.waitingSince(now);
-      long due = (since - progressNanos > 0 ? since : progressNanos) + STANDBY_NANOS;
-      return due - now <= 0 || delay(service, due, Cause.KEPT, "");
+      due = (since - progressNanos > 0 ? since : progressNanos) + STANDBY_NANOS;
+    } else if (withdrawal != null && withdrawal.byPools()) {
+      Duration grace = rules.get().table().pools().fromSettings() ? SETTINGS_GRACE : OBJECTS_GRACE;
+      due = history.waitingSince(now) + grace.toNanos();
+      String text =
+          "The Service loses %s after %d s unless this changes: %s"
+              .formatted(service.ips(), grace.toSeconds(), withdrawal.why());
+      report(service, new Decision.Refuse(Cause.KEPT, "IPKept", text));
     }
-    if (withdrawal == null || !withdrawal.byPools()) {
-      return true;
+    if (due - now > 0) {
+      agenda.at(service.key(), due);
     }
-    Duration grace = rules.get().table().pools().fromSettings() ? SETTINGS_GRACE : OBJECTS_GRACE;
-    long due = history.waitingSince(now) + grace.toNanos();
-    String text = "The Service loses %s in %d s unless this changes: %s";
-    return due - now <= 0
-        || delay(
-            service,
-            due,
-            Cause.KEPT,
-            text.formatted(service.ips(), grace.toSeconds(), withdrawal.why()));
-  }
-
-  private boolean delay(Service service, long dueNanos, Cause cause, String text) {
-    String reason = cause == Cause.CONTESTED ? "OtherAllocator" : "IPKept";
-    report(service, new Decision.Refuse(cause, reason, text));
-    agenda.at(service.key(), dueNanos);
-    return false;
+    return due - now <= 0;
   }
 
   private void start(Service service, Decision.Write write) {

@@ -36,8 +36,9 @@ final class Term {
   private Rules rules;
   private boolean leader;
 
-  Term(String loadBalancerClass, Calls calls, LongSupplier clock) {
+  Term(String loadBalancerClass, List<Service> services, Calls calls, LongSupplier clock) {
     this.calls = calls;
+    services.forEach(book::load);
     rules = new Rules(loadBalancerClass, new PoolTable(Pools.NONE), new Namespaces(Map.of()), book);
     var locks = new IpLocks(agenda::now);
     poolReports = new PoolReports(clock);

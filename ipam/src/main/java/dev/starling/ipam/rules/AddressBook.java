@@ -67,10 +67,15 @@ public final class AddressBook {
     return entries.values().stream().map(Entry::service).toList();
   }
 
+  /** Adds a Service of the first list. Among those, age settles a conflict. */
+  public void load(Service service) {
+    replace(service.key(), new Entry(service, 0, List.of()));
+  }
+
   public void put(Service service) {
     Entry old = entries.get(service.key());
     if (old == null || !old.service.uid().equals(service.uid())) {
-      replace(service.key(), new Entry(service, 0, List.of()));
+      replace(service.key(), new Entry(service, service.version(), List.of()));
     } else {
       long edited = Sharing.mayCollide(old.service, service) ? service.version() : old.edited;
       replace(service.key(), new Entry(service, edited, old.planned));

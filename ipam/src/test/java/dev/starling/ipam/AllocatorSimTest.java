@@ -1,0 +1,101 @@
+package dev.starling.ipam;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.ipam.claims.Claim;
+import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.Service;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code -Dseed=N} replays one history, and {@code -Dseeds=N} runs more. */
+class AllocatorSimTest {
+  private static final int SEEDS = Integer.getInteger("seeds", 500);
+  private static final int SEEDS_TO_FIND_A_BREACH = 20_000;
+
+  private static long[] seeds() {
+    Long seed = Long.getLong("seed");
+    LongStream ofShortcuts = Stream.of(Shortcut.values()).mapToLong(each -> each.seed);
+    return seed != null
+        ? new long[] {seed}
+        : LongStream.concat(LongStream.range(0, SEEDS), ofShortcuts).distinct().toArray();
+  }
+
+  @ParameterizedTest(name = "calm: {0}")
+  @ValueSource(booleans = {false, true})
+  void noIpIsGivenTwiceOrTakenByAccidentAndAllComesToRest(boolean calm) {
+    int shared = 0;
+    int dualStack = 0;
+    int withdrawn = 0;
+    for (long seed : seeds()) {
+      var simulation = new Simulation(seed, Shortcut.NONE, calm);
+      try {
+        simulation.run();
+        assertSettled(simulation, simulation.settle());
+      } catch (RuntimeException | AssertionError e) {
+        throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
+      }
+      shared += simulation.shared;
+      dualStack += simulation.dualStack;
+      withdrawn += simulation.withdrawn;
+    }
+    if (seeds().length >= 100) {
+      assertThat(shared).as("writes that shared an IP").isGreaterThan(SEEDS / 5);
+      assertThat(dualStack).as("writes of two families").isGreaterThan(SEEDS / 5);
+      assertThat(withdrawn > SEEDS / 10).as("many IPs were withdrawn").isEqualTo(!calm);
+    }
+  }
+
+  private static void assertSettled(Simulation simulation, Watcher leader) {
+    ApiServerModel server = simulation.server;
+    List<Service> services = server.list();
+    List<Finding> findings = leader.allocator.status().findings();
+    for (Service service : services) {
+      assertThat(findings.stream().anyMatch(f -> f.pending() && f.service().equals(service.key())))
+          .as("a finding says why %s is pending", service)
+          .isEqualTo(service.ips().isEmpty());
+      assertThat(services)
+          .filteredOn(other -> !other.equals(service))
+          .filteredOn(other -> !Collections.disjoint(other.ips(), service.ips()))
+          .allMatch(other -> Simulation.mayShare(service, other), "can share with " + service);
+    }
+    for (Claim claim : server.claims.values()) {
+      assertThat(claim.holders())
+          .as("%s", claim)
+          .isNotEmpty()
+          .allMatch(
+              entry ->
+                  services.stream()
+                      .anyMatch(s -> s.uid().equals(entry.uid()) && s.ips().contains(claim.ip())));
+    }
+    int before = server.requests.size();
+    simulation.rest(leader, 600);
+    assertThat(server.requests.subList(before, server.requests.size())).as("at rest").isEmpty();
+
+    int changes = server.serviceLog.size();
+    var successor = new Watcher(server, Role.LEADER, 0);
+    successor.runUntil(0, 60_000_000_000L, server::serve);
+    assertThat(server.serviceLog).as("a restart finds nothing to change").hasSize(changes);
+    assertThat(successor.allocator.status().pools()).isEqualTo(leader.allocator.status().pools());
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void eachShortcutBreaksAPromise(Shortcut shortcut) {
+    boolean calm = shortcut == Shortcut.POOLS_READ_FROM_THE_CACHE;
+    String breach = "none";
+    for (int seed = shortcut.seed; seed < SEEDS_TO_FIND_A_BREACH && breach.equals("none"); seed++) {
+      try {
+        new Simulation(seed, shortcut, calm).run();
+      } catch (Simulation.Breach e) {
+        breach = String.valueOf(e.getMessage());
+      }
+    }
+    assertThat(breach).startsWith(calm ? "renumbered" : "given twice");
+  }
+}

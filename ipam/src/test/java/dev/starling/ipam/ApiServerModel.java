@@ -1,0 +1,124 @@
+package dev.starling.ipam;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.claims.Claim;
+import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.Pool;
+import dev.starling.ipam.model.Pools;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.model.Usage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** The API server: conditional writes, consistent reads, and a log of changes for watches. */
+final class ApiServerModel {
+  final SortedMap<ServiceKey, Draft> services = new TreeMap<>();
+  final SortedMap<ServiceIp, Claim> claims = new TreeMap<>();
+  final List<Input> serviceLog = new ArrayList<>();
+  final List<Pools> poolLog = new ArrayList<>(List.of(Pools.NONE));
+  final Map<String, Usage> usage = new TreeMap<>();
+  final List<Notice> notices = new ArrayList<>();
+  final List<Request> requests = new ArrayList<>();
+
+  /** Sees each write of a status before it is applied. */
+  BiConsumer<Service, List<ServiceIp>> onWrite = (_, _) -> {};
+
+  private long version;
+
+  void create(Draft service) {
+    service.uid = "uid" + ++version;
+    service.created = version;
+    services.put(service.key(), service);
+    touch(service);
+  }
+
+  Service touch(Draft service) {
+    service.version = ++version;
+    Service built = service.build();
+    serviceLog.add(new Input.ServiceChanged(built));
+    return built;
+  }
+
+  void delete(ServiceKey key) {
+    services.remove(key);
+    serviceLog.add(new Input.ServiceRemoved(key));
+  }
+
+  void pools(Pool... pools) {
+    poolLog.add(new Pools(List.of(pools), false));
+  }
+
+  List<Service> list() {
+    return services.values().stream().map(Draft::build).toList();
+  }
+
+  Reply serve(Request request) {
+    requests.add(request);
+    return switch (request) {
+      case Request.ReadClaim(ServiceIp ip) ->
+          claims.containsKey(ip) ? new Reply.Claims(List.of(claims.get(ip))) : new Reply.NotFound();
+      case Request.ListClaims _ -> new Reply.Claims(List.copyOf(claims.values()));
+      case Request.CreateClaim(ServiceIp ip, var holders) ->
+          claims.putIfAbsent(ip, new Claim(ip, "uid" + ++version, version, holders)) == null
+              ? new Reply.Done()
+              : new Reply.Conflict();
+      case Request.UpdateClaim(Claim read, var holders) ->
+          ifUnchanged(
+              read,
+              () -> claims.put(read.ip(), new Claim(read.ip(), read.uid(), ++version, holders)));
+      case Request.DeleteClaim(Claim read) -> ifUnchanged(read, () -> claims.remove(read.ip()));
+      case Request.ReadService(ServiceKey key) ->
+          services.containsKey(key)
+              ? new Reply.Found(services.get(key).build())
+              : new Reply.NotFound();
+      case Request.WriteStatus write -> ifAt(write.service(), service -> apply(write, service));
+      case Request.Fence(Claim.Holder holder) -> ifAt(holder, _ -> {});
+      case Request.ReadPools _ -> new Reply.PoolsRead(poolLog.getLast(), new TreeMap<>());
+      case Request.WriteUsage(String pool, Usage counts) -> done(() -> usage.put(pool, counts));
+      case Request.Post(Notice notice) -> done(() -> notices.add(notice));
+    };
+  }
+
+  private void apply(Request.WriteStatus write, Draft service) {
+    onWrite.accept(service.build(), write.ips());
+    service.ips = write.ips();
+    service.annotations.remove(Annotations.PREFIX + Annotations.FROM_POOL);
+    if (!write.ips().isEmpty()) {
+      service.annotated(Annotations.FROM_POOL, write.pool());
+    }
+  }
+
+  private Reply ifUnchanged(Claim read, Runnable change) {
+    Claim now = claims.get(read.ip());
+    if (now == null) {
+      return new Reply.NotFound();
+    }
+    return now.version() == read.version() ? done(change) : new Reply.Conflict();
+  }
+
+  private Reply ifAt(Claim.Holder holder, Consumer<Draft> change) {
+    Draft service = services.get(holder.key());
+    if (service == null) {
+      return new Reply.NotFound();
+    }
+    if (service.version != holder.version()) {
+      return new Reply.Conflict();
+    }
+    change.accept(service);
+    return new Reply.Found(touch(service));
+  }
+
+  private static Reply done(Runnable change) {
+    change.run();
+    return new Reply.Done();
+  }
+}

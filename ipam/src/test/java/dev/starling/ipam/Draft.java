@@ -1,0 +1,98 @@
+package dev.starling.ipam;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.Service.FamilyPolicy;
+import dev.starling.ipam.model.ServiceKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A Service under construction or in the model of the API server. */
+public final class Draft {
+  public String namespace = "default";
+  public String name;
+  public String uid;
+  public long version = 1;
+  public long created;
+  public final SortedMap<String, String> labels = new TreeMap<>();
+  public final Map<String, String> annotations = new TreeMap<>();
+  public String loadBalancerClass = "";
+  public String loadBalancerIp = "";
+  public List<Family> families = List.of(Family.IPV4);
+  public FamilyPolicy policy = FamilyPolicy.SINGLE_STACK;
+  public Set<String> ports = Set.of("TCP/80");
+  public Map<String, String> localSelector = Map.of();
+  public List<ServiceIp> ips = List.of();
+  public String foreignMark = "";
+
+  private Draft(String name) {
+    this.name = name;
+    uid = name;
+  }
+
+  public static Draft service(String name) {
+    return new Draft(name);
+  }
+
+  public static List<ServiceIp> ips(String... texts) {
+    return Stream.of(texts).map(ServiceIp::of).toList();
+  }
+
+  public Draft with(Consumer<Draft> edit) {
+    edit.accept(this);
+    return this;
+  }
+
+  public Draft annotated(String name, String value) {
+    return with(_ -> annotations.put(Annotations.PREFIX + name, value));
+  }
+
+  public Draft requesting(String text) {
+    return annotated(Annotations.IPS, text);
+  }
+
+  public Draft fromPool(String pool) {
+    return annotated(Annotations.POOL, pool);
+  }
+
+  public Draft sharing(String key, int port) {
+    ports = Set.of("TCP/" + port);
+    return annotated(Annotations.SHARING_KEY, key);
+  }
+
+  /** Has these IPs, as an allocator writes them. */
+  public Draft holding(String pool, String... texts) {
+    ips = ips(texts);
+    return annotated(Annotations.FROM_POOL, pool);
+  }
+
+  public Draft stack(FamilyPolicy familyPolicy, Family... order) {
+    policy = familyPolicy;
+    families = List.of(order);
+    return this;
+  }
+
+  public ServiceKey key() {
+    return new ServiceKey(namespace, name);
+  }
+
+  public Service build() {
+    return new Service(
+        key(),
+        uid,
+        version,
+        Long.toString(1_000_000_000 + created),
+        new TreeMap<>(labels),
+        Map.copyOf(annotations),
+        new Service.Spec(loadBalancerClass, loadBalancerIp, families, policy, ports, localSelector),
+        ips,
+        foreignMark);
+  }
+}

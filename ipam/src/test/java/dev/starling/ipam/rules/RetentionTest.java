@@ -1,0 +1,116 @@
+package dev.starling.ipam.rules;
+
+import static dev.starling.ipam.Draft.ips;
+import static dev.starling.ipam.Draft.service;
+import static dev.starling.ipam.TestPools.faulty;
+import static dev.starling.ipam.TestPools.pool;
+import static dev.starling.ipam.TestPools.scoped;
+import static dev.starling.ipam.model.Family.IPV4;
+import static dev.starling.ipam.model.Family.IPV6;
+import static dev.starling.ipam.model.Service.FamilyPolicy.PREFER_DUAL_STACK;
+import static dev.starling.ipam.model.Service.FamilyPolicy.SINGLE_STACK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.ipam.Draft;
+import dev.starling.ipam.TestPools.Has;
+import dev.starling.ipam.model.Pool;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Whether a Service keeps the IPs that it has. */
+class RetentionTest extends RulesCase {
+  private final Draft web = service("web").holding("lan", "10.0.0.2");
+
+  @Test
+  void aRenamedPoolChangesOnlyTheAnnotation() {
+    assertThat(decide(web)).isEqualTo("leave");
+    pools(pool("new", "10.0.0.1-10.0.0.3"));
+    assertThat(decide(web)).isEqualTo("new [10.0.0.2]");
+    assertThat(decide(web.fromPool("lan"))).startsWith("kept").endsWith("address-pool to new");
+    assertThat(decide(web.fromPool("new"))).isEqualTo("new [10.0.0.2]");
+  }
+
+  @Test
+  void aShrunkPoolRenumbersUnlessAnyPoolIsFaulty() {
+    pools(pool("lan", "10.0.0.1"));
+    assertThat(decide(web)).isEqualTo("lan [10.0.0.1] since pool lan does not have [10.0.0.2]");
+    pools(pool("lan", "10.0.0.1"), faulty(DUAL));
+    assertThat(decide(web)).startsWith("kept").endsWith("while pool dual is faulty (a typo)");
+  }
+
+  @Test
+  void aDeletedPoolRenumbersOnlyOnRequest() {
+    pools(DUAL);
+    assertThat(decide(web)).startsWith("kept").contains("its pool \"lan\" does not exist");
+    assertThat(decide(web.fromPool("lan").requesting("10.0.0.2"))).startsWith("kept");
+    assertThat(decide(web.requesting("").fromPool("dual"))).startsWith("dual [10.0.2.1] since");
+    pools();
+    assertThat(decide(web)).startsWith("kept").endsWith("there is no pool");
+  }
+
+  @Test
+  void aMalformedRequestLeavesTheIpAndOneThatCannotBeMetTakesIt() {
+    assertThat(decide(web.requesting("10.0.0"))).startsWith("invalidRequest");
+    assertThat(decide(web.requesting("10.9.9.9"))).startsWith("[] since");
+    assertThat(decide(web.requesting("10.0.0.3"))).startsWith("lan [10.0.0.3] since");
+  }
+
+  @Test
+  void aScopeBindsHoldersUnlessItsSelectorsMatchNoNamespace() {
+    pools(scoped(LAN, new Pool.Scope(0, Set.of(), List.of(new Has("t")), List.of())));
+    assertThat(decide(web)).as("MetalLB assigns then").isEqualTo("leave");
+    assertThat(decide(service("new"))).endsWith("excludes namespace default");
+    namespaces.put("team", new TreeMap<>(Map.of("t", "")));
+    assertThat(decide(web)).startsWith("[] since").endsWith("excludes namespace default");
+  }
+
+  @Test
+  void theServiceThatChangesLosesASharedIpAndOtherwiseTheYounger() {
+    Draft young = service("young").sharing("k", 80).holding("lan", "10.0.0.2");
+    young.created = 1;
+    exists(web.sharing("k", 80));
+    exists(young);
+    assertThat(decide(web)).isEqualTo("leave");
+    assertThat(decide(young)).startsWith("lan [10.0.0.1] since Service default/web has 10.0.0.2");
+
+    book.put(web.sharing("other", 80).build());
+    assertThat(decide(young)).isEqualTo("leave");
+    assertThat(decide(web)).startsWith("lan [10.0.0.1] since Service default/young");
+  }
+
+  @Test
+  void aServiceThatAppearsWithAnotherOnesIpLosesIt() {
+    exists(web.with(s -> s.created = 5));
+    Draft restored = service("old").holding("lan", "10.0.0.2");
+    book.put(restored.build());
+    assertThat(decide(web)).isEqualTo("leave");
+    assertThat(decide(restored)).startsWith("lan [10.0.0.1] since");
+  }
+
+  @Test
+  void aMissingFamilyComesFromTheSamePoolAndTheOrderStays() {
+    pools(LAN, DUAL);
+    assertThat(decide(web.stack(PREFER_DUAL_STACK, IPV4, IPV6))).startsWith("familyMissing");
+    Draft six = service("six").holding("dual", "fd00::2").stack(PREFER_DUAL_STACK, IPV6);
+    assertThat(decide(six)).as("one cluster IP").isEqualTo("leave");
+    assertThat(decide(six.stack(PREFER_DUAL_STACK, IPV6, IPV4)))
+        .isEqualTo("dual [fd00::2, 10.0.2.1]");
+    assertThat(decide(six.holding("dual", "fd00::2", "10.0.2.1"))).isEqualTo("leave");
+    assertThat(decide(six.stack(SINGLE_STACK, IPV6))).startsWith("dual [fd00::2] since");
+  }
+
+  @Test
+  void aServiceOfAnotherAllocatorIsLeftAlone() {
+    assertThat(decide(service("a").holding("", "10.9.9.9").requesting("10.0.0.1")))
+        .isEqualTo(
+            "foreign: Starling leaves this Service alone: it has [10.9.9.9] from outside the pools");
+    assertThat(decide(service("a").with(s -> s.foreignMark = "a label"))).endsWith("has a label");
+    assertThat(decide(service("a").holding("", "10.0.0.1"))).isEqualTo("lan [10.0.0.1]");
+    book.reserve(Set.copyOf(ips("10.0.0.1", "10.0.0.2")));
+    assertThat(decide(service("a").holding("", "10.0.0.1"))).startsWith("foreign");
+    assertThat(decide(web)).isEqualTo("leave");
+  }
+}
