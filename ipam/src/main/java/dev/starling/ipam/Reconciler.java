@@ -174,7 +174,7 @@ final class Reconciler {
       Duration grace = rules.get().table().pools().fromSettings() ? SETTINGS_GRACE : OBJECTS_GRACE;
       due = history.waitingSince(now) + grace.toNanos();
       String text =
-          "The Service loses %s after %d s unless this changes: %s"
+          "The Service loses %s after %s s unless this changes: %s"
               .formatted(service.ips(), grace.toSeconds(), withdrawal.why());
       report(service, new Decision.Refuse(Cause.KEPT, "IPKept", text));
     }

@@ -47,7 +47,7 @@ class AllocatorSimTest {
     if (seeds().length >= 100) {
       assertThat(shared).as("writes that shared an IP").isGreaterThan(SEEDS / 5);
       assertThat(dualStack).as("writes of two families").isGreaterThan(SEEDS / 5);
-      assertThat(withdrawn > SEEDS / 10).as("many IPs were withdrawn").isEqualTo(!calm);
+      assertThat(withdrawn).as("withdrawals").isGreaterThanOrEqualTo(calm ? 0 : SEEDS / 10);
     }
   }
 

@@ -237,7 +237,7 @@ final class Simulation {
     if (!calm && dice < 4) {
       service.ips = List.of();
       forms.remove(service.uid);
-    } else if (!calm && variety > 1 && dice < 5) {
+    } else if (!calm && variety > 1 && dice < (narrow ? 5 : 9)) {
       reshape(service);
     }
     server.touch(service);
@@ -248,7 +248,9 @@ final class Simulation {
       case 0, 1, 2 -> service.sharing(random.nextInt(6) == 0 ? "" : "k", 80 + random.nextInt(3));
       case 3 -> service.stack(FamilyPolicy.REQUIRE_DUAL_STACK, Family.IPV4, Family.IPV6);
       case 4 -> service.stack(FamilyPolicy.PREFER_DUAL_STACK, Family.IPV6, Family.IPV4);
-      case 5 -> service.stack(FamilyPolicy.SINGLE_STACK, Family.values()[random.nextInt(2)]);
+      case 5 ->
+          service.stack(
+              FamilyPolicy.SINGLE_STACK, List.of(Family.IPV4, Family.IPV6).get(random.nextInt(2)));
       case 6 -> service.requesting(random.nextBoolean() ? "" : "10.0.0." + random.nextInt(1, 3));
       default -> service.fromPool(List.of("", "main", "spare").get(random.nextInt(3)));
     }

@@ -25,10 +25,12 @@ final class ModuleRulesTest {
   private static final String ELECTION = "dev.starling.election..";
   private static final String ARP_NDP = "dev.starling.arpndp..";
   private static final String FRR = "dev.starling.frr..";
+  private static final String IPAM = "dev.starling.ipam..";
   private static final String MEMBERSHIP = "dev.starling.membership..";
 
   private static final String[] PURE = {
     ELECTION,
+    IPAM,
     "dev.starling.arpndp.wire",
     "dev.starling.arpndp.responder",
     "dev.starling.frr.commands",
@@ -103,6 +105,10 @@ final class ModuleRulesTest {
                   .and(
                       Predicates.resideOutsideOfPackages(
                           "dev.starling.frr.model", "dev.starling.frr.state")));
+
+  @ArchTest
+  static final ArchRule ADDRESS_ASSIGNMENT_USES_ONLY_THE_LANGUAGE_AND_THE_ELECTION =
+      pure(IPAM, IPAM, ELECTION, "java.math", "java.net");
 
   @ArchTest
   static final ArchRule THE_ELECTION_USES_ONLY_THE_LANGUAGE =

@@ -72,6 +72,7 @@ class ParsersTest {
           Map.entry(ARP_NDP + "responder.Solicited", "ResponderFuzzTest"),
           Map.entry("dev.starling.election.ServiceIp", "LiteralsFuzzTest"),
           Map.entry("dev.starling.frr.vty.Replies", "RepliesFuzzTest"),
+          Map.entry("dev.starling.ipam.rules.RequestedIps", "AssignFuzzTest"),
           Map.entry(MEMBERSHIP + "KeyFile", "KeyFileFuzzTest"),
           Map.entry(MEMBERSHIP + "diagnose.ClusterNotice", "InquiryFuzzTest"),
           Map.entry(MEMBERSHIP + "diagnose.Inquiry", "InquiryFuzzTest"),

@@ -4,21 +4,42 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.IpRange;
 import dev.starling.ipam.model.Pool;
+import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
+import dev.starling.ipam.rules.AddressBook;
+import dev.starling.ipam.rules.Decision;
+import dev.starling.ipam.rules.Namespaces;
+import dev.starling.ipam.rules.PoolTable;
+import dev.starling.ipam.rules.Rules;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What holds for any answer of a server: a reader refuses it, or its result is safe to act on. */
 final class AssignCheck {
   private static final JsonFactory FACTORY = Json.factory();
+
+  private static final Pool POOL =
+      new Pool(
+          "all",
+          "",
+          List.of(
+              new IpRange(ServiceIp.of("10.0.0.0"), ServiceIp.of("192.255.255.255")),
+              new IpRange(ServiceIp.of("2000::"), ServiceIp.of("fe00::"))),
+          true,
+          true,
+          null,
+          "");
 
   private AssignCheck() {}
 
@@ -47,6 +68,7 @@ final class AssignCheck {
       assertThat(service.uid()).isNotEmpty();
       assertThat(Annotations.READ).containsAll(service.annotations().keySet());
       assertThat(service.spec().families()).doesNotHaveDuplicates();
+      checkDecision(service);
     }
     PoolSpec spec = kept(new PoolSpecReader(), text);
     if (spec != null) {
@@ -60,6 +82,19 @@ final class AssignCheck {
     }
     read(new NamespaceReader(), text);
     read(new ControllerPodReader(""), text);
+  }
+
+  /** Whatever a Service requests, it gets at most one address of each family, from the pool. */
+  private static void checkDecision(Service service) {
+    var book = new AddressBook(_ -> {});
+    book.put(service);
+    var table = new PoolTable(new Pools(List.of(POOL), false));
+    var rules =
+        new Rules(service.spec().loadBalancerClass(), table, new Namespaces(Map.of()), book);
+    if (rules.decide(service) instanceof Decision.Write write) {
+      assertThat(write.ips()).allMatch(POOL::contains);
+      assertThat(write.ips().stream().map(ServiceIp::isIpv6)).doesNotHaveDuplicates();
+    }
   }
 
   /** A pool without a fault has lost nothing of what the user wrote. */
