@@ -125,7 +125,7 @@ spec:
             description: It answers for nothing. docs/troubleshooting.md says what each state means, and what to do.
         - alert: StarlingProblem
           # Other rules cover these causes. A node without a peer for some route may be intended.
-          expr: starling_problems{cause!~"settings_differ|bgp_session_down|bfd_down|bgp_route_unsent"} == 1
+          expr: starling_problems{cause!~"settings_differ|bgp_session_down|bfd_down|bgp_route_unsent|assign_waiting|assign_failing|assign_contested|service_pending|pool_faulty|ip_kept"} == 1
           for: 2m
           labels:
             severity: warning
@@ -174,6 +174,77 @@ spec:
           annotations:
             summary: '{{ $labels.node }} is short of processor time'
             description: No IP moves for it, but a failure of this node takes 0.8 s. Raise the speaker's CPU request.
+        # Assigning IPs. The series move with the leader, so the rules drop the node.
+        - alert: StarlingAllocatorWaiting
+          expr: max by (namespace) (starling_allocator_active) == 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: No speaker leads the assignment of IPs
+            description: New Services may stay pending; assigned IPs stay. `starling status` says what the leader waits for.
+        - alert: StarlingAllocatorFailing
+          expr: sum by (namespace) (rate(starling_allocator_failed_requests_total[5m])) > 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Requests of the allocator keep failing
+            description: The API server refuses them or does not answer. Check the rights of the component assign.
+        - alert: StarlingServicePending
+          expr: >-
+            sum by (namespace) (max by (namespace, cause)
+            (starling_allocator_pending_services{cause!="foreign"})) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $value }} Services have no IP'
+            description: '`kubectl describe service` and `starling status` on the leader give the reason.'
+        - alert: StarlingPoolExhausted
+          # A pool of one address is meant to be full.
+          expr: >-
+            max by (namespace, pool, family)
+            (starling_pool_addresses_in_use / (starling_pool_addresses > 1)) >= 1
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Pool {{ $labels.pool }} has no free {{ $labels.family }} address
+            description: The next Service that needs this pool stays pending. Add addresses.
+        - alert: StarlingPoolNearlyExhausted
+          expr: >-
+            max by (namespace, pool, family)
+            (starling_pool_addresses_in_use / starling_pool_addresses) >= 0.85 < 1
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: Pool {{ $labels.pool }} has few free {{ $labels.family }} addresses
+            description: At least 85% of its addresses are in use. Add addresses.
+        - alert: StarlingPoolFaulty
+          expr: max by (namespace, pool) (starling_pool_faulty) == 1
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: Pool {{ $labels.pool }} is faulty
+            description: It gives out no IP. `starling status` on the leader names the fault.
+        - alert: StarlingAllocatorContested
+          expr: max by (namespace) (starling_allocator_findings{cause="contested"}) > 0
+          labels:
+            severity: warning
+          annotations:
+            summary: Another allocator overwrites the IPs of {{ $value }} Services
+            description: Remove the other allocator, or give each a loadBalancerClass of its own.
+        - alert: StarlingIpKept
+          expr: max by (namespace) (starling_allocator_findings{cause="kept"}) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $value }} Services keep an IP that the pools do not allow'
+            description: An IP outside all pools is not announced. Restore the pool, or request another on the Service.
         # BGP and BFD.
         - alert: StarlingNoRoute
           expr: max by (namespace, ip) (starling_bgp_ip_announced) == 0
