@@ -113,9 +113,10 @@ class AssignmentTablesTest {
         keyFile: key
         kubernetes:
           {namespace: lb, podSelector: app=starling, assign: true, pools: {name: lan, addresses: %s}}
-        """;
+        """
+            .formatted(range);
     var none = new Findings(List.of(), Map.of());
-    var report = AssignmentReport.of(status, "n1", Configs.extended(file.formatted(range)));
+    var report = AssignmentReport.of(status, "n1", Configs.extended(file));
     var out = new ByteArrayOutputStream();
     StatusJson.write(
         StatusTableTest.report(),

@@ -80,8 +80,8 @@ class CheckAssignTest {
 
   private void check(String section) throws IOException {
     Files.writeString(folder.resolve("key"), "key");
-    String yaml = "{node: n1, bind: 192.0.2.1, keyFile: key, kubernetes: {namespace: lb, %s}}";
-    Path file = Files.writeString(folder.resolve("starling.yaml"), yaml.formatted(section));
+    String yaml = "{node: n1, bind: 192.0.2.1, keyFile: key, kubernetes: {namespace: lb, ";
+    Path file = Files.writeString(folder.resolve("starling.yaml"), yaml + section + "}}");
     var console = new Console(new PrintWriter(out), new PrintWriter(err));
     assertThat(new Starling(_ -> 1, _ -> null, "test").run(console, "check", file.toString()))
         .as(err::toString)

@@ -1,6 +1,7 @@
 package dev.starling.speaker.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.config.assign.AssignSettings;
@@ -71,7 +72,7 @@ class AssignConfigTest {
     ExtendedConfig config = good("keyFile: key\nkubernetes: {}", ALL_SET);
 
     assertThat(config.assignment()).isEqualTo(new AssignSettings(true, true, Map.of()));
-    assertThat(config.base().kubernetes().autoRotate()).isEqualTo(Duration.ofHours(24));
+    assertThat(kubernetes(config).autoRotate()).isEqualTo(Duration.ofHours(24));
     assertThat(config.base().http().getAddress().isAnyLocalAddress()).isTrue();
   }
 
@@ -116,7 +117,7 @@ class AssignConfigTest {
     String file =
         FULL.replace("192.0.2.100-192.0.2.120", "10.0.0.1, '2001:DB8::1', ' 10.0.1.0/24'");
 
-    assertThat(good(file, Map.of()).base().kubernetes().pools().getFirst().addresses())
+    assertThat(kubernetes(good(file, Map.of())).pools().getFirst().addresses())
         .containsExactly("10.0.0.1/32", "2001:db8::1/128", "10.0.1.0/24");
   }
 
@@ -124,7 +125,7 @@ class AssignConfigTest {
   void anUnreadableRangeIsAFaultOnlyWithAssign() {
     String file = "keyFile: key\nkubernetes: {pools: {name: a, addresses: 10.0.0/8}}";
 
-    assertThat(good(file, Map.of()).base().kubernetes().pools().getFirst().addresses())
+    assertThat(kubernetes(good(file, Map.of())).pools().getFirst().addresses())
         .containsExactly("10.0.0/8");
     assertThat(faults(file, ALL_SET)).singleElement().asString().contains("is no address");
   }
@@ -200,6 +201,10 @@ class AssignConfigTest {
   private static ExtendedConfig good(String yaml, Map<String, String> environment) {
     ConfigFile.Reading reading = read(yaml, environment);
     assertThat(reading.result()).isInstanceOf(ConfigResult.Good.class);
-    return reading.config();
+    return requireNonNull(reading.config());
+  }
+
+  private static KubernetesConfig kubernetes(ExtendedConfig config) {
+    return requireNonNull(config.base().kubernetes());
   }
 }
