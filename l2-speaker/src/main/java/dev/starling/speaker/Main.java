@@ -6,6 +6,7 @@ import dev.starling.speaker.cli.Starling;
 import dev.starling.speaker.loop.SpeakerRun;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,12 @@ public final class Main {
   private Main() {}
 
   /** Runs the command line and ends the process with its exit code. */
-  public static void main(String[] arguments) {
+  public static void main(String[] given) {
+    // The image's `starling` is a #! line, so the kernel passes that file's path first.
+    String[] arguments =
+        Boolean.getBoolean("starling.shebang") && given.length > 0
+            ? Arrays.copyOfRange(given, 1, given.length)
+            : given;
     if (arguments.length > 0 && arguments[0].equals("speaker")) {
       SpeakerRun.prepare();
     }

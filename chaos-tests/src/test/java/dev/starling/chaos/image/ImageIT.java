@@ -129,7 +129,13 @@ class ImageIT {
         programs.add(root.relativize(file).toString());
       }
     }
-    assertThat(programs).containsExactly("opt/java/bin/java", "opt/java/lib/jspawnhelper");
+    assertThat(programs)
+        .containsExactly(
+            "opt/java/bin/java", "opt/java/lib/jspawnhelper", "opt/starling/bin/starling");
+    assertThat(root.resolve("opt/starling/bin/starling"))
+        .content(UTF_8)
+        .startsWith("#!/opt/java/bin/java ")
+        .hasLineCount(1);
   }
 
   @Test
