@@ -81,6 +81,12 @@ class KubeLabIT {
   }
 
   @Test
+  void theImageHasTheCommandStarling() {
+    String command = "exec -n starling-system ds/starling-speaker -- starling status";
+    assertThat(lab.cluster().plane().kubectl().run(command.split(" ", -1))).contains(lab.balancedIp());
+  }
+
+  @Test
   void aNodeWithoutPowerLosesItsIpsAndTakesThemBackWithIt() {
     KubeFigures.Outage outage = new PowerCut(lab).run();
 
