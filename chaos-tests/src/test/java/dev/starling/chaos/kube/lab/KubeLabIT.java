@@ -83,7 +83,8 @@ class KubeLabIT {
   @Test
   void theImageHasTheCommandStarling() {
     String command = "exec -n starling-system ds/starling-speaker -- starling status";
-    assertThat(lab.cluster().plane().kubectl().run(command.split(" ", -1))).contains(lab.balancedIp());
+    assertThat(lab.cluster().plane().kubectl().run(command.split(" ", -1)))
+        .contains(lab.balancedIp());
   }
 
   @Test
