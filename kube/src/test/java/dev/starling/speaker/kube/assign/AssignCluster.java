@@ -111,7 +111,7 @@ final class AssignCluster {
         SERVICES,
         """
         {'metadata':{'name':'%s','annotations':{%s}},'spec':{'type':'LoadBalancer',
-         'allocateLoadBalancerNodePorts':false,'ports':[{'port':%d}]%s}}
+         'allocateLoadBalancerNodePorts':false,'ports':[{'port':%s}]%s}}
         """
             .formatted(name, annotations, port, spec));
   }

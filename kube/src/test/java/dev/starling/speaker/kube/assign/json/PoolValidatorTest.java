@@ -8,6 +8,7 @@ import dev.starling.speaker.kube.model.Limits;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -24,7 +25,8 @@ class PoolValidatorTest {
 
   private static PoolSpec spec(int number, int ranges) {
     List<String> addresses = Collections.nCopies(ranges, "192.0.2.0/24");
-    return new PoolSpec("p%04d".formatted(number), "", addresses, true, false, null, "");
+    return new PoolSpec(
+        String.format(Locale.ROOT, "p%04d", number), "", addresses, true, false, null, "");
   }
 
   @Test

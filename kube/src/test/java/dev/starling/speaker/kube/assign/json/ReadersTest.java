@@ -130,9 +130,9 @@ class ReadersTest {
         """
         {'metadata':{'name':'c','labels':{'app.kubernetes.io/name':'%s'}},
          'spec':{'containers':[{'args':[%s]}]},'status':{'phase':'%s'}}
-        """;
-    assertThat(kept(new ControllerPodReader(ours), pod.formatted(app, arguments, phase)) != null)
-        .isEqualTo(inTheWay);
+        """
+            .formatted(app, arguments, phase);
+    assertThat(kept(new ControllerPodReader(ours), pod) != null).isEqualTo(inTheWay);
   }
 
   @Test
