@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
 class AssignFeedTest {
   private static final String SETTINGS =
       """
+      keyFile: /key
       kubernetes:
+        namespace: starling-system
         assign: true
         pools:
           - name: lan
