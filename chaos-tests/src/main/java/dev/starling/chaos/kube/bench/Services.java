@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates Services, and records when each has an IP and when that IP is first announced. */
+@SuppressWarnings("InlineFormatString")
 final class Services implements AutoCloseable {
   /** The addresses that the products assign. */
   static final String POOL = "10.78.0.1-10.78.255.254";

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
  * Three nodes, a client, and a real API server with MetalLB's kinds on a machine of its own. No
  * kubelet runs: this class writes the Nodes and Pods. Closing it ends every process.
  */
+@SuppressWarnings("InlineFormatString")
 final class Testbed implements AutoCloseable {
   static final Plan PLAN = Plan.of(3);
 
@@ -30,7 +31,7 @@ final class Testbed implements AutoCloseable {
   private static final long QUIET_MILLIS = 2_000;
   private static final int QUIET_ATTEMPTS = 60;
   private static final String NODE =
-      "{apiVersion: v1, kind: Node, metadata: {name: %1$s, labels: {kubernetes.io/hostname: %1$s}}}";
+      "{apiVersion: v1, kind: Node, metadata: {name: %s}}";
   private static final String POD =
       """
       apiVersion: v1
