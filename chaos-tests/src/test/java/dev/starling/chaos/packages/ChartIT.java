@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What Helm renders from the chart, without a cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("parallel")
 final class ChartIT {
   private static final Path CHART = PackageFiles.HOME.resolve("charts/starling");
   private static final String NAMESPACE = "mine";

@@ -16,12 +16,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The kustomize components combine, and none replaces the user's settings file. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("parallel")
 final class ComponentsIT {
   private static final String SETTINGS =
       """
