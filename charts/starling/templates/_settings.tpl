@@ -57,11 +57,12 @@
 
 {{/*
 A digest of the settings that need a restart. It leaves out the settings that a running speaker
-reloads, because a rollout resets open TCP connections. An unknown setting causes a rollout.
+reloads, because a rollout resets open TCP connections. An unknown setting causes a rollout. So does
+loadBalancerClass, which needs a restart while the speakers assign IPs.
 */}}
 {{- define "starling.restartDigest" -}}
 {{- $settings := include "starling.settings" . | fromYaml }}
-{{- $kubernetes := omit $settings.kubernetes "pools" "loadBalancerClass" "ignoreExcludeLabel" "notReady" "outOfService" "cordoned" "excludeInterfaces" }}
+{{- $kubernetes := omit $settings.kubernetes "pools" "ignoreExcludeLabel" "notReady" "outOfService" "cordoned" "excludeInterfaces" }}
 {{- $bgp := omit ($settings.bgp | default dict) "localAs" "routerId" "listenPort" "fastWithdrawal" "announceDelay" "peers" "bfdProfiles" "staticBfd" }}
 {{- $others := omit $settings "kubernetes" "bgp" "prefer" "failback" "witness" "drain" }}
 {{- list $others $kubernetes $bgp | toJson | sha256sum }}

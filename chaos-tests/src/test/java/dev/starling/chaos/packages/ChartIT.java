@@ -187,10 +187,11 @@ final class ChartIT {
     assertThat(
             digest(
                 """
-                {addresses: 192.0.2.2, loadBalancerClass: a, bgp: {enabled: true},
+                {addresses: 192.0.2.2, bgp: {enabled: true},
                  settings: {failback: 9s, bgp: {localAs: 1}, kubernetes: {cordoned: true}}}
                 """))
         .isEqualTo(before);
+    assertThat(digest("{loadBalancerClass: a, bgp: {enabled: true}}")).isNotEqualTo(before);
     for (String setting :
         List.of("settle: 2s", "kubernetes: {events: false}", "bgp: {guardTimeout: 1s}")) {
       assertThat(digest("{bgp: {enabled: true}, settings: {%s}}".formatted(setting)))

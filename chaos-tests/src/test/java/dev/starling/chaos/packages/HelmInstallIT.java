@@ -36,7 +36,10 @@ final class HelmInstallIT {
   private static final String UPGRADE = "helm upgrade starling charts/starling -n starling-system ";
   private static final String KEEP = UPGRADE + "--reset-then-reuse-values ";
   private static final String ROLLOUT =
-      KUBECTL + "rollout status ds/starling-speaker --timeout=110s";
+      KUBECTL
+          + "rollout status ds/starling-speaker --timeout=100s || { "
+          + KUBECTL
+          + "logs --prefix --tail=30 -l app.kubernetes.io/name=starling >&2; false; }";
   private static final String KEY = KUBECTL + "get secret memberlist -o jsonpath={.data.secretkey}";
   private static final String PODS = KUBECTL + "get pods -o name";
   private static final String GENERATION =
