@@ -189,7 +189,7 @@ class KeyGenerationIT extends PackageCase {
             """
             bind: 127.0.0.1
             keyFile: secretkey
-            http: {port: %d}
+            http: {port: %s}
             kubernetes: {namespace: %s, kubeconfig: '%s', generateKey: true}
             """
                 .formatted(port, NAMESPACE, kubeconfig));

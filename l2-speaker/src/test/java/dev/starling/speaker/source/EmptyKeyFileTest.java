@@ -114,7 +114,7 @@ class EmptyKeyFileTest {
     Files.writeString(
         folder.resolve("kubeconfig"),
         """
-        clusters: [{name: c, cluster: {server: "http://127.0.0.1:%d"}}]
+        clusters: [{name: c, cluster: {server: "http://127.0.0.1:%s"}}]
         users: [{name: u, user: {token: t}}]
         contexts: [{name: x, context: {cluster: c, user: u}}]
         current-context: x
@@ -153,7 +153,7 @@ class EmptyKeyFileTest {
         """
         bind: 127.0.0.1
         keyFile: key
-        http: {port: %d}
+        http: {port: %s}
         kubernetes: {namespace: here, kubeconfig: '%s', generateKey: %s}
         """
             .formatted(port, folder.resolve("kubeconfig"), generateKey));
