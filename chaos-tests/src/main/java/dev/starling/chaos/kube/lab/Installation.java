@@ -8,7 +8,6 @@ import dev.starling.chaos.netns.LabException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -20,15 +19,7 @@ final class Installation {
 
   private static final String DAEMONS = "daemonset/starling-speaker";
   private static final String LABEL = "app.kubernetes.io/name=starling";
-  private static final String OWN =
-      """
-      apiVersion: kustomize.config.k8s.io/v1beta1
-      kind: Kustomization
-      namespace: starling-system
-      resources: [../dev]
-      configMapGenerator:
-        - {name: starling, behavior: merge, files: [starling.yaml]}
-      """;
+  private static final String OVERLAY = "kustomize/overlays/load-balancer";
 
   private final Kubectl kubectl;
   private final Path home;
@@ -41,19 +32,27 @@ final class Installation {
     this.copy = plane.newFolder("user");
   }
 
-  /** Applies the overlay {@code dev} with a new key, and what says which IPs are announced. */
-  void apply(boolean metalLb) {
-    Path overlay = prepare(metalLb);
+  /**
+   * Applies the overlay {@code load-balancer}. The speakers generate their key.
+   *
+   * @param metalLb whether the pool is an IPAddressPool, and not part of the settings
+   * @param addresses the pool's ranges, a YAML list
+   */
+  void apply(boolean metalLb, String addresses) {
+    Command.run(List.of("cp", "-r", home.resolve("kustomize").toString(), copy.toString()));
+    Path overlay = copy.resolve(OVERLAY);
     try {
       if (metalLb) {
         MetalLbObjects.define(kubectl);
+      } else {
+        Files.writeString(overlay.resolve("starling.yaml"), Workload.settingsWithPool(addresses));
       }
     } catch (IOException e) {
-      throw new LabException("cannot read the definitions of MetalLB's kinds", e);
+      throw new LabException("cannot prepare the pool", e);
     }
     kubectl.run("apply", "--server-side", "-k", overlay.toString());
     if (metalLb) {
-      kubectl.apply(Workload.pools(NAMESPACE));
+      kubectl.apply(Workload.pools(NAMESPACE, addresses));
     }
   }
 
@@ -87,9 +86,9 @@ final class Installation {
     return Command.run(List.of(home.resolve("bin/starling").toString(), "keygen"));
   }
 
-  /** Replaces the key in the file and the Secret, and returns the moment before the latter. */
+  /** Replaces the key in the Secret, and returns the moment before. */
   long replaceKey(String key) {
-    Path file = copy.resolve("kustomize/overlays/dev/secretkey");
+    Path file = copy.resolve("secretkey");
     try {
       Files.writeString(file, key + "\n");
     } catch (IOException e) {
@@ -140,28 +139,6 @@ final class Installation {
     } catch (DateTimeParseException e) {
       // What the JVM itself has to say has no time.
       return true;
-    }
-  }
-
-  private Path prepare(boolean metalLb) {
-    Path folder = copy.resolve("kustomize/overlays");
-    String source = home.resolve("kustomize").toString();
-    Command.run(List.of("cp", "-r", source, copy.toString()));
-    try {
-      Path key = folder.resolve("dev/secretkey");
-      Files.deleteIfExists(key);
-      Files.createFile(
-          key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-      Files.writeString(key, Command.run(List.of("openssl", "rand", "-base64", "32")) + "\n");
-      if (metalLb) {
-        return folder.resolve("dev");
-      }
-      Path own = Files.createDirectory(folder.resolve("own"));
-      Files.writeString(own.resolve("kustomization.yaml"), OWN);
-      Files.writeString(own.resolve("starling.yaml"), Workload.settingsWithPool());
-      return own;
-    } catch (IOException e) {
-      throw new LabException("cannot write the user's files", e);
     }
   }
 }

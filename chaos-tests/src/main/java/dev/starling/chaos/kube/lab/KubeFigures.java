@@ -18,8 +18,8 @@ public final class KubeFigures {
    *
    * @param ip the service IP
    * @param owner the node that announced it
-   * @param firstFrame from before kubectl wrote the IP into the Service's status to the first
-   *     announcement on the client's cable
+   * @param firstFrame from before kubectl created the Service to the first announcement on the
+   *     client's cable
    * @param firstReply the same to the client's first reply; null if that took seconds, which is so
    *     where it asks before kube-proxy knows the IP
    */

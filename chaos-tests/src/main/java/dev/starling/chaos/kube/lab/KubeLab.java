@@ -28,7 +28,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,34 +93,24 @@ public final class KubeLab implements AutoCloseable {
 
   /** Installs the speakers as a user does, and waits until they have one view. */
   public void install() {
-    installation.apply(setup.metalLb());
+    // The pool has just the IPs that the observers watch. The first Service gets the first of each
+    // family.
+    String pool = "[%s/32, %s/32, %s/128]".formatted(plan().ipv4(), balancedIp, plan().ipv6());
+    installation.apply(setup.metalLb(), pool);
     installation.awaitRollout();
     await("one view of all nodes", this::oneView);
   }
 
-  /** Runs the echo on each node, behind two Services that have no IP yet. */
+  /** Runs the echo on each node. */
   public void deployEcho() {
-    kubectl().apply(Workload.echo());
+    kubectl().apply(Workload.echoPods());
     kubectl().run("rollout", "status", "daemonset/echo", "--timeout=120s");
-    // The Pods are ready before their endpoints say so.
-    await("an endpoint on each node", () -> readyEndpoints() == 2 * KubeLabSetup.NODES);
   }
 
-  private long readyEndpoints() {
-    String ready =
-        kubectl()
-            .run(
-                "get",
-                "endpointslices",
-                "--selector=kubernetes.io/service-name=" + Workload.LOCAL,
-                "--output=jsonpath={.items[*].endpoints[*].conditions.ready}");
-    return ready.lines().flatMap(line -> Stream.of(line.split(" "))).filter("true"::equals).count();
-  }
-
-  /** Gives both Services their IPs, as an address manager does, and tells how they came up. */
+  /** Creates both Services, and tells how the IPs that the speakers gave the first one came up. */
   public List<KubeFigures.Assigned> assign() {
     long since = System.nanoTime();
-    assign(Workload.LOCAL, plan().serviceIps());
+    create(Workload.LOCAL_SERVICE);
     List<KubeFigures.Assigned> found = new ArrayList<>();
     for (String ip : plan().serviceIps()) {
       Patience.await(
@@ -135,19 +124,22 @@ public final class KubeLab implements AutoCloseable {
       Millis millis = owner == null ? Millis.NONE : observed.phases(since, owner);
       found.add(new KubeFigures.Assigned(ip, owner, millis.firstFrame(), firstReply(ip, since)));
     }
-    assign(Workload.BALANCED, List.of(balancedIp));
+    create(Workload.BALANCED_SERVICE);
+    await(
+        Workload.BALANCED + " has its IP",
+        () -> ipsOf(Workload.BALANCED).equals(List.of(balancedIp)));
     return found;
   }
 
-  private void assign(String service, List<String> ips) {
-    kubectl()
-        .run(
-            "patch",
-            "service",
-            service,
-            "--subresource=status",
-            "--type=merge",
-            "--patch=" + Workload.assigned(ips));
+  /** The IPs in the status of a Service. */
+  List<String> ipsOf(String service) {
+    String ips = "--output=jsonpath={.status.loadBalancer.ingress[*].ip}";
+    return List.of(kubectl().run("get", "service", service, ips).strip().split(" "));
+  }
+
+  private void create(String service) {
+    // Validation would add the download of the API's schema to the measured time.
+    kubectl().run(List.of("create", "--validate=false", "-f", "-"), service);
   }
 
   /** Waits until all has been as it should be for a second: one view, one owner, all replies. */

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Starts a real Kubernetes of three nodes on this machine, installs the speaker's image as a"
-          + " user does, and shows with a client that asks every 5 ms: an IP answered, the power"
-          + " taken from its owner's node and given back, the key rotated, and every speaker"
+          + " user does, and shows with a client that asks every 5 ms: a new Service answered, the"
+          + " power taken from its owner's node and given back, the key rotated, and every speaker"
           + " replaced.",
       "Needs root (it asks for it) and leaves nothing behind."
     },

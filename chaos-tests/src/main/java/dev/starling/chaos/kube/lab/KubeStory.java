@@ -29,17 +29,18 @@ final class KubeStory {
     return String.format(
         Locale.ROOT,
         "The cluster was ready after %.1f s; %.1f s later a speaker from the image was ready on"
-            + " each node:%n  kubectl apply --server-side -k kustomize/overlays/%s",
+            + " each node:%n  kubectl apply --server-side -k kustomize/overlays/load-balancer"
+            + "%nThe speakers have generated their key. The pool is %s.",
         start.clusterMillis() / 1000,
         start.rolloutMillis() / 1000,
-        ownPools ? "own    (dev, with pools of its own)" : "dev");
+        ownPools ? "in their settings" : "an IPAddressPool");
   }
 
   /** How a Service got its IPs. */
   String assigned(List<KubeFigures.Assigned> both) {
     List<String> lines = new ArrayList<>();
-    lines.add(title("IP", "written into the status of a Service of type LoadBalancer", ""));
-    lines.add(head("ms after that", both.stream().map(KubeFigures.Assigned::ip).toList()));
+    lines.add(title("Service", "created with type LoadBalancer; the speakers assign its IPs", ""));
+    lines.add(head("ms after kubectl", both.stream().map(KubeFigures.Assigned::ip).toList()));
     KubeFigures.Assigned a = both.getFirst();
     KubeFigures.Assigned b = both.getLast();
     String note = a.owner() + " announces it; kubectl's own time is in it";

@@ -19,10 +19,41 @@ final class Workload {
   /** The pool of service IPs. */
   static final String POOL = "[10.77.0.128-10.77.0.199, fd77::80-fd77::ffff]";
 
+  /** The Service {@link #LOCAL}, with both address families. */
+  static final String LOCAL_SERVICE =
+      """
+      apiVersion: v1
+      kind: Service
+      metadata: {name: echo, namespace: default}
+      spec:
+        type: LoadBalancer
+        externalTrafficPolicy: Local
+        ipFamilyPolicy: RequireDualStack
+        selector: {app: echo}
+        ports: [{name: datagrams, port: 7777, protocol: UDP}]
+      """;
+
+  /** The Service {@link #BALANCED}. */
+  static final String BALANCED_SERVICE =
+      """
+      apiVersion: v1
+      kind: Service
+      metadata: {name: echo-balanced, namespace: default}
+      spec:
+        type: LoadBalancer
+        selector: {app: echo}
+        ports: [{name: connections, port: 7777, protocol: TCP}]
+      """;
+
   private Workload() {}
 
   /** A Pod of the echo on each node, and both Services. */
   static String echo() {
+    return String.join("---\n", echoPods(), LOCAL_SERVICE, BALANCED_SERVICE);
+  }
+
+  /** A Pod of the echo on each node. */
+  static String echoPods() {
     String path = Echo.class.getName().replace('.', '/') + ".class";
     try (InputStream in = Echo.class.getResourceAsStream("/" + path)) {
       byte[] bytes = Objects.requireNonNull(in).readAllBytes();
@@ -35,6 +66,11 @@ final class Workload {
 
   /** The pool in MetalLB's words. */
   static String pools(String namespace) {
+    return pools(namespace, POOL);
+  }
+
+  /** The same with other addresses, a YAML list. */
+  static String pools(String namespace, String addresses) {
     return """
         apiVersion: metallb.io/v1beta1
         kind: IPAddressPool
@@ -46,18 +82,18 @@ final class Workload {
         metadata: {name: lab, namespace: %1$s}
         spec: {ipAddressPools: [lab]}
         """
-        .formatted(namespace, POOL);
+        .formatted(namespace, addresses);
   }
 
   /** The speakers' settings in a cluster that has none of MetalLB's kinds. */
-  static String settingsWithPool() {
+  static String settingsWithPool(String addresses) {
     return """
         keyFile: /etc/starling-key/secretkey
         kubernetes:
           pools:
             - {name: lab, addresses: %s}
         """
-        .formatted(POOL);
+        .formatted(addresses);
   }
 
   /** What an address manager writes into the status of a Service. */
@@ -96,24 +132,6 @@ final class Workload {
               volumes:
                 - name: echo
                   configMap: {name: echo, items: [{key: class, path: %3$s}]}
-        ---
-        apiVersion: v1
-        kind: Service
-        metadata: {name: echo, namespace: default}
-        spec:
-          type: LoadBalancer
-          externalTrafficPolicy: Local
-          ipFamilyPolicy: RequireDualStack
-          selector: {app: echo}
-          ports: [{name: datagrams, port: 7777, protocol: UDP}]
-        ---
-        apiVersion: v1
-        kind: Service
-        metadata: {name: echo-balanced, namespace: default}
-        spec:
-          type: LoadBalancer
-          selector: {app: echo}
-          ports: [{name: connections, port: 7777, protocol: TCP}]
         """
         .formatted(code, type, path);
   }

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What a user of Kubernetes does with Starling, on real parts: the image, the overlay, a Service, a
- * node without power, a new key, a rollout. The bounds are three times what was measured.
+ * What a user of Kubernetes does with Starling, on real parts: the image, the overlay that needs no
+ * key, a Service, a node without power, a new key, a rollout. The bounds are three times what was
+ * measured.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KubeLabIT {
@@ -71,7 +72,8 @@ class KubeLabIT {
   }
 
   @Test
-  void aServiceThatGetsItsIpsIsAnsweredInBothFamilies() {
+  void aNewServiceGetsItsIpsFromTheSpeakersAndIsAnsweredInBothFamilies() {
+    assertThat(lab.ipsOf(Workload.LOCAL)).isEqualTo(lab.plan().serviceIps());
     assertThat(assigned)
         .allSatisfy(
             each -> {
@@ -126,6 +128,8 @@ class KubeLabIT {
 
     assertThat(keys()).hasSize(1).isNotEqualTo(before);
 
+    assertThat(lab.ipsOf(Workload.LOCAL)).isEqualTo(lab.plan().serviceIps());
+    assertThat(lab.ipsOf(Workload.BALANCED)).containsExactly(lab.balancedIp());
     assertThat(rollout.speakers()).isEqualTo(KubeLabSetup.NODES);
     assertThat(rollout.moves())
         .allSatisfy(

@@ -19,6 +19,15 @@ class KubeStoryTest {
   private final KubeStory story = new KubeStory(screen);
 
   @Test
+  void theStartNamesTheOverlayAndWhereThePoolIs() {
+    KubeFigures.Start start = new KubeFigures.Start(18_600, 14_600);
+
+    assertThat(story.start(start, true))
+        .contains("-k kustomize/overlays/load-balancer", "generated their key", "their settings");
+    assertThat(story.start(start, false)).contains("an IPAddressPool");
+  }
+
+  @Test
   void aPowerCutIsToldFromTheCutToTheWayHome() {
     String text = story.outage(outage(180, balanced(8_200.0)), "10.77.0.129");
 

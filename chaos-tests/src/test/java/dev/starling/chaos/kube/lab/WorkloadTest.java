@@ -22,6 +22,6 @@ class WorkloadTest {
 
     assertThat(load.loadAllFromString(Workload.echo())).hasSize(4);
     assertThat(load.loadAllFromString(Workload.pools("metallb-system"))).hasSize(2);
-    assertThat(load.loadFromString(Workload.settingsWithPool())).isNotNull();
+    assertThat(load.loadFromString(Workload.settingsWithPool(Workload.POOL))).isNotNull();
   }
 }
