@@ -33,7 +33,7 @@ public record Rules(
     RequestedIps requested = RequestedIps.of(service);
     String error = requested.error() != null ? requested.error() : familyError(service);
     if (error != null) {
-      return new Refuse(Cause.INVALID_REQUEST, "LoadBalancerFailed", "Invalid request: " + error);
+      return requested.error() != null ? malformed(service, error) : invalid(error);
     }
     if (namespaces.lacksLabelsFor(service, table.pools())) {
       return new Decision.Wait();
@@ -42,6 +42,23 @@ public record Rules(
     return service.ips().isEmpty()
         ? chooser.choose(requested.ips())
         : review(service, requested.ips(), chooser);
+  }
+
+  /** A malformed request is no reason to take an IP away, but it protects from no other reason. */
+  private Decision malformed(Service service, String error) {
+    if (service.ips().isEmpty()
+        || familyError(service) != null
+        || namespaces.lacksLabelsFor(service, table.pools())) {
+      return invalid(error);
+    }
+    Decision review = review(service, List.of(), new Chooser(service, table, namespaces, book));
+    return review instanceof Decision.Write write && write.withdrawal() != null
+        ? new Decision.Write(List.of(), "", write.withdrawal())
+        : invalid(error);
+  }
+
+  private static Decision invalid(String error) {
+    return new Refuse(Cause.INVALID_REQUEST, "LoadBalancerFailed", "Invalid request: " + error);
   }
 
   private @Nullable String foreignMark(Service service) {

@@ -59,6 +59,20 @@ class RetentionTest extends RulesCase {
   }
 
   @Test
+  void aMalformedRequestDoesNotProtectAnIpFromOtherCauses() {
+    exists(service("partner").sharing("k", 80).holding("lan", "10.0.0.2"));
+    exists(web.sharing("k", 81).requesting("10.0.0"));
+    assertThat(decide(web)).startsWith("invalidRequest");
+
+    book.put(web.sharing("k", 80).build());
+    assertThat(decide(web)).startsWith("[] since Service default/partner has 10.0.0.2");
+
+    pools(pool("lan", "10.0.0.1"));
+    assertThat(decide(service("alone").holding("lan", "10.0.0.3").requesting("10.0.0")))
+        .isEqualTo("[] since pool lan does not have [10.0.0.3]");
+  }
+
+  @Test
   void aScopeBindsHoldersUnlessItsSelectorsMatchNoNamespace() {
     pools(scoped(LAN, new Pool.Scope(0, Set.of(), List.of(new Has("t")), List.of())));
     assertThat(decide(web)).as("MetalLB assigns then").isEqualTo("leave");
