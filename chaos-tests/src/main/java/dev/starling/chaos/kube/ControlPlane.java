@@ -155,6 +155,13 @@ public final class ControlPlane implements AutoCloseable {
     return new Server(name, all, folder);
   }
 
+  /** The same on the control plane's own machine. */
+  public Server program(String name, List<String> words) {
+    List<String> all = new ArrayList<>(Priority.newSession());
+    all.addAll(setup.command(words));
+    return new Server(name, all, folder);
+  }
+
   /** What it is made of. */
   public ControlPlaneSetup setup() {
     return setup;

@@ -16,10 +16,11 @@ public final class KubeNeeds {
     return assume(KubeTools.CONTROL_PLANE);
   }
 
-  /** The same and MetalLB's own programs. */
+  /** The same, MetalLB's own programs, and the controllers that its Deployment needs. */
   public static KubeTools assumeMetalLb() {
     List<String> names = new ArrayList<>(KubeTools.CONTROL_PLANE);
     names.addAll(KubeTools.METALLB);
+    names.add("kube-controller-manager");
     return assume(names);
   }
 

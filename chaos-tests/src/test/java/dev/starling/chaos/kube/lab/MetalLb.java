@@ -1,7 +1,5 @@
 package dev.starling.chaos.kube.lab;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Kubectl;
@@ -24,12 +22,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * MetalLB itself, beside a control plane without kubelets: its controller, and its speaker on each
  * node, as processes with the flags and the rights of its own manifest.
  */
-final class MetalLb {
+public final class MetalLb {
   /** Where its manifest puts it. */
   static final String NAMESPACE = "metallb-system";
 
@@ -45,9 +44,10 @@ final class MetalLb {
   private final ControlPlane plane;
   private final Kubectl kubectl;
   private final SortedMap<String, Server> speakers = new TreeMap<>();
+  private @Nullable Server controller;
 
   /** Starts nothing yet. */
-  MetalLb(ControlPlane plane) {
+  public MetalLb(ControlPlane plane) {
     this.plane = plane;
     this.kubectl = plane.kubectl();
   }
@@ -62,14 +62,18 @@ final class MetalLb {
   }
 
   /** Applies only its kinds, for a cluster whose kubelets would try to run its workloads. */
-  void defineKinds() throws IOException {
-    String manifest = Files.readString(Path.of(plane.setup().tools().path("metallb-native.yaml")));
-    String kinds =
-        Stream.of(manifest.split("\n---\n"))
-            .filter(document -> document.contains("\nkind: CustomResourceDefinition\n"))
-            .collect(Collectors.joining("\n---\n"));
-    kubectl.run(List.of("apply", "--server-side", "-f", "-"), kinds);
+  public void defineKinds() {
+    applyAll("CustomResourceDefinition");
     kubectl.run("wait", "--for=condition=Established", "--timeout=60s", "crd", "--all");
+  }
+
+  /** Applies the objects of one kind from its manifest. */
+  void applyAll(String kind) {
+    String objects =
+        Stream.of(manifest().split("\n---\n"))
+            .filter(document -> document.contains("\nkind: " + kind + "\n"))
+            .collect(Collectors.joining("\n---\n"));
+    kubectl.run(List.of("apply", "--server-side", "-f", "-"), objects);
   }
 
   /** Starts its controller, which makes the Secret and assigns IPs. */
@@ -82,16 +86,24 @@ final class MetalLb {
     words.add("--disable-cert-rotation");
     words.add("--deployment=controller");
     words.add("--ml-secret-name=memberlist");
-    plane.program("metallb-controller", machine, words).start();
+    controller = plane.program("metallb-controller", machine, words);
+    controller.start();
     Patience.await(
         "its controller has made the Secret", LIMIT, () -> !secret().isEmpty(), () -> "");
   }
 
-  /** Starts its speakers, for the first time or again. */
+  /** Ends its controller's process. */
+  void stopController() {
+    Objects.requireNonNull(controller).stop();
+  }
+
+  /** Starts its speakers, for the first time or again, with a new token. */
   void startSpeakers(Network network, List<String> nodes) {
     if (speakers.isEmpty()) {
       Path keys = writeKey();
       nodes.forEach(node -> speakers.put(node, newSpeaker(network.node(node), node, keys)));
+    } else {
+      plane.kubeconfig(NAMESPACE, "speaker");
     }
     speakers.values().forEach(Server::start);
   }
@@ -115,18 +127,6 @@ final class MetalLb {
     }
   }
 
-  /** Takes the Secret from the controller's Deployment, as the manual says. */
-  void disownSecret() {
-    String namespace = "--namespace=" + NAMESPACE;
-    String[] owners = {
-      "get", "secret", "memberlist", namespace, "-o=jsonpath={.metadata.ownerReferences[*].kind}"
-    };
-    assertThat(kubectl.run(owners).strip()).isEqualTo("Deployment");
-    String patch = "{\"metadata\":{\"ownerReferences\":null}}";
-    kubectl.run("patch", "secret", "memberlist", namespace, "--type=merge", "-p", patch);
-    assertThat(kubectl.run(owners)).isBlank();
-  }
-
   /** The key in its Secret; empty without one. */
   String secret() {
     String key =
@@ -142,6 +142,15 @@ final class MetalLb {
                 "")
             .output();
     return new String(Base64.getDecoder().decode(key.strip()), StandardCharsets.UTF_8);
+  }
+
+  /** Returns the text of its manifest. */
+  String manifest() {
+    try {
+      return Files.readString(Path.of(plane.setup().tools().path("metallb-native.yaml")));
+    } catch (IOException e) {
+      throw new LabException("cannot read MetalLB's manifest", e);
+    }
   }
 
   private Path writeKey() {

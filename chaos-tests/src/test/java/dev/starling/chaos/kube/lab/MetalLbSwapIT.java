@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.Bounds;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
+import dev.starling.chaos.attack.Ledger;
+import dev.starling.chaos.kube.Outcome;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Question;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The swap that {@code docs/metallb.md} describes, and the way back, with MetalLB's own controller
- * and speakers. No kubelet is there: what it would do is done here.
+ * Both stages of {@code docs/metallb.md} and the way back, with MetalLB's own controller and
+ * speakers, and a real garbage collector. The test does the work of the kubelets.
  */
 class MetalLbSwapIT extends SwapCase {
   private static final Duration END_LIMIT = Duration.ofSeconds(8);
@@ -40,11 +43,22 @@ class MetalLbSwapIT extends SwapCase {
   /** Longer than MetalLB's speaker repeats what it has announced, 5 s. */
   private static final long AFTERMATH_MILLIS = 7_000;
 
+  /** Longer than the standby waits before it assigns, 2 s. */
+  private static final long PENDING_MILLIS = 3_000;
+
+  /** The pool's first address that MetalLB has not given out. */
+  private static final String NEXT_FREE_IP = "10.77.0.135";
+
+  private static final String IN_METALLB = "--namespace=" + MetalLb.NAMESPACE;
+
   private String owner;
+  private MetalLbPage page;
   private Asker asker;
 
   @BeforeEach
-  void startMetalLb() {
+  void startMetalLb() throws IOException {
+    page = new MetalLbPage(plane, control, metalLb);
+    startControllers();
     owner = lab.plan().firstOwner();
     cluster.makeWell();
     String ips = String.join(",", lab.plan().serviceIps());
@@ -74,6 +88,18 @@ class MetalLbSwapIT extends SwapCase {
         () -> lately() + " " + Steadiness.describe(lab));
   }
 
+  /** Without the DaemonSet controller, whose Pods would stand beside those of the test. */
+  private void startControllers() {
+    List<String> words =
+        List.of(
+            plane.setup().tools().path("kube-controller-manager"),
+            "--kubeconfig=" + plane.kubeconfig(),
+            "--leader-elect=false",
+            "--secure-port=0",
+            "--controllers=garbagecollector,deployment,replicaset");
+    plane.program("kube-controller-manager", words).start();
+  }
+
   @AfterEach
   void closeAsker() {
     if (asker != null) {
@@ -82,13 +108,12 @@ class MetalLbSwapIT extends SwapCase {
   }
 
   @Test
-  void noIpMovesToAnotherNodeAndBackNoProbeIsLost() {
+  void noIpMovesToAnotherNodeAndBackNoProbeIsLost() throws IOException {
     Watch whole = Watch.start(lab);
     Map<String, SortedSet<String>> before = lately();
     assertThat(macsOf(before, lab.plan().ipv4())).containsExactly(Plan.macOf(owner));
     assertThat(nodesOf(before.values())).as("MetalLB's owners").hasSizeGreaterThan(1);
 
-    metalLb.disownSecret();
     installStarling("beside-metallb-controller");
     Steadiness.await(lab);
     assertThat(answersSince(whole.nanos())).as("beside MetalLB's speakers").isEqualTo(before);
@@ -103,7 +128,20 @@ class MetalLbSwapIT extends SwapCase {
 
     failOver();
 
+    Watch removal = Watch.start(lab);
+    String key = metalLb.secret();
+    handOverTheAssignment();
+    deleteTheRest();
+    assertThat(metalLb.secret()).isNotEmpty().isEqualTo(key);
+    restart(owner);
+    Steadiness.await(lab);
+    assertPoolsAndPeersCanBeWritten();
+    assertThat(lately()).as("without MetalLB").isEqualTo(before);
+    removal.nothingLost().clientEndsAt(owner);
+
     Watch back = Watch.start(lab);
+    reinstall();
+    assertThat(metalLb.secret()).isEqualTo(key);
     metalLb.startSpeakers(lab.network(), lab.plan().nodes());
     Patience.pause(AFTERMATH_MILLIS);
     // Until they have met, each answers for all.
@@ -120,6 +158,143 @@ class MetalLbSwapIT extends SwapCase {
     Patience.pause(AFTERMATH_MILLIS);
     assertThat(lately()).as("MetalLB alone again").isEqualTo(before);
     back.nothingLost().clientEndsAt(owner);
+    page.run("delete leases");
+    assertThat(names("leases")).isEmpty();
+    assertThat(names("roles,clusterroles")).noneMatch(name -> name.endsWith("-assign"));
+  }
+
+  private void handOverTheAssignment() throws IOException {
+    page.run("> ips-before.txt");
+    copySecretWithItsOwner();
+    page.run("ownerReferences");
+    page.run("-k my-starling");
+    assertThat(words("daemonset/starling-speaker", "jsonpath={..env[*].name}", IN_METALLB))
+        .contains("STARLING_ASSIGN");
+    lab.plan().nodes().forEach(this::restart);
+
+    // The controller's Pod stays, as when its container crashes.
+    metalLb.stopController();
+    awaitStarlingWaits();
+    cluster.addServiceToAssign("early", "SingleStack", "{}");
+    Patience.pause(PENDING_MILLIS);
+    assertThat(ipsOf("early")).as("while the controller's Pod exists").isEmpty();
+
+    page.run("--replicas=0");
+    awaitIp("early", NEXT_FREE_IP);
+    cluster.removeServices("early");
+    page.run("diff -w ips-before.txt");
+  }
+
+  /** The copy shows that the garbage collector would have deleted the key. */
+  private void copySecretWithItsOwner() {
+    String secret = plane.kubectl().run("get", "secret/memberlist", IN_METALLB, "--output=json");
+    String copy = secret.replace("\"name\": \"memberlist\"", "\"name\": \"owned\"");
+    plane.kubectl().run(List.of("create", "-f", "-"), copy);
+  }
+
+  private void deleteTheRest() throws IOException {
+    metalLb.applyAll("ValidatingWebhookConfiguration");
+    Patience.await(
+        "the webhook without its controller refuses a pool",
+        LIMIT,
+        () -> growPool("--dry-run=server").error().contains("failed calling webhook"),
+        () -> growPool("--dry-run=server").toString());
+    page.run("storedVersions");
+    page.run("delete validatingwebhookconfiguration");
+    Patience.await(
+        "the garbage collector has deleted what the controller owned",
+        LIMIT,
+        () -> names("secrets,replicasets").equals(List.of("memberlist")),
+        () -> names("secrets,replicasets").toString());
+    assertThat(names("deployments,daemonsets,services,configmaps,serviceaccounts,roles"))
+        .allMatch(name -> name.startsWith("starling"));
+    assertThat(names("clusterroles,clusterrolebindings,validatingwebhookconfigurations"))
+        .noneMatch(name -> name.contains("metallb"));
+    page.run("diff -w ips-before.txt");
+  }
+
+  private void assertPoolsAndPeersCanBeWritten() {
+    assertThat(growPool("--dry-run=none").error()).isEmpty();
+    cluster.addServiceToAssign("late", "SingleStack", "{}");
+    awaitIp("late", NEXT_FREE_IP);
+    String added = "10.77.0.210";
+    cluster.addServiceToAssign(
+        "wish", "SingleStack", "{metallb.io/loadBalancerIPs: " + added + "}");
+    awaitIp("wish", added);
+    Patience.await(
+        "the new IP has an owner",
+        LIMIT,
+        () -> lab.status(owner).filter(status -> !status.ownerOf(added).isEmpty()).isPresent(),
+        () -> Steadiness.describe(lab));
+    plane
+        .kubectl()
+        .apply(
+            """
+            apiVersion: metallb.io/v1beta2
+            kind: BGPPeer
+            metadata: {name: router, namespace: metallb-system}
+            spec: {myASN: 64512, peerASN: 64513, peerAddress: 10.77.0.254}
+            """);
+    assertThat(names("bgppeers")).containsExactly("router");
+    plane.kubectl().run("delete", "bgppeer/router", IN_METALLB);
+  }
+
+  private Outcome growPool(String dryRun) {
+    String patch = "[{'op': 'add', 'path': '/spec/addresses/-', 'value': '10.77.0.210/32'}]";
+    String json = "--patch=" + patch.replace('\'', '"');
+    return plane
+        .kubectl()
+        .attempt(
+            List.of("patch", "ipaddresspool/lab", IN_METALLB, "--type=json", json, dryRun), "");
+  }
+
+  private void reinstall() throws IOException {
+    page.run("conversionReviewVersions");
+    page.run("kubectl apply -f metallb-native.yaml");
+    awaitStarlingWaits();
+    metalLb.startController(control);
+    cluster.addServiceToAssign("back", "SingleStack", "{}");
+    awaitIp("back", "10.77.0.136");
+    assertThat(ipsOf("late")).as("MetalLB keeps what Starling gave").containsExactly(NEXT_FREE_IP);
+    cluster.removeServices("late", "wish", "back");
+    page.run("diff -w ips-before.txt");
+  }
+
+  private void awaitStarlingWaits() {
+    Patience.await(
+        "a speaker's status names the controller's Pod",
+        LIMIT,
+        () ->
+            lab.plan().nodes().stream()
+                .anyMatch(
+                    n -> Ledger.page(lab, n, "/status").contains("metallb-system/controller-")),
+        () -> Steadiness.describe(lab));
+  }
+
+  /** Replaces a speaker's Pod with one that assigns IPs. */
+  private void restart(String node) {
+    lab.speaker(node).end(Posix.SIGTERM);
+    lab.speaker(node).awaitEnd(END_LIMIT);
+    mountFiles(node, true);
+    lab.speaker(node).startAgain();
+    lab.awaitJoined();
+  }
+
+  private void awaitIp(String service, String ip) {
+    Patience.await(
+        service + " has an IP",
+        LIMIT,
+        () -> !ipsOf(service).isEmpty(),
+        () -> cluster.events(service).toString());
+    assertThat(ipsOf(service)).containsExactly(ip);
+  }
+
+  private List<String> ipsOf(String service) {
+    return words("service/" + service, "jsonpath={.status..ip}", "--namespace=default");
+  }
+
+  private List<String> names(String kinds) {
+    return words(kinds, "jsonpath={.items[*].metadata.name}", IN_METALLB);
   }
 
   /** As quick as ever, on the objects and with the key of MetalLB. */

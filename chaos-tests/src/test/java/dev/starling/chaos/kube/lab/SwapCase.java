@@ -32,15 +32,17 @@ abstract class SwapCase {
   private @Nullable ControlPlane started;
   @RegisterExtension final KubeEvidence evidence = new KubeEvidence(() -> started, () -> this.lab);
   Lab lab;
+  Namespace control;
   ControlPlane plane;
   MetalLb metalLb;
   Cluster cluster;
+  private @Nullable Path kubeconfig;
 
   @BeforeEach
   final void startController() {
     KubeTools tools = KubeNeeds.assumeMetalLb();
     lab = new Lab(LabSetup.of(3, Needs.lab()).withObserver());
-    Namespace control = lab.network().attach("control", CONTROL);
+    control = lab.network().attach("control", CONTROL);
     plane = ControlPlane.start(ControlPlaneSetup.of(tools).in(control, Plan.ipv4Of(CONTROL)));
     started = plane;
     metalLb = new MetalLb(plane);
@@ -66,19 +68,8 @@ abstract class SwapCase {
   final void installStarling(String name) {
     Path overlay = plane.setup().tools().home().resolve("kustomize/overlays/" + name);
     plane.kubectl().run("apply", "--server-side", "-k", overlay.toString());
-    Path kubeconfig = plane.kubeconfig(MetalLb.NAMESPACE, "starling-speaker");
-    for (String node : lab.plan().nodes()) {
-      SpeakerSettings settings = lab.files().settings(node);
-      lab.files().giveKeys(node, List.of(metalLb.secret()));
-      lab.files()
-          .configure(
-              node,
-              settings
-                  .with("port", "7947")
-                  .with("settle", "1m")
-                  .inKubernetes(
-                      "{kubeconfig: %s, namespace: %s}".formatted(kubeconfig, MetalLb.NAMESPACE)));
-    }
+    kubeconfig = plane.kubeconfig(MetalLb.NAMESPACE, "starling-speaker");
+    lab.plan().nodes().forEach(node -> mountFiles(node, false));
     // One by one, for each is to have a machine of its own; none claims before all have met.
     for (String node : lab.plan().nodes()) {
       lab.startSpeaker(node);
@@ -89,5 +80,15 @@ abstract class SwapCase {
           () -> Steadiness.describe(lab));
     }
     lab.awaitJoined();
+  }
+
+  /** Writes a speaker's settings, and the key that the Secret has now, as a kubelet would. */
+  final void mountFiles(String node, boolean assign) {
+    String kubernetes =
+        "{kubeconfig: %s, namespace: %s, assign: %s}"
+            .formatted(kubeconfig, MetalLb.NAMESPACE, assign);
+    SpeakerSettings settings = lab.files().settings(node).with("port", "7947").with("settle", "1m");
+    lab.files().giveKeys(node, List.of(metalLb.secret()));
+    lab.files().configure(node, settings.inKubernetes(kubernetes));
   }
 }
