@@ -100,7 +100,7 @@ final class HelmInstallIT {
     remove();
   }
 
-  private void upgrade() throws Exception {
+  private void upgrade() throws IOException, InterruptedException {
     assertThat(attempt(UPGRADE + "--set httpPort=7474").error()).contains("remove every pool");
 
     String generation = run(GENERATION);
@@ -113,7 +113,7 @@ final class HelmInstallIT {
     assertThat(run(PODS).lines()).hasSize(NODES).doesNotContainAnyElementsOf(pods);
   }
 
-  private void remove() throws Exception {
+  private void remove() throws IOException, InterruptedException {
     run(block(KubernetesPages.INSTALL, "helm uninstall"));
     await().atMost(LIMIT).until(() -> run(PODS).isEmpty());
 

@@ -30,8 +30,7 @@ final class Testbed implements AutoCloseable {
   private static final int CONTROL = 240;
   private static final long QUIET_MILLIS = 2_000;
   private static final int QUIET_ATTEMPTS = 60;
-  private static final String NODE =
-      "{apiVersion: v1, kind: Node, metadata: {name: %s}}";
+  private static final String NODE = "{apiVersion: v1, kind: Node, metadata: {name: %s}}";
   private static final String POD =
       """
       apiVersion: v1
