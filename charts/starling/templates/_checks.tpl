@@ -14,6 +14,25 @@
 {{- end }}
 {{- end }}
 
+{{/* The first and the last address of a well-formed entry, as two words of "starling.hex". */}}
+{{- define "starling.bounds" -}}
+{{- $parts := regexSplit "[-/]" . 2 }}
+{{- $first := include "starling.hex" (first $parts) }}
+{{- if contains "/" . }}
+  {{- $length := atoi (last $parts) }}
+  {{- $last := "" }}
+  {{- range $index, $digit := splitList "" $first }}
+    {{- $size := index (list 16 8 4 2 1) (sub $length (mul 4 $index) | max 0 | min 4) }}
+    {{- $low := mul $size (div (printf "0x%s" $digit | int) $size) }}
+    {{- printf "%x" $low }}
+    {{- $last = printf "%s%x" $last (add $low $size -1) }}
+  {{- end }}
+  {{- printf " %s" $last }}
+{{- else }}
+  {{- printf "%s %s" $first (include "starling.hex" (last $parts)) }}
+{{- end }}
+{{- end }}
+
 {{/* What is wrong with a range, a prefix or an IP. Empty if it is valid. */}}
 {{- define "starling.rangeFault" -}}
 {{- $parts := regexSplit "[-/]" . 2 }}
@@ -25,6 +44,8 @@
 {{- else if hasPrefix (printf "%s/" (first $parts)) . }}
   {{- if or (not (regexMatch "^(0|[1-9][0-9]{0,2})$" (last $parts))) (gt (atoi (last $parts)) $bits) }}
     {{- printf "the prefix length must be 0 to %d" $bits }}
+  {{- else if not (hasPrefix $first (include "starling.bounds" .)) }}
+    {{- printf "it has host bits set, and would mean the whole /%s, including the addresses below %s" (last $parts) (first $parts) }}
   {{- end }}
 {{- else if not $last }}
   {{- printf "%q is not an IP address" (last $parts) }}
@@ -35,8 +56,21 @@
 {{- end }}
 {{- end }}
 
+{{/* Takes lines "IS_IPV6 FIRST LAST DESCRIPTION". If any two overlap, two sorted neighbours do. */}}
+{{- define "starling.checkOverlaps" -}}
+{{- $previous := dict }}
+{{- range sortAlpha . }}
+  {{- $entry := splitn " " 4 . }}
+  {{- if and $previous (eq $entry._0 $previous._0) (le $entry._1 $previous._2) }}
+    {{- fail (printf "The entry %s overlaps %s. A pool with an overlap gives out no IP. List each address once." $entry._3 $previous._3) }}
+  {{- end }}
+  {{- $previous = $entry }}
+{{- end }}
+{{- end }}
+
 {{- define "starling.checkPools" -}}
 {{- $names := list }}
+{{- $entries := list }}
 {{- range $pool := (include "starling.pools" . | fromJson).pools }}
   {{- if has .name $names }}
     {{- fail (printf "Two pools are named %q. The value `addresses` forms the pool \"default\"." .name) }}
@@ -49,11 +83,14 @@
     {{- with include "starling.rangeFault" $range }}
       {{- fail (printf "Pool %q has the invalid entry %q: %s. Write a range (192.0.2.100-192.0.2.120), a prefix (192.0.2.64/28) or one IP." $pool.name $range .) }}
     {{- end }}
+    {{- $bounds := include "starling.bounds" $range }}
+    {{- $entries = append $entries (printf "%t %s %q of pool %q" (contains ":" $range) $bounds $range $pool.name) }}
   {{- end }}
   {{- if and (regexMatch "bgp|static" (toJson .announce)) (not ($.Values.bgp).enabled) }}
     {{- fail (printf "Pool %q is announced to routers, which needs bgp.enabled=true." .name) }}
   {{- end }}
 {{- end }}
+{{- include "starling.checkOverlaps" $entries }}
 {{- end }}
 
 {{/* Refuses the settings that the chart writes, or that the Pod and its rights depend on. */}}
