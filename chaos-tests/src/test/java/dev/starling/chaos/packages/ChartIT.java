@@ -161,6 +161,16 @@ final class ChartIT {
           {addresses: ["2001:db8:1/64"]}                 | is not an IP address
           {addresses: ["192.0.2.1-2001:db8::1"]}         | mixes IPv4 and IPv6
           {addresses: [192.0.2.0/33]}                    | must be 0 to 32
+          {addresses: [192.0.2.100/24]}                  | host bits set
+          {addresses: [192.0.2.72/28]}                   | host bits set
+          {pools: [{name: a, addresses: 192.0.2.1/31}]}  | host bits set
+          {addresses: ["2001:db8::100/64"]}              | host bits set
+          {addresses: [192.0.2.100-192.0.2.120, 192.0.2.110]} | "192.0.2.110" of pool "default" over
+          {addresses: [192.0.2.1, 192.0.2.9, 192.0.2.1]} | overlaps "192.0.2.1"
+          {addresses: [192.0.2.9-192.0.2.20, 192.0.2.1-192.0.2.9]} | overlaps "192.0.2.1-192.0.2.9"
+          {addresses: 192.0.2.95, pools: [{name: a, addresses: 192.0.2.64/27}]} | /27" of pool "a"
+          {addresses: [0.0.0.0/0, "2001:db8::1", 192.0.2.1]} | overlaps "0.0.0.0/0"
+          {addresses: ["2001:db8::/64", "2001:DB8::a"]}  | overlaps "2001:db8::/64"
           {addresses: 192.0.2.1, pools: [{name: default, addresses: 192.0.2.2}]} | Two pools
           {pools: [{name: a, addresses: 192.0.2.1, announce: bgp}]} | needs bgp.enabled
           {bgp: {bfd: true}}                             | needs bgp.enabled
@@ -177,6 +187,39 @@ final class ChartIT {
 
       assertThat(outcome.isSuccess()).isFalse();
       assertThat(outcome.error()).contains(cause);
+    }
+  }
+
+  @Test
+  void entriesThatOnlyTouchAreAccepted() throws IOException {
+    // The IPv6 prefix starts with the same hex digits as 192.0.2.64.
+    String values =
+        """
+        addresses: [192.0.2.96-192.0.2.99, 192.0.2.64/27, 192.0.2.63/32, 192.0.2.100/31]
+        pools: [{name: a, addresses: [192.0.2.102, "c000:240::/32", "c000:241::1/128"]}]
+        """;
+    for (Helm helm : List.of(helm3, helm4)) {
+      assertThat(render(helm, values)).isNotEmpty();
+    }
+  }
+
+  @Test
+  void theValuesOfTheMigrationEqualItsOverlay() throws IOException {
+    List<String> options =
+        Pattern.compile("--set (assign=false\\S+)")
+            .matcher(Files.readString(KubernetesPages.METALLB))
+            .results()
+            .map(found -> "--set=" + found.group(1))
+            .toList();
+    assertThat(options).hasSize(1);
+    Path overlay = copy.resolve("kustomize/overlays/beside-metallb-controller");
+    Map<String, JsonNode> expected = comparable(PackageFiles.kustomize(tools, overlay));
+
+    for (Helm helm : List.of(helm3, helm4)) {
+      Outcome outcome = helm.template(List.of("--namespace=metallb-system", options.getFirst()));
+
+      assertThat(outcome.isSuccess()).as(outcome.error()).isTrue();
+      assertThat(comparable(PackageFiles.documents(outcome.output()))).isEqualTo(expected);
     }
   }
 
