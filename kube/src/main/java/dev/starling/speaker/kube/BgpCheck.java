@@ -14,16 +14,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns a speaker without BGP once at start-up if MetalLB has BGPAdvertisements. A missing
- * permission or CRD ends the check silently.
+ * permission or CRD ends the check silently. {@link #findsNone} repeats the check on demand.
  */
 @Internal
 public final class BgpCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BgpCheck.class);
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final ApiConnection api;
   private final String namespace;
   private final KubeTimes times;
-  private final Thread thread = Thread.ofVirtual().name("kube-bgp-check").unstarted(this::run);
+  private volatile Thread thread = newThread();
+  private volatile boolean none;
+  private volatile boolean closed;
+  private long nextCheckNanos = System.nanoTime();
 
   /** {@code namespace} is MetalLB's. */
   public BgpCheck(ApiConnection api, String namespace, KubeTimes times) {
@@ -37,12 +41,30 @@ public final class BgpCheck implements AutoCloseable {
     thread.start();
   }
 
+  /**
+   * Returns whether the server's last answer showed no BGPAdvertisement. Since one may have been
+   * created, such an answer is renewed in the background, at most every 30 s. For one thread.
+   */
+  public boolean findsNone(long nowNanos) {
+    boolean answer = none;
+    if (answer && !closed && nowNanos - nextCheckNanos >= 0 && !thread.isAlive()) {
+      nextCheckNanos = nowNanos + RECHECK_NANOS;
+      thread = newThread();
+      thread.start();
+    }
+    return answer;
+  }
+
+  private Thread newThread() {
+    return Thread.ofVirtual().name("kube-bgp-check").unstarted(this::run);
+  }
+
   void run() {
     Backoff backoff =
         new Backoff(
             times.retryMax(), times.retryAfterMax(), () -> ThreadLocalRandom.current().nextLong());
     try {
-      while (!check()) {
+      while (!closed && !check()) {
         TimeUnit.MILLISECONDS.sleep(backoff.nextMillis());
       }
     } catch (InterruptedException _) {
@@ -53,7 +75,8 @@ public final class BgpCheck implements AutoCloseable {
   /** Returns whether the answer was definite. */
   private boolean check() {
     try {
-      if (exists()) {
+      none = !exists();
+      if (!none) {
         LOG.atWarn()
             .addKeyValue("event", "bgp-advertisements")
             .log(
@@ -64,7 +87,11 @@ public final class BgpCheck implements AutoCloseable {
       return true;
     } catch (IOException e) {
       LOG.debug("BGPAdvertisements are not checked: {}", ApiConnection.reason(e));
-      return e instanceof RefusedException refusal && refusal.isFinal();
+      boolean definite = e instanceof RefusedException refusal && refusal.isFinal();
+      if (definite) {
+        none = true;
+      }
+      return definite;
     }
   }
 
@@ -86,6 +113,7 @@ public final class BgpCheck implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     thread.interrupt();
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,33 @@ class BgpCheckTest {
     server.answer(PATH, FakeApi.refusal(403, 0));
     assertThat(check()).isEmpty();
     assertThat(server.requests(PATH)).hasSize(3);
+  }
+
+  @Test
+  void anAdvertisementThatIsCreatedLaterIsFoundOnDemand() throws IOException {
+    var items = new AtomicReference<>("");
+    server.answer(
+        PATH,
+        exchange -> {
+          FakeApi.send(
+              exchange,
+              200,
+              "{\"metadata\":{\"resourceVersion\":\"7\"},\"items\":[" + items.get() + "]}");
+          return true;
+        });
+    try (var api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), TIMES);
+        var check = new BgpCheck(api, "lb", TIMES)) {
+      long now = System.nanoTime();
+      assertThat(check.findsNone(now)).as("before an answer").isFalse();
+      check.run();
+      items.set("{}");
+      assertThat(check.findsNone(now)).isTrue();
+      while (check.findsNone(now) && !Thread.currentThread().isInterrupted()) {
+        LockSupport.parkNanos(1_000_000);
+      }
+      assertThat(check.findsNone(now + 60_000_000_000L)).isFalse();
+      assertThat(server.requests(PATH)).hasSize(2);
+    }
   }
 
   private List<String> check() throws IOException {

@@ -14,6 +14,7 @@ import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.speaker.address.AddressWorker;
 import dev.starling.speaker.assignment.AssignmentProblems;
 import dev.starling.speaker.assignment.AssignmentReport;
+import dev.starling.speaker.assignment.UnadvertisedServices;
 import dev.starling.speaker.bgp.BgpWorker;
 import dev.starling.speaker.bgp.observe.BgpMonitor;
 import dev.starling.speaker.bgp.observe.UnusedPeers;
@@ -32,6 +33,7 @@ import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.WarmUps;
 import dev.starling.speaker.link.Gateways;
 import dev.starling.speaker.link.HostInterfaces;
+import dev.starling.speaker.link.HostSubnets;
 import dev.starling.speaker.link.LinkWorker;
 import dev.starling.speaker.link.MulticastGroups;
 import dev.starling.speaker.link.PcapOpener;
@@ -197,7 +199,9 @@ final class RunningSpeaker {
         plans::keyProblems,
         () -> UnusedPeers.problems(inForce),
         bgpMonitor::poll,
-        new AssignmentProblems(plans::allocatorStatus, System::nanoTime));
+        new AssignmentProblems(plans::allocatorStatus, System::nanoTime),
+        new UnadvertisedServices(
+            plans::allocatorStatus, plans::unadvertisedServices, System::nanoTime));
   }
 
   /**
@@ -291,7 +295,8 @@ final class RunningSpeaker {
         addresses.report(),
         applications.status(),
         bgp.report(),
-        AssignmentReport.of(plans.allocatorStatus(), plans.allocatorLeader(), inForce));
+        AssignmentReport.of(
+            plans.allocatorStatus(), plans.allocatorLeader(), inForce, HostSubnets::all));
   }
 
   private void reconfigure(ExtendedConfig changed) {

@@ -1,5 +1,6 @@
 package dev.starling.speaker.assignment;
 
+import dev.starling.election.Subnet;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,15 +22,20 @@ import org.jspecify.annotations.Nullable;
  * The section {@code assignment} of the status.
  *
  * @param leader the node whose allocator leads; empty if that is not known
+ * @param subnets returns those in which this node has an address
  */
-public record AssignmentReport(AllocatorStatus status, String leader, ExtendedConfig config) {
+public record AssignmentReport(
+    AllocatorStatus status, String leader, ExtendedConfig config, Supplier<List<Subnet>> subnets) {
   private static final int FINDINGS_MAX = 200;
   private static final Usage UNCOUNTED = new Usage(0, 0, 0, 0);
 
   /** Returns null for a speaker that does not assign. */
   public static @Nullable AssignmentReport of(
-      @Nullable AllocatorStatus status, String leader, ExtendedConfig config) {
-    return status == null ? null : new AssignmentReport(status, leader, config);
+      @Nullable AllocatorStatus status,
+      String leader,
+      ExtendedConfig config,
+      Supplier<List<Subnet>> subnets) {
+    return status == null ? null : new AssignmentReport(status, leader, config, subnets);
   }
 
   /** Returns the word for a role in the status and the metrics. */
@@ -68,7 +75,9 @@ public record AssignmentReport(AllocatorStatus status, String leader, ExtendedCo
 
   /** Returns the likely mistakes in the settings, since few users run {@code check} on a Pod. */
   public List<Problem> warnings() {
-    return AssignReview.warnings(config).stream()
+    return Stream.concat(
+            AssignReview.warnings(config).stream(),
+            AssignReview.outsideSubnets(config, subnets.get()).stream())
         .map(each -> new Problem("assign_settings", "", each.problem(), each.remedy()))
         .toList();
   }

@@ -7,9 +7,10 @@ import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.assign.AssignReview;
+import dev.starling.speaker.link.HostSubnets;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -44,25 +44,8 @@ record HostWarnings(
       return new HostWarnings(
           links.filter(Files::isDirectory).map(link -> "" + link.getFileName()).sorted().toList(),
           NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).toList(),
-          readSubnets());
+          HostSubnets.byInterface());
     }
-  }
-
-  private static SortedMap<String, List<Subnet>> readSubnets() throws IOException {
-    SortedMap<String, List<Subnet>> subnets = new TreeMap<>();
-    for (NetworkInterface link : NetworkInterface.networkInterfaces().toList()) {
-      for (InterfaceAddress own : link.getInterfaceAddresses()) {
-        ServiceIp ip = new ServiceIp(own.getAddress());
-        int length = own.getNetworkPrefixLength();
-        // The service IPs themselves are on lo, or are host routes.
-        if (!link.isLoopback() && length >= 0 && length < (ip.isIpv6() ? 128 : 32)) {
-          subnets
-              .computeIfAbsent(link.getName(), _ -> new ArrayList<>())
-              .add(new Subnet(ip, length));
-        }
-      }
-    }
-    return subnets;
   }
 
   /** One line for each address or interface that the file names and this host lacks. */
@@ -107,6 +90,9 @@ record HostWarnings(
                       "witness: " + ip + " is in no subnet of this host, so it may never answer"));
     }
     List<Subnet> all = subnets.values().stream().flatMap(List::stream).toList();
+    if (addresses.contains(bind)) {
+      AssignReview.outsideSubnets(extended, all).forEach(each -> warnings.add(each.toString()));
+    }
     var routing = new RoutingHost(interfaces, addresses, all, HostWarnings::isProgram);
     warnings.addAll(routing.warnings(extended));
     return warnings;

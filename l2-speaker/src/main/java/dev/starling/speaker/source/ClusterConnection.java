@@ -158,6 +158,13 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
         : List.of(new KeyProblems(config).of(trouble));
   }
 
+  /** Returns whether MetalLB's speaker may announce by BGP what this speaker does not announce. */
+  boolean mayLeaveBgpToMetalLb() {
+    Parts running = parts;
+    return running == null
+        || (running.bgpCheck != null && !running.bgpCheck.findsNone(System.nanoTime()));
+  }
+
   /** Also assigns IPs. Call it before {@link #start}. */
   void enableAssign(AssignFeed feed) {
     assign = feed;

@@ -14,6 +14,7 @@ import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.Members;
@@ -148,6 +149,19 @@ public final class KubernetesPlanSource implements PlanSource {
   @Override
   public @Nullable AllocatorStatus allocatorStatus() {
     return assign == null ? null : assign.status();
+  }
+
+  @Internal
+  @Override
+  public List<String> unadvertisedServices() {
+    String reason = WithheldReason.NO_MATCHING_ADVERTISEMENT.word();
+    List<String> services =
+        planner.unplanned().stream()
+            .filter(each -> each.reason().equals(reason))
+            .map(Unplanned::what)
+            .toList();
+    ClusterConnection open = connection;
+    return services.isEmpty() || open == null || open.mayLeaveBgpToMetalLb() ? List.of() : services;
   }
 
   @Internal

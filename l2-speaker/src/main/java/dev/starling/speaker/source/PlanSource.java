@@ -76,6 +76,12 @@ public interface PlanSource extends AutoCloseable {
     return null;
   }
 
+  /** Returns the Services with an IP that no advertisement selects. It must not block. */
+  @Internal
+  default List<String> unadvertisedServices() {
+    return List.of();
+  }
+
   /** Returns the node whose allocator leads; empty if that is not known, or none assigns. */
   @Internal
   default String allocatorLeader() {

@@ -4,6 +4,8 @@ import static dev.starling.speaker.assignment.AllocatorSamples.finding;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.Test;
 
 class AssignmentTablesTest {
   private String range = "192.0.2.100-192.0.2.120";
+
+  private List<Subnet> subnets = List.of();
 
   @Test
   void theLeaderShowsItsPoolsAndThePendingServicesFirst() throws IOException {
@@ -101,6 +105,15 @@ class AssignmentTablesTest {
   }
 
   @Test
+  void aPoolOutsideTheSubnetsOfTheNodeIsAWarning() throws IOException {
+    range = "10.88.0.5-10.88.0.9";
+    subnets = List.of(new Subnet(ServiceIp.of("192.0.2.0"), 24));
+
+    assertThat(StatusCheck.check(json(AllocatorSamples.idle(Role.NONE, ""))))
+        .contains("warning    kubernetes.pools: 10.88.0.5-10.88.0.9 of pool \"lan\" is not within");
+  }
+
+  @Test
   void aSpeakerThatDoesNotAssignShowsNothingOfIt() throws IOException {
     assertThat(json(null)).doesNotContain("assign");
     assertThat(StatusCheck.check(json(null))).doesNotContain("assign", "POOL");
@@ -116,7 +129,7 @@ class AssignmentTablesTest {
         """
             .formatted(range);
     var none = new Findings(List.of(), Map.of());
-    var report = AssignmentReport.of(status, "n1", Configs.extended(file));
+    var report = AssignmentReport.of(status, "n1", Configs.extended(file), () -> subnets);
     var out = new ByteArrayOutputStream();
     StatusJson.write(
         StatusTableTest.report(),

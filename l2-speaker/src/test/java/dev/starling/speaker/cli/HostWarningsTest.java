@@ -54,6 +54,35 @@ class HostWarningsTest {
   }
 
   @Test
+  void anAssignedRangeOutsideAllSubnetsIsNamed() {
+    String far = "addresses: 192.0.2.100-192.0.2.120";
+    assertThat(poolWarnings("10.0.0.11", true, far))
+        .singleElement()
+        .asString()
+        .contains("192.0.2.100-192.0.2.120 of pool", "(10.0.0.0/24)", "unless a router");
+    assertThat(poolWarnings("10.0.0.11", true, "addresses: 10.0.0.200-10.0.1.9")).hasSize(1);
+    assertThat(poolWarnings("10.0.0.11", true, "addresses: 10.0.0.200-10.0.0.209")).isEmpty();
+    assertThat(poolWarnings("10.0.0.11", true, far + ", autoAssign: false")).isEmpty();
+    assertThat(poolWarnings("10.0.0.11", true, far + ", announce: [bgp]")).isEmpty();
+    assertThat(poolWarnings("10.0.0.11", false, far)).isEmpty();
+    assertThat(poolWarnings("10.0.9.9", true, far)).isEmpty();
+  }
+
+  private static List<String> poolWarnings(String bind, boolean assign, String pool) {
+    String file =
+        """
+        bind: %s
+        keyFile: key
+        bgp: {localAs: 64512, peers: [{address: 10.0.0.1, as: 64513}]}
+        kubernetes: {namespace: lb, podSelector: app=a, assign: %s, pools: {name: lan, %s}}
+        """
+            .formatted(bind, assign, pool);
+    return HOST.about(Configs.extended(file)).stream()
+        .filter(line -> line.startsWith("kubernetes.pools"))
+        .toList();
+  }
+
+  @Test
   void aFileThatFitsHasNone() {
     assertThat(warnings("10.0.0.11", "interfaces: enp3s0")).isEmpty();
     assertThat(warnings("127.0.0.5", "interfaces: enp3s0")).isEmpty();

@@ -4,13 +4,14 @@ import dev.starling.speaker.assignment.AllocatorSamples;
 import dev.starling.speaker.assignment.AssignmentReport;
 import dev.starling.speaker.loop.Configs;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AssignmentSurfaceTest {
   @Test
   void theStatusKeepsItsFields() throws IOException {
     var config = Configs.extended("{bind: 192.0.2.1, keyFile: key, kubernetes: {namespace: lb}}");
-    var report = new AssignmentReport(AllocatorSamples.troubled(), "n1", config);
+    var report = new AssignmentReport(AllocatorSamples.troubled(), "n1", config, List::of);
     Baseline.assertKept(
         "assignment-status.txt", Lines.jsonTypes(BgpSurfaceTest.json(report.fields())));
   }

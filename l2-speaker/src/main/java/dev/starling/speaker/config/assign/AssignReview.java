@@ -1,6 +1,7 @@
 package dev.starling.speaker.config.assign;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.KubernetesConfig.Pool;
@@ -11,10 +12,12 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Finds likely mistakes in valid settings for assigning, for {@code check} and the status. */
 public final class AssignReview {
   private static final int WARNINGS_MAX = 32;
+  private static final int SUBNETS_SHOWN = 4;
 
   private final ExtendedConfig config;
   private final AssignSettings settings;
@@ -36,6 +39,54 @@ public final class AssignReview {
   public static List<Advice> warnings(ExtendedConfig config) {
     KubernetesConfig kubernetes = config.base().kubernetes();
     return kubernetes == null ? List.of() : new AssignReview(config).review(kubernetes);
+  }
+
+  /**
+   * Warns of at most 32 ranges that are assigned automatically, announced on layer 2 only, and not
+   * within the node's {@code subnets}. Without a known subnet there is no warning.
+   */
+  public static List<Advice> outsideSubnets(ExtendedConfig config, List<Subnet> subnets) {
+    KubernetesConfig kubernetes = config.base().kubernetes();
+    List<Subnet> segments =
+        subnets.stream()
+            .filter(each -> each.length() < (each.first().isIpv6() ? 128 : 32))
+            .filter(each -> !each.first().address().isLinkLocalAddress())
+            .distinct()
+            .sorted()
+            .toList();
+    if (kubernetes == null
+        || !config.assignment().assign()
+        || config.base().bind().isLoopbackAddress()
+        || segments.isEmpty()) {
+      return List.of();
+    }
+    var review = new AssignReview(config);
+    for (Pool pool : kubernetes.pools()) {
+      if (review.settings.of(pool.name()).autoAssign()
+          && !config.routedPools().containsKey(pool.name())) {
+        review.compare(pool, segments);
+      }
+    }
+    return review.warnings.stream().limit(WARNINGS_MAX).toList();
+  }
+
+  private void compare(Pool pool, List<Subnet> subnets) {
+    String shown =
+        subnets.stream()
+                .limit(SUBNETS_SHOWN)
+                .map(Subnet::toString)
+                .collect(Collectors.joining(", "))
+            + (subnets.size() > SUBNETS_SHOWN ? ", …" : "");
+    for (String text : pool.addresses()) {
+      if (AddressRange.parse(text) instanceof AddressRange range
+          && subnets.stream()
+              .noneMatch(it -> it.contains(range.first()) && it.contains(range.last()))) {
+        warn(
+            new Entry(pool, text, range) + " is not within a subnet of this node (" + shown + ")",
+            "use free addresses of the nodes' subnet, unless a router sends this range to the"
+                + " nodes' segment or other nodes are in its subnet");
+      }
+    }
   }
 
   private List<Advice> review(KubernetesConfig kubernetes) {
