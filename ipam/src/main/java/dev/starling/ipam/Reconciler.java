@@ -176,6 +176,9 @@ final class Reconciler {
       String text =
           "The Service loses %s after %s s unless this changes: %s"
               .formatted(service.ips(), grace.toSeconds(), withdrawal.why());
+      if (rules.get().table().having(service.ips()) == null) {
+        text += ". An IP outside all pools is not announced meanwhile";
+      }
       report(service, new Decision.Refuse(Cause.KEPT, "IPKept", text));
     }
     if (due - now > 0) {

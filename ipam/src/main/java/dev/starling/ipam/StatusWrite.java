@@ -23,6 +23,7 @@ final class StatusWrite {
   private final Api api;
   private final Supplier<Rules> rules;
   private final Consumer<Outcome> then;
+  private final boolean fromSettings;
 
   StatusWrite(
       Service service,
@@ -35,6 +36,8 @@ final class StatusWrite {
     this.api = api;
     this.rules = rules;
     this.then = then;
+    // The pools may change before the write, which must record those of the decision.
+    fromSettings = rules.get().table().pools().fromSettings();
   }
 
   static List<ServiceIp> gained(Service service, Decision.Write write) {
@@ -112,7 +115,7 @@ final class StatusWrite {
 
   private void send() {
     api.call(
-        new Request.WriteStatus(Claim.Holder.of(service), write.ips(), write.pool()),
+        new Request.WriteStatus(Claim.Holder.of(service), write.ips(), write.pool(), fromSettings),
         reply -> {
           Outcome outcome = Outcome.of(reply);
           if (outcome instanceof Outcome.Overtaken) {

@@ -138,12 +138,28 @@ class AllocatorTest {
   @ValueSource(booleans = {false, true})
   void aShrunkPoolRenumbersAfterItsGracePeriod(boolean fromSettings) {
     Draft web = create(service("web").holding("lan", "10.0.0.3"));
+    server.poolLog.add(new Pools(List.of(LAN), fromSettings));
+    run(0);
     server.poolLog.add(new Pools(List.of(pool("lan", "10.0.0.1")), fromSettings));
     run(fromSettings ? 179_999 : 4_999);
     assertThat(web.ips).isEqualTo(ips("10.0.0.3"));
     run(1);
     assertThat(web.ips).isEqualTo(ips("10.0.0.1"));
     assertThat(reasons()).containsExactly("IPKept", "ClearAssignment", "IPAllocated");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPoolOfTheSameNameFromTheOtherSourceRenumbersNothing(boolean fromSettings) {
+    server.poolLog.add(new Pools(List.of(LAN), fromSettings));
+    Draft web = create(service("web"));
+    run(0);
+    server.poolLog.add(new Pools(List.of(pool("lan", "10.0.1.1")), !fromSettings));
+    run(600_000);
+    assertThat(web.ips).isEqualTo(ips("10.0.0.1"));
+    assertThat(server.notices.getLast().message())
+        .contains(
+            fromSettings ? "have replaced the pools" : "IPAddressPool \"lan\" does not exist");
   }
 
   @Test
@@ -229,7 +245,7 @@ class AllocatorTest {
     Draft web = create(service("web"));
     run(0);
     assertThat(web.ips).containsExactly(ip);
-    assertThat(server.serve(new Request.WriteStatus(entry, List.of(ip), "lan")))
+    assertThat(server.serve(new Request.WriteStatus(entry, List.of(ip), "lan", false)))
         .isEqualTo(new Reply.Conflict());
   }
 

@@ -92,6 +92,10 @@ final class ApiServerModel {
     onWrite.accept(service.build(), write.ips());
     service.ips = write.ips();
     service.annotations.remove(Annotations.PREFIX + Annotations.FROM_POOL);
+    service.annotations.remove(Annotations.POOL_SOURCE);
+    if (write.fromSettings() && !write.ips().isEmpty()) {
+      service.annotations.put(Annotations.POOL_SOURCE, Annotations.SETTINGS);
+    }
     if (!write.ips().isEmpty()) {
       service.annotated(Annotations.FROM_POOL, write.pool());
     }

@@ -260,7 +260,13 @@ final class Simulation {
     Pool half = pool("main", "10.0.0.2", "fd00::2");
     switch (random.nextInt(calm ? 7 : 8)) {
       case 0 -> server.pools();
-      case 1 -> server.pools(SPARE);
+      case 1 -> {
+        // Without IPAddressPools the settings count, here with a pool of the same name.
+        boolean fromSettings = server.poolLog.size() % 2 == 0;
+        server.poolLog.add(
+            new Pools(
+                fromSettings ? List.of(pool("main", "10.0.1.1")) : List.of(SPARE), fromSettings));
+      }
       case 2 -> server.pools(faulty(half), SPARE);
       case 3 -> server.pools(pool("renamed", "10.0.0.1-10.0.0.2", "fd00::1-fd00::2"), SPARE);
       case 4 -> {

@@ -40,6 +40,10 @@ final class HelmInstallIT {
           + "rollout status ds/starling-speaker --timeout=100s || { "
           + KUBECTL
           + "logs --prefix --tail=30 -l app.kubernetes.io/name=starling >&2; false; }";
+  private static final String EVIDENCE =
+      "kubectl get pods,endpointslices -A -o wide; "
+          + KUBECTL
+          + "logs --prefix --tail=30 -l app.kubernetes.io/name=starling";
   private static final String KEY = KUBECTL + "get secret memberlist -o jsonpath={.data.secretkey}";
   private static final String PODS = KUBECTL + "get pods -o name";
   private static final String GENERATION =
@@ -131,7 +135,8 @@ final class HelmInstallIT {
   private void awaitServed() throws IOException {
     String curl = readme("curl http");
     await().atMost(LIMIT).untilAsserted(() -> assertThat(run(IP_OF_WEB)).isEqualTo(IP));
-    await().atMost(LIMIT).untilAsserted(() -> assertThat(run(curl)).contains("served"));
+    String orEvidence = curl.strip() + " || { " + EVIDENCE + "; false; } >&2";
+    await().atMost(LIMIT).untilAsserted(() -> assertThat(run(orEvidence)).contains("served"));
   }
 
   private void start(int major) throws IOException, InterruptedException {

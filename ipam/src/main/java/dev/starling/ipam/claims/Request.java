@@ -36,11 +36,12 @@ public sealed interface Request {
   record ReadService(ServiceKey key) implements Request {}
 
   /**
-   * Sets the IPs of the status and the annotation with the pool in one write, on condition of the
-   * Service's uid and version. Without IPs it removes both. Answered by {@link Reply.Found} with
-   * the new Service, {@link Reply.Conflict} or {@link Reply.NotFound}.
+   * Sets the IPs of the status and the annotations with the pool in one write, on condition of the
+   * Service's uid and version. Without IPs it removes all. Answered by {@link Reply.Found} with the
+   * new Service, {@link Reply.Conflict} or {@link Reply.NotFound}.
    */
-  record WriteStatus(Claim.Holder service, List<ServiceIp> ips, String pool) implements Request {}
+  record WriteStatus(Claim.Holder service, List<ServiceIp> ips, String pool, boolean fromSettings)
+      implements Request {}
 
   /**
    * Sets {@link Annotations#FENCE} to the Service's version, which changes that version. Has the

@@ -17,10 +17,17 @@ public final class Annotations {
   /** Written to change a Service's version, so that a write that is under way fails. */
   public static final String FENCE = "starling.dev/fence";
 
+  /** Is {@link #SETTINGS} if the recorded pool is one of the settings, and absent otherwise. */
+  public static final String POOL_SOURCE = "starling.dev/pool-source";
+
+  public static final String SETTINGS = "settings";
+
   /** The names of all annotations that are read. */
   public static final Set<String> READ =
-      Stream.of(POOL, IPS, SHARING_KEY, FROM_POOL)
-          .flatMap(name -> Stream.of(PREFIX + name, OLD_PREFIX + name))
+      Stream.concat(
+              Stream.of(POOL_SOURCE),
+              Stream.of(POOL, IPS, SHARING_KEY, FROM_POOL)
+                  .flatMap(name -> Stream.of(PREFIX + name, OLD_PREFIX + name)))
           .collect(Collectors.toUnmodifiableSet());
 
   private Annotations() {}

@@ -77,4 +77,9 @@ public record Service(
   public String recordedPool() {
     return Annotations.value(annotations, Annotations.FROM_POOL);
   }
+
+  /** Returns whether the recorded pool is one of the settings, and not an IPAddressPool. */
+  public boolean recordedInSettings() {
+    return Annotations.SETTINGS.equals(annotations.get(Annotations.POOL_SOURCE));
+  }
 }

@@ -35,7 +35,9 @@ final class Chooser {
   Decision choose(List<ServiceIp> requested) {
     if (table.pools().all().isEmpty()) {
       return Refuse.failed(
-          Cause.NO_ADDRESS, "there is no pool; create an IPAddressPool or set kubernetes.pools");
+          Cause.NO_ADDRESS,
+          "there is no pool; set kubernetes.pools (with Helm: addresses), or create an"
+              + " IPAddressPool in the speakers' namespace");
     }
     if (!requested.isEmpty()) {
       return requestedIps(requested);
@@ -90,10 +92,13 @@ final class Chooser {
     Pool pool = table.named(service.requestedPool());
     if (pool == null) {
       return invalid(
-          "the requested pool %s does not exist; the pools are %s"
+          "the requested pool %s does not exist; the pools are %s%s"
               .formatted(
                   RequestedIps.quoted(service.requestedPool()),
-                  joined(table.pools().all().stream().map(Pool::name).toList(), ", ")));
+                  joined(table.pools().all().stream().map(Pool::name).toList(), ", "),
+                  table.pools().fromSettings()
+                      ? " of the settings, since the speakers' namespace has no IPAddressPool"
+                      : ""));
     }
     String closed = closure(pool);
     if (closed != null) {

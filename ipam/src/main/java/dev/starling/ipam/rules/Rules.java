@@ -23,7 +23,7 @@ public record Rules(
   /** Returns the decision for a Service that is in the book. */
   public Decision decide(Service service) {
     if (!service.spec().loadBalancerClass().equals(loadBalancerClass)) {
-      return new Decision.Leave();
+      return otherClass(service);
     }
     String mark = foreignMark(service);
     if (mark != null) {
@@ -59,6 +59,24 @@ public record Rules(
 
   private static Decision invalid(String error) {
     return new Refuse(Cause.INVALID_REQUEST, "LoadBalancerFailed", "Invalid request: " + error);
+  }
+
+  /* Only Starling assigns from the settings, so its class has changed since it gave that IP. */
+  private Decision otherClass(Service service) {
+    return service.recordedInSettings() && !service.ips().isEmpty()
+        ? kept(
+            ("The Service keeps %s, which is not announced: its loadBalancerClass is %s,"
+                    + " and Starling's is %s")
+                .formatted(
+                    service.ips(),
+                    RequestedIps.quoted(service.spec().loadBalancerClass()),
+                    RequestedIps.quoted(loadBalancerClass)))
+        : new Decision.Leave();
+  }
+
+  /* A pool of the settings and an IPAddressPool are different pools, even with one name. */
+  private boolean isFromCurrentSource(Service service) {
+    return service.recordedInSettings() == table.pools().fromSettings();
   }
 
   private @Nullable String foreignMark(Service service) {
@@ -102,7 +120,7 @@ public record Rules(
     String wanted = service.requestedPool();
     if (pool == null || !(wanted.isEmpty() || wanted.equals(pool.name()))) {
       String recorded = service.recordedPool();
-      if (table.named(recorded) == null) {
+      if (table.named(recorded) == null || !isFromCurrentSource(service)) {
         return keptWithoutPool(service, pool);
       }
       String why = "pool " + recorded + " does not have " + service.ips();
@@ -165,18 +183,25 @@ public record Rules(
   }
 
   /* A deleted pool can be created again, but a renumbered Service does not get its IP back. */
-  private static Decision keptWithoutPool(Service service, @Nullable Pool having) {
-    String head =
-        "The Service keeps %s although its pool %s does not exist. "
-            .formatted(service.ips(), RequestedIps.quoted(service.recordedPool()));
+  private Decision keptWithoutPool(Service service, @Nullable Pool having) {
+    String pool = RequestedIps.quoted(service.recordedPool());
+    boolean replaced = service.recordedInSettings() && !table.pools().fromSettings();
+    String cause =
+        replaced
+            ? "IPAddressPools have replaced the pools of the settings, and with them " + pool
+            : "its "
+                + (isFromCurrentSource(service) ? "pool " : "IPAddressPool ")
+                + pool
+                + " does not exist";
     String annotation = Annotations.PREFIX + Annotations.POOL;
-    return kept(
-        having == null
-            ? head
-                + "An IP outside all pools is not announced. Restore the pool, or request another"
-                + " with the annotation "
-                + annotation
-            : head + "Set the annotation " + annotation + " to " + having.name());
+    String remedy =
+        having != null
+            ? "Set the annotation " + annotation + " to " + having.name()
+            : "An IP outside all pools is not announced. "
+                + (replaced ? "Create an IPAddressPool with this IP" : "Restore the pool")
+                + ", or request another pool with the annotation "
+                + annotation;
+    return kept("The Service keeps " + service.ips() + " although " + cause + ". " + remedy);
   }
 
   private static Decision kept(String text) {
@@ -200,7 +225,7 @@ public record Rules(
       // The election hashes the first IP, so it stays first.
       return new Decision.Write(List.of(ips.getFirst(), added), pool.name(), null);
     }
-    if (!pool.name().equals(service.recordedPool())) {
+    if (!pool.name().equals(service.recordedPool()) || !isFromCurrentSource(service)) {
       return new Decision.Write(ips, pool.name(), null);
     }
     return incomplete

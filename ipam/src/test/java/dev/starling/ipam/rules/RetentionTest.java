@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.ipam.Draft;
 import dev.starling.ipam.TestPools.Has;
+import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Pool;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +115,14 @@ class RetentionTest extends RulesCase {
         .isEqualTo("dual [fd00::2, 10.0.2.1]");
     assertThat(decide(six.holding("dual", "fd00::2", "10.0.2.1"))).isEqualTo("leave");
     assertThat(decide(six.stack(SINGLE_STACK, IPV6))).startsWith("dual [fd00::2] since");
+  }
+
+  @Test
+  void aServiceThatAChangedClassHasCutOffIsTold() {
+    web.loadBalancerClass = "old";
+    assertThat(decide(web)).as("it may be MetalLB's").isEqualTo("leave");
+    web.annotations.put(Annotations.POOL_SOURCE, Annotations.SETTINGS);
+    assertThat(decide(web)).startsWith("kept").contains("not announced: its loadBalancerClass");
   }
 
   @Test

@@ -92,8 +92,8 @@ final class RequestSender {
               new ApiRequest(
                   "DELETE", lease(read.ip()), "application/json", Bodies.deletion(read)));
       case Request.ReadService(ServiceKey key) -> service(get(path(key)));
-      case Request.WriteStatus(Claim.Holder service, var ips, String pool) ->
-          service(patch(path(service.key()) + "/status", Bodies.status(service, ips, pool)));
+      case Request.WriteStatus write ->
+          service(patch(path(write.service().key()) + "/status", Bodies.status(write)));
       case Request.Fence(Claim.Holder service) ->
           service(patch(path(service.key()) + "/status", Bodies.fence(service)));
       case Request.ReadPools(String namespace) ->

@@ -157,7 +157,7 @@ class AssignerIT {
             new Request.UpdateClaim(claim, List.of()),
             new Request.DeleteClaim(claim),
             new Request.ReadService(service.key()),
-            new Request.WriteStatus(holder, List.of(ip), "lan"),
+            new Request.WriteStatus(holder, List.of(ip), "lan", false),
             new Request.Fence(holder),
             new Request.ReadPools("shop"),
             new Request.WriteUsage("lan", new Usage(0, 0, 1, 0)),
@@ -413,7 +413,7 @@ class AssignerIT {
     assertThat(sender.send(create)).isEqualTo(new Reply.Done());
     assertThat(Stream.of(update, delete).map(sender::send)).containsOnly(new Reply.Conflict());
 
-    var write = new Request.WriteStatus(old, List.of(ip), "lan");
+    var write = new Request.WriteStatus(old, List.of(ip), "lan", false);
     assertThat(sender.send(new Request.Fence(old))).isInstanceOf(Reply.Found.class);
     assertThat(sender.send(write)).isEqualTo(new Reply.Conflict());
     cluster.server.delete(SERVICES + "/twice");
@@ -422,9 +422,11 @@ class AssignerIT {
     assertThat(sender.send(write)).isEqualTo(new Reply.Conflict());
 
     sender.send(
-        new Request.WriteStatus(Claim.Holder.of(cluster.service("twice")), List.of(ip), "lan"));
+        new Request.WriteStatus(
+            Claim.Holder.of(cluster.service("twice")), List.of(ip), "lan", false));
     assertThat(cluster.ips("twice")).containsExactly("2001:db8::1");
-    sender.send(new Request.WriteStatus(Claim.Holder.of(cluster.service("twice")), List.of(), ""));
+    sender.send(
+        new Request.WriteStatus(Claim.Holder.of(cluster.service("twice")), List.of(), "", false));
     assertThat(cluster.ips("twice")).isEmpty();
     assertThat(cluster.service("twice").annotations()).isEmpty();
   }

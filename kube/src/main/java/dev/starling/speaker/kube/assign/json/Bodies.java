@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
+import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Usage;
@@ -69,7 +70,10 @@ public final class Bodies {
   }
 
   /** Sets the IPs and the pool, or removes both. It also removes an old fence. */
-  public static String status(Claim.Holder service, List<ServiceIp> ips, String pool) {
+  public static String status(Request.WriteStatus write) {
+    Claim.Holder service = write.service();
+    List<ServiceIp> ips = write.ips();
+    String pool = write.pool();
     return object(
         json -> {
           annotate(
@@ -81,6 +85,9 @@ public final class Bodies {
                     Annotations.PREFIX + Annotations.FROM_POOL,
                     ips.isEmpty() || pool.isEmpty() ? null : pool);
                 fields.writeNullField(Annotations.OLD_PREFIX + Annotations.FROM_POOL);
+                fields.writeStringField(
+                    Annotations.POOL_SOURCE,
+                    write.fromSettings() && !ips.isEmpty() ? Annotations.SETTINGS : null);
                 fields.writeNullField(Annotations.FENCE);
               });
           json.writeObjectFieldStart("status");
