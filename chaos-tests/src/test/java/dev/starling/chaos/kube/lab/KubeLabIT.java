@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KubeLabIT {
-  /** With kubectl's own start in it; measured 330. */
-  private static final double ASSIGNED_LIMIT_MILLIS = 1_000;
+  /** Includes kubectl's start, the creation of the Service, its IPs and its EndpointSlices. */
+  private static final double ASSIGNED_LIMIT_MILLIS = 2_000;
 
   /** A node boots, its Pods start, its speaker joins and settles; measured 5,300. */
   private static final double HOME_LIMIT_MILLIS = 20_000;
