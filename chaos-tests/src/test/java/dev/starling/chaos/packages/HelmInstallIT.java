@@ -74,18 +74,18 @@ final class HelmInstallIT {
 
   /** Helm 4 applies on the server. */
   @Test
-  void helm4InstallsUpgradesAndRemoves() throws Exception {
+  void helm4InstallsUpgradesAndRemoves() throws IOException, InterruptedException {
     installUpgradeAndRemove(4);
   }
 
   /** Helm 3 computes a three-way patch. */
   @Test
   @Tag("long")
-  void helm3InstallsUpgradesAndRemoves() throws Exception {
+  void helm3InstallsUpgradesAndRemoves() throws IOException, InterruptedException {
     installUpgradeAndRemove(3);
   }
 
-  private void installUpgradeAndRemove(int major) throws Exception {
+  private void installUpgradeAndRemove(int major) throws IOException, InterruptedException {
     start(major);
     run("kubectl create deployment web --image=" + WEB_IMAGE);
 

@@ -23,6 +23,11 @@ public final class CapturedLog implements AutoCloseable {
     return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
+  /** Returns the structured fields of each line. */
+  public List<String> fields() {
+    return appender.list.stream().map(line -> line.getKeyValuePairs().toString()).toList();
+  }
+
   @Override
   public void close() {
     logger.detachAppender(appender);

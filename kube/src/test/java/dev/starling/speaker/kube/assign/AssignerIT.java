@@ -302,6 +302,8 @@ class AssignerIT {
     cluster.server.patch("/api/v1/namespaces/shop", "{'metadata':{'labels':{'team':'web'}}}");
     cluster.awaitIps("three", "192.0.2.20");
     assertThat(cluster.ips("one")).containsExactly("192.0.2.10");
+    assertThat(cluster.service("one").recordedInSettings()).isTrue();
+    assertThat(cluster.service("three").recordedInSettings()).isFalse();
   }
 
   @Test
