@@ -26,6 +26,8 @@ public final class Rollout {
 
   /** The same, with something done as soon as the rollout has begun. */
   KubeFigures.Rollout run(Runnable meanwhile) {
+    // A speaker that has just started may pause in its warm-up, and lose its IPs unplanned.
+    lab.awaitCalm();
     lab.awaitSteadyAnew();
     List<String> before = lab.installation().pods();
     long since = lab.installation().restart();
