@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * of what the cluster is told of them ({@code e2etest} in its repository: l2.go, preferred_node.go,
  * interface_selector.go, speaker_failover.go; and service_controller_test.go).
  */
+@Tag("long")
 class MetalLbServiceRowsIT extends SpeakersCase {
   private static final int SECOND_OBSERVER = 239;
 
