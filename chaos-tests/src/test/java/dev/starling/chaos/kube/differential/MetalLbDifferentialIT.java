@@ -148,6 +148,9 @@ class MetalLbDifferentialIT {
     var source = open(new KubeSource(api, settings, feed, errors::add));
     var assigner = open(new Assigner(api, options, () -> source.status().kinds(), Set::of));
     started.complete(assigner);
+    // Runs before the two are closed, and shows why an allocator that has failed a step waits.
+    opened.add(
+        () -> System.out.println("allocator: " + assigner.status() + "; " + source.status()));
     assigner.setRole(Role.LEADER);
     assigner.start();
     source.start();
