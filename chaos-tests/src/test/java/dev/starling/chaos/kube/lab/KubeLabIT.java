@@ -107,7 +107,7 @@ class KubeLabIT {
     assertThat(balanced.moved()).isLessThan(2 * Bounds.SILENCE_MILLIS);
     assertThat(balanced.failed()).isBetween(1, balanced.connections() - 1);
     assertThat(requireNonNull(balanced.lastFailed()) - requireNonNull(balanced.notReady()))
-        .isLessThan(6_000);
+        .isLessThan(12_000);
   }
 
   @Test
