@@ -51,7 +51,7 @@
     <jmh.version>1.37</jmh.version>
     <!-- Passed on to the test JVMs: -Dseed=N replays one seed. -->
     <seed/>
-    <!-- -Daot.skip leaves the AOT cache out, and with it seven seconds. -->
+    <!-- -Daot.skip leaves the AOT caches out, and the time of their training. -->
     <aot.skip>false</aot.skip>
   </properties>
 
@@ -374,6 +374,7 @@
           <!-- The simulations allocate much and need no short pauses. -->
           <argLine>--enable-native-access=ALL-UNNAMED -XX:+UseParallelGC</argLine>
           <skipTests>${skipUnitTests}</skipTests>
+          <excludedGroups>${tests.excluded}</excludedGroups>
           <!-- Tests must not lean on each other; the seed is printed with a failure. -->
           <runOrder>random</runOrder>
           <systemPropertyVariables>

@@ -1,4 +1,4 @@
-# Sourced by the keepalived files, which set advert_int and script_interval:
+# Sourced by the keepalived files, which set advert_int, advert_title and script_interval:
 # keepalived 2.2 as Debian packages it.
 . "$(dirname "$0")/../product.sh"
 
@@ -16,6 +16,8 @@ needs() {
 }
 
 version() { keepalived --version 2>&1 | sed -n '1s/^Keepalived v\([0-9.]*\).*/keepalived \1/p'; }
+
+title() { echo "keepalived, $advert_title"; }
 
 # The same test as Starling's tcp check. Without a weight, one failure makes the master resign at
 # once, which is keepalived's fastest reaction to a script.

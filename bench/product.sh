@@ -7,6 +7,16 @@ needs() { :; }
 # The product's name and version, in one line.
 version() { basename "$0" .sh; }
 
+# Its name in a table, for a reader.
+title() { basename "$0" .sh; }
+
+# Words that describe the product: slow if it takes seconds to fail over, holds if it leaves the IP
+# with a host whose daemon has crashed.
+traits() { :; }
+
+# Tells the main process to end, in the best way that the product documents for a restart.
+restart() { kill -TERM "$1"; } # PID
+
 # Brings the node's kernel to what it is after boot, and writes the product's configuration.
 prepare() { :; }
 
@@ -41,13 +51,15 @@ no_service_ips() {
 # Does what the first argument says; to be called at the end of a product's file.
 act() {
   case ${1:-} in
-    needs | version | prepare | start | ready | pids | beside) "$1" ;;
+    needs | version | title | prepare | start | ready | pids | beside) "$1" ;;
+    restart) restart "$2" ;;
     extras)
+      traits
       ! declare -F beside >/dev/null || echo beside
       ! declare -F health_check >/dev/null || echo checks
       ;;
     *)
-      echo "usage: $0 needs | version | prepare | start | ready | pids | beside | extras (see bench/README.md)" >&2
+      echo "usage: $0 needs | version | prepare | start | ready | pids | beside | extras | title | restart PID (see bench/README.md)" >&2
       return 2
       ;;
   esac

@@ -72,6 +72,14 @@ rules:
   - servicel2statuses/status
   verbs:
   - patch
+- apiGroups:
+  - apps
+  resourceNames:
+  - starling-speaker
+  resources:
+  - daemonsets
+  verbs:
+  - list
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -264,6 +272,8 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
+        - name: STARLING_RESTART_GRACE
+          value: 30s
         image: localhost/starling:dev
         imagePullPolicy: IfNotPresent
         livenessProbe:

@@ -4,6 +4,10 @@
 # The speaker applies later changes by itself. docs/settings.md lists every setting.
 keyFile: key
 
+# A restart, an upgrade or a crash of the speaker moves no IP for this long (docs/restarts.md).
+# The systemd unit sets 30s; 0s turns it off.
+# restartGrace: 30s
+
 # Every host. Each finds its own entry by its host name.
 peers:
   - {name: n1, address: 192.0.2.11}

@@ -16,6 +16,17 @@ assign: true
 # Serve only the Services of this class. Empty: the Services without a class.
 loadBalancerClass: ""
 
+# How long a node keeps its IPs while its speaker is replaced or has crashed, so that no connection
+# breaks. It must cover the pull of a new image. 0s: the IPs move at once.
+restartGrace: 30s
+
+# Pods on a dead node (docs/dead-nodes.md).
+deadNodes:
+  # ignore, log or mark. `mark` needs Kubernetes 1.30.
+  mode: ignore
+  # With `mark`: the namespaces in which the speakers get the right to mark Pods. They must exist.
+  namespaces: []
+
 image:
   repository: localhost/starling
   tag: dev
@@ -55,6 +66,15 @@ monitoring:
   enabled: false
   # Labels by which your Prometheus selects both objects, such as {release: prometheus}.
   labels: {}
+  # With monitoring enabled, a ConfigMap for the sidecar of Grafana.
+  dashboard:
+    enabled: true
+    # A namespace that the sidecar watches. Empty means that of the release.
+    namespace: ""
+    # Labels by which the sidecar selects the ConfigMap. Empty means {grafana_dashboard: "1"}.
+    labels: {}
+    # Such as {grafana_folder: Network}.
+    annotations: {}
 
 # The UDP port between the speakers. MetalLB's speaker also uses 7946. Changing the port partitions
 # the speakers until the rollout ends.

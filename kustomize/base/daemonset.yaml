@@ -9,8 +9,8 @@ spec:
     matchLabels:
       app.kubernetes.io/name: starling
       app.kubernetes.io/component: speaker
-  # One at a time: each hands its IPs over before it ends. The next waits until the new one has
-  # settled and taken back what is its own.
+  # One at a time: the other speakers answer for a node while its speaker is replaced. The next
+  # waits until the new one has settled.
   minReadySeconds: 5
   updateStrategy:
     type: RollingUpdate
@@ -44,7 +44,7 @@ spec:
         - key: node-role.kubernetes.io/master
           operator: Exists
           effect: NoSchedule
-      # It needs 5 s at most to hand over and end.
+      # It needs 2 s at most to tell a restart from a stop, and 5 s to hand over and end.
       terminationGracePeriodSeconds: 10
       securityContext:
         seccompProfile:
@@ -78,6 +78,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # The default of `restartGrace` (docs/restarts.md). An older image ignores a variable,
+            # and would refuse the setting in the ConfigMap.
+            - name: STARLING_RESTART_GRACE
+              value: 30s
           # Told so that the scheduler holds a Pod back while another one, such as MetalLB's
           # speaker, has a port on that node.
           ports:

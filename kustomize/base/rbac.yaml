@@ -34,6 +34,7 @@ kind: Role
 metadata:
   name: starling-speaker
 rules:
+  # Users' patches address these rules by their position, so a new rule goes to the end.
   # The other speakers, and where to reach them.
   - apiGroups: [""]
     resources: [pods]
@@ -60,6 +61,11 @@ rules:
   - apiGroups: [metallb.io]
     resources: [servicel2statuses/status]
     verbs: [patch]
+  # Whether a deleted Pod will be replaced on its node, which then keeps its IPs.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    resourceNames: [starling-speaker]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

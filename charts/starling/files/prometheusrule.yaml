@@ -325,6 +325,14 @@ spec:
           annotations:
             summary: '{{ $labels.node }} and {{ $labels.peer }} have different services'
             description: Some IPs have fewer candidates than intended. `starling status` says what differs.
+        - alert: StarlingMarkOutlivesReturn
+          expr: starling_dead_node_marks_after_return > 0
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: '{{ $labels.peer }} is back, but {{ $value }} of its marked Pods are not ready'
+            description: The Pods were marked when the node seemed dead. If their condition Ready still has the reason StarlingDeadNode, restart that kubelet. Otherwise the Pods themselves are failing.
         - alert: StarlingConfigRefused
           expr: starling_config_refused == 1
           labels:

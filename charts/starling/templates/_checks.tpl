@@ -107,6 +107,7 @@
   "http.port" "httpPort"
   "kubernetes.assign" "assign"
   "kubernetes.autoRotate" "key.autoRotate"
+  "kubernetes.deadNodes" "deadNodes.mode"
   "kubernetes.generateKey" "key.existingSecret"
   "kubernetes.loadBalancerClass" "loadBalancerClass"
   "kubernetes.pools" "pools"
@@ -139,6 +140,17 @@
   {{- end }}
   {{- if or (not (regexMatch "^([0-9]{1,9}[smhdw])+$" .)) (lt $seconds 600) (gt $seconds 31622400) }}
     {{- fail (printf "key.autoRotate is %q. Write a duration from 10m to 366d, such as 24h, or \"\" for never." .) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* A speaker does not start with a grace outside 1s to 4m. */}}
+{{- define "starling.checkGrace" -}}
+{{- with .Values.restartGrace }}
+  {{- $minutes := regexFind "[0-9]+m" . | trimSuffix "m" | atoi }}
+  {{- $seconds := regexFind "[0-9]+s" . | trimSuffix "s" | atoi }}
+  {{- if or (not (regexMatch "^(0|off|([0-9]{1,9}m)?([0-9]{1,9}s)?)$" .)) (gt (add (mul 60 $minutes) $seconds) 240) }}
+    {{- fail (printf "restartGrace is %q. Write whole seconds or minutes up to 4m, such as 30s, or 0s for none." .) }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -29,6 +29,7 @@
 {{- include "starling.checkSettings" . }}
 {{- include "starling.checkPools" . }}
 {{- include "starling.checkRotation" . }}
+{{- include "starling.checkGrace" . }}
 {{- include "starling.checkUpgrade" . }}
 {{- $settings := deepCopy (.Values.settings | default dict) }}
 {{- $kubernetes := $settings.kubernetes | default dict }}
@@ -57,13 +58,13 @@
 
 {{/*
 A digest of the settings that need a restart. It leaves out the settings that a running speaker
-reloads, because a rollout resets open TCP connections. An unknown setting causes a rollout. So does
+reloads, because a rollout takes minutes. An unknown setting causes a rollout. So does
 loadBalancerClass, which needs a restart while the speakers assign IPs.
 */}}
 {{- define "starling.restartDigest" -}}
 {{- $settings := include "starling.settings" . | fromYaml }}
 {{- $kubernetes := omit $settings.kubernetes "pools" "ignoreExcludeLabel" "notReady" "outOfService" "cordoned" "excludeInterfaces" }}
 {{- $bgp := omit ($settings.bgp | default dict) "localAs" "routerId" "listenPort" "fastWithdrawal" "announceDelay" "peers" "bfdProfiles" "staticBfd" }}
-{{- $others := omit $settings "kubernetes" "bgp" "prefer" "failback" "witness" "drain" }}
+{{- $others := omit $settings "kubernetes" "bgp" "prefer" "failback" "witness" "drain" "restartGrace" }}
 {{- list $others $kubernetes $bgp | toJson | sha256sum }}
 {{- end }}

@@ -55,8 +55,14 @@ spec:
             - {name: STARLING_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: STARLING_POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
             - {name: STARLING_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            {{- with .Values.restartGrace }}
+            - {name: STARLING_RESTART_GRACE, value: {{ quote . }}}
+            {{- end }}
             {{- if .Values.assign }}
             - {name: STARLING_ASSIGN, value: "true"}
+            {{- end }}
+            {{- if ne ((.Values.deadNodes).mode | default "ignore") "ignore" }}
+            - {name: STARLING_DEAD_NODES, value: {{ .Values.deadNodes.mode | quote }}}
             {{- end }}
             {{- if not $key.existingSecret }}
             - {name: STARLING_GENERATE_KEY, value: "true"}

@@ -47,4 +47,23 @@ metadata:
     {{- toYaml $labels | nindent 4 }}
 spec:
   {{- (.Files.Get "files/prometheusrule.yaml" | fromYaml).spec | toYaml | nindent 2 }}
+{{- /* The defaults stand here, because `helm upgrade --reuse-values` ignores new ones in values.yaml. */}}
+{{- $dashboard := .Values.monitoring.dashboard | default dict }}
+{{- if dig "enabled" true $dashboard }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: starling-dashboard
+  namespace: {{ $dashboard.namespace | default .Release.Namespace | quote }}
+  labels:
+    {{- merge (dict) $own ($dashboard.labels | default (dict "grafana_dashboard" "1")) | toYaml | nindent 4 }}
+  {{- with $dashboard.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+data:
+  starling.json: |
+    {{- .Files.Get "files/dashboard.json" | trim | nindent 4 }}
+{{- end }}
 {{- end }}

@@ -23,6 +23,7 @@ automountServiceAccountToken: false
 - {apiGroups: [metallb.io], resources: [bgpadvertisements], verbs: [list]}
 - {apiGroups: [metallb.io], resources: [servicel2statuses], verbs: [list, watch, create, patch, delete]}
 - {apiGroups: [metallb.io], resources: [servicel2statuses/status], verbs: [patch]}
+- {apiGroups: [apps], resources: [daemonsets], resourceNames: [starling-speaker], verbs: [list]}
 ` $secret)) }}
 
 {{- if .Values.assign }}

@@ -615,3 +615,17 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations: {summary: '3 Services keep an IP that the pools do not allow'}
       - {alertname: StarlingIpKept, eval_time: 16m, exp_alerts: []}
+
+  - name: a marked Pod stays not ready after its node is back
+    interval: 1m
+    input_series:
+      - {series: 'starling_dead_node_marks_after_return{node="n1", peer="n2"}', values: 0x9 2x4 0x9}
+      - {series: 'starling_dead_node_marks_after_return{node="n1", peer="n3"}', values: 0x9 1 0x13}
+    alert_rule_test:
+      - {alertname: StarlingMarkOutlivesReturn, eval_time: 10m, exp_alerts: []}
+      - alertname: StarlingMarkOutlivesReturn
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1, peer: n2}
+            exp_annotations: {summary: 'n2 is back, but 2 of its marked Pods are not ready'}
+      - {alertname: StarlingMarkOutlivesReturn, eval_time: 16m, exp_alerts: []}

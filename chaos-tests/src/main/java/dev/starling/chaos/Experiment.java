@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** One fault into the owner of a steady lab, measured, mended, and measured again. */
 public final class Experiment {
   private static final Duration TAKEOVER_LIMIT = Duration.ofSeconds(10);
   private static final long AFTERMATH_MILLIS = 300;
+  private static final long HEARTBEAT_MILLIS = 50;
   private static final long CONTROL_MILLIS = 1_500;
   private static final long LATE_REPLY_MILLIS = 100;
 
@@ -42,7 +44,8 @@ public final class Experiment {
     Moments moments;
     try (Injector injector = new Injector(lab, fault, victim)) {
       // The armed command has started by then, and the last experiment's repeats are over.
-      Patience.pause(AFTERMATH_MILLIS);
+      // The random part lets the fault fall anywhere between two heartbeats.
+      Patience.pause(AFTERMATH_MILLIS + ThreadLocalRandom.current().nextLong(HEARTBEAT_MILLIS));
       long struck = injector.strike();
       awaitTakeover(struck);
       long mended = injector.mend();
@@ -92,7 +95,7 @@ public final class Experiment {
   }
 
   private @Nullable Double joinedMillis() {
-    boolean startedAnew = fault == Fault.KILL || fault == Fault.RESTART;
+    boolean startedAnew = fault == Fault.KILL || fault == Fault.GRACE || fault == Fault.RESTART;
     return startedAnew ? lab.joinedMillis(victim) : null;
   }
 

@@ -27,9 +27,13 @@ final class Injector implements AutoCloseable {
     this.lab = lab;
     this.fault = fault;
     this.victim = victim;
+    if (fault == Fault.GRACE) {
+      lab.speaker(victim).end(Posix.SIGUSR1);
+      lab.speaker(victim).awaitEnd(EXIT_LIMIT);
+    }
     this.command =
         switch (fault) {
-          case CUT -> lab.network().armPorts();
+          case CUT, GRACE -> lab.network().armPorts();
           case ONEWAY, SPLIT -> lab.network().armRules();
           case KILL, FREEZE, DRAIN, RESTART, APP, NONE -> null;
         };
@@ -42,7 +46,7 @@ final class Injector implements AutoCloseable {
       case FREEZE -> speaker().signal(Posix.SIGSTOP);
       case RESTART -> speaker().end(Posix.SIGTERM);
       case DRAIN -> drain(true);
-      case CUT -> fire(Network.cut(victim));
+      case CUT, GRACE -> fire(Network.cut(victim));
       case ONEWAY -> fire(Network.mute(victim));
       case SPLIT -> fire(Network.island(minority(lab.plan())));
       case APP -> lab.application(victim).kill();
@@ -59,6 +63,12 @@ final class Injector implements AutoCloseable {
                 speaker().awaitEnd(EXIT_LIMIT);
                 speaker().startAgain();
                 return speaker().startedNanos();
+              };
+          case GRACE ->
+              () -> {
+                long healed = lab.network().heal();
+                speaker().startAgain();
+                return healed;
               };
           case FREEZE -> () -> speaker().signal(Posix.SIGCONT);
           case DRAIN -> () -> drain(false);

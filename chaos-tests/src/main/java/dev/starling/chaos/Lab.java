@@ -17,7 +17,9 @@ import dev.starling.chaos.observe.Application;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Capture;
 import dev.starling.chaos.observe.Prober;
+import dev.starling.chaos.page.OpenPages;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,8 @@ public final class Lab implements AutoCloseable {
   /** Ten milliseconds for each node: more would keep a large lab busy with itself. */
   private static final int STATUS_MILLIS_PER_NODE = 10;
 
+  private static final int WAVE = 3;
+  private static final Duration WAVE_LIMIT = Duration.ofSeconds(5);
   private static final Duration JOIN_LIMIT = Duration.ofSeconds(30);
   private static final Pattern NEIGHBOUR_MAC = Pattern.compile(" lladdr ([0-9a-f:]{17})");
 
@@ -96,6 +101,19 @@ public final class Lab implements AutoCloseable {
   /** Starts a speaker on every node, all at once. */
   public void startSpeakers() {
     plan.nodes().forEach(this::startSpeaker);
+  }
+
+  /**
+   * Starts the speakers of these nodes a few at a time. More at once would starve one another on
+   * two cores, and then use long timeouts for ten seconds (decision 24).
+   */
+  public void startSpeakersInWaves(List<String> nodes) {
+    for (List<String> wave : nodes.stream().gather(Gatherers.windowFixed(WAVE)).toList()) {
+      wave.forEach(this::startSpeaker);
+      // No failure if the time passes: a speaker that cannot join warms up only later.
+      Patience.within(
+          WAVE_LIMIT, () -> wave.stream().allMatch(node -> speaker(node).hasWarmedUp()));
+    }
   }
 
   /** Starts the speaker of a node for the first time. */
@@ -205,6 +223,17 @@ public final class Lab implements AutoCloseable {
   public Optional<NodeStatus> status(String node) {
     StatusPage page = pages.get(node);
     return page == null ? Optional.empty() : page.last();
+  }
+
+  /** Opens status pages on the nodes that survive a fault, beginning with the next owner. */
+  public OpenPages openPages(int count) {
+    return new OpenPages(
+        plan.nodes().stream()
+            .filter(node -> !node.equals(plan.firstOwner()))
+            .sorted(Comparator.comparing(node -> !node.equals(plan.nextOwner())))
+            .map(network::node)
+            .toList(),
+        count);
   }
 
   /** Leaves the network and the speakers in place when this lab is closed. */

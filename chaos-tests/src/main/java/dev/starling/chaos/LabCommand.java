@@ -3,10 +3,13 @@ package dev.starling.chaos;
 import dev.starling.chaos.measure.Failover;
 import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.measure.Report;
+import dev.starling.chaos.netns.BusyLoops;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Prober;
+import dev.starling.chaos.page.OpenPages;
+import dev.starling.chaos.page.PageForwarder;
 import dev.starling.chaos.show.Panel;
 import dev.starling.chaos.show.Screen;
 import dev.starling.chaos.show.Summary;
@@ -42,10 +45,11 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Also: bin/lab --down removes a lab that was kept, and whatever a killed one left.",
-      "Exit code: 0 all measured, 1 the lab failed, 2 wrong options."
+      "Exit code: 0 all measured, 1 the lab failed or --hold saw an eviction, 2 wrong options."
     })
 public final class LabCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 16;
+  private static final int PAGES_MAX = 100;
 
   @Option(
       names = "--nodes",
@@ -58,8 +62,8 @@ public final class LabCommand implements Callable<Integer> {
       names = "--fault",
       paramLabel = "FAULT",
       description =
-          "What to do to the owner: kill, freeze, cut, oneway, drain, split, restart, app or none"
-              + " (nothing happens: the control). Repeatable (default: one of each).")
+          "What to do to the owner: kill, freeze, cut, oneway, drain, split, restart, app, grace or"
+              + " none (nothing happens: the control). Repeatable (default: all but grace).")
   private List<Fault> faults = new ArrayList<>();
 
   @Option(
@@ -68,6 +72,24 @@ public final class LabCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "How often each fault (default: ${DEFAULT-VALUE}); medians at the end.")
   private int runs;
+
+  @Option(
+      names = "--pages",
+      paramLabel = "N",
+      description = "Make the requests of N open status pages during the faults (default: 0).")
+  private int pages;
+
+  @Option(names = "--host-probe", description = "Run the speakers with detection.hostProbe.")
+  private boolean hostProbe;
+
+  @Option(names = "--busy", description = "Run two busy loops for each core beside the speakers.")
+  private boolean busy;
+
+  @Option(
+      names = "--hold",
+      paramLabel = "MINUTES",
+      description = "Break nothing for MINUTES, and count false failovers.")
+  private @Nullable Integer holdMinutes;
 
   @Option(names = "--json", paramLabel = "FILE", description = "Write the figures to this file.")
   private @Nullable Path json;
@@ -105,13 +127,28 @@ public final class LabCommand implements Callable<Integer> {
       System.err.println("--nodes is from 3 to 9 and --runs at least 1; see bin/lab --help");
       return 2;
     }
-    if (faults.isEmpty()) {
+    if (pages < 0 || pages > PAGES_MAX) {
+      System.err.println("--pages is from 0 to " + PAGES_MAX + "; see bin/lab --help");
+      return 2;
+    }
+    if (faults.contains(Fault.GRACE) && faults.contains(Fault.KILL)) {
+      System.err.println("--fault grace sets restartGrace, with which --fault kill moves no IP");
+      return 2;
+    }
+    if (holdMinutes != null && (holdMinutes < 1 || !faults.isEmpty() || json != null)) {
+      System.err.println("--hold takes 1 minute or more, and neither --fault nor --json");
+      return 2;
+    }
+    if (faults.isEmpty() && holdMinutes == null) {
       // Another speaker may be of a version without health checks.
-      faults = Stream.of(Fault.values()).filter(f -> f != Fault.APP || speaker == null).toList();
+      faults =
+          Stream.of(Fault.values())
+              .filter(f -> f != Fault.GRACE)
+              .filter(f -> f != Fault.APP || speaker == null)
+              .toList();
     }
     try (Screen screen = new Screen(out, terminal, System.getenv("NO_COLOR") == null)) {
-      run(screen);
-      return 0;
+      return run(screen) ? 0 : 1;
     } catch (LabException e) {
       if (!interrupted) {
         System.err.println("bin/lab: " + e.getMessage());
@@ -122,7 +159,7 @@ public final class LabCommand implements Callable<Integer> {
     }
   }
 
-  private void run(Screen screen) {
+  private boolean run(Screen screen) {
     Path program = speaker == null ? home.resolve("bin/starling") : speaker.toAbsolutePath();
     screen.say(
         String.format(
@@ -133,18 +170,16 @@ public final class LabCommand implements Callable<Integer> {
     LabSetup setup =
         LabSetup.of(nodes, home)
             .withLauncher(program)
-            .with(all -> faults.contains(Fault.APP) ? all.withCheck(Plan.of(nodes)) : all);
+            .with(all -> faults.contains(Fault.APP) ? all.withCheck(Plan.of(nodes)) : all)
+            .with(all -> faults.contains(Fault.GRACE) ? all.with("restartGrace", "30s") : all)
+            .with(all -> hostProbe ? all.withHostProbe() : all);
     try (Lab lab = new Lab(setup)) {
       Thread hook = new Thread(() -> interrupt(screen, lab), "interrupt");
       Runtime.getRuntime().addShutdownHook(hook);
       screen.panel(new Panel(screen, lab)::lines);
       try {
         start(screen, lab);
-        for (int run = 1; run <= runs; run++) {
-          for (Fault fault : faults) {
-            experiment(screen, lab, fault, run);
-          }
-        }
+        return measure(screen, lab);
       } finally {
         screen.panel(List::of);
         remove(hook);
@@ -198,6 +233,26 @@ public final class LabCommand implements Callable<Integer> {
     screen.say("its cable is watched by a capture that shares nothing with the speakers.");
   }
 
+  /** Returns false after a false failover. */
+  private boolean measure(Screen screen, Lab lab) {
+    try (BusyLoops _ = busy ? new BusyLoops(lab.network().client()) : null;
+        OpenPages open = lab.openPages(pages)) {
+      boolean held = holdMinutes == null || new Hold(lab, screen).run(holdMinutes);
+      for (int run = 1; run <= runs; run++) {
+        for (Fault fault : faults) {
+          experiment(screen, lab, fault, run);
+        }
+      }
+      if (pages > 0) {
+        OpenPages.Counts counts = open.counts();
+        screen.say(
+            "%nOpen pages: %s, with %s answers and %s errors; the slowest request took %s ms."
+                .formatted(pages, counts.answers(), counts.errors(), counts.slowestMillis()));
+      }
+      return held;
+    }
+  }
+
   private void experiment(Screen screen, Lab lab, Fault fault, int run) {
     String count = runs == 1 ? "" : String.format(Locale.ROOT, " (%d of %d)", run, runs);
     screen.say("%n%s%s: %s".formatted(screen.bold(fault.word()), count, fault.story()));
@@ -214,6 +269,8 @@ public final class LabCommand implements Callable<Integer> {
     }
     if (keep) {
       lab.keep();
+      screen.say(
+          PageForwarder.offer(lab.plan().nodes().stream().map(lab.network()::node).toList()));
       screen.say(howToLookAround(lab));
     }
   }
@@ -226,6 +283,10 @@ public final class LabCommand implements Callable<Integer> {
             : "\nAll at a glance, in milliseconds after the fault";
     screen.say(screen.bold(title));
     screen.say(String.join("\n", Summary.lines(screen, report)));
+    if (runs > 1) {
+      screen.say(screen.bold("\nThe first announcement, in milliseconds after the fault"));
+      screen.say(String.join("\n", Summary.percentiles(screen, report)));
+    }
     if (json != null) {
       TextFile.write(json, report.toJson());
       screen.say("%nThe figures are in %s.".formatted(json));
@@ -239,6 +300,7 @@ public final class LabCommand implements Callable<Integer> {
 
         The cluster stays up. To look around (as root):
           ip netns exec %1$s bin/starling status
+          ip netns exec %1$s bin/starling why %3$s
           ip netns exec %2$s ping %3$s
           ip netns exec %2$s tcpdump -ni eth0 'arp or icmp6'
           tail -f %4$s

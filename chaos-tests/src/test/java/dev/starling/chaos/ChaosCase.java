@@ -50,7 +50,7 @@ public abstract class ChaosCase {
   final void startSpeakers() {
     lab = new Lab(setup());
     keys = new Keys(lab);
-    lab.startSpeakers();
+    lab.startSpeakersInWaves(lab.plan().nodes());
     lab.awaitJoined();
     nodes = lab.plan().nodes();
     owner = lab.plan().firstOwner();

@@ -21,6 +21,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -78,7 +80,7 @@ class ClockChaosIT extends ChaosCase {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {SECONDS_AN_HOUR, -SECONDS_AN_HOUR})
+  @ValueSource(ints = SECONDS_AN_HOUR)
   void theOwnersWallClockMayBeSetWhileItRuns(int seconds) {
     Watch watch = Watch.start(lab);
     setClock(owner, seconds);
@@ -92,8 +94,14 @@ class ClockChaosIT extends ChaosCase {
     watch.noViewChange().nothingLost().onlyFrom(owner);
   }
 
+  @Test
+  @Tag("long")
+  void theOwnersWallClockMayBeSetBackFirst() {
+    theOwnersWallClockMayBeSetWhileItRuns(-SECONDS_AN_HOUR);
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {SECONDS_AN_HOUR, -SECONDS_AN_HOUR})
+  @ValueSource(ints = -SECONDS_AN_HOUR)
   void aFailoverWorksWhileTheHeirsWallClockIsWrong(int seconds) {
     setClock(heir, seconds);
     long cut = lab.network().onSwitch(Network.cut(owner));
@@ -101,6 +109,12 @@ class ClockChaosIT extends ChaosCase {
     Steadiness.await(lab, Expected.of(others(owner)));
     watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
     setClock(heir, 0);
+  }
+
+  @Test
+  @Tag("long")
+  void aFailoverWorksWhileTheHeirsWallClockIsAhead() {
+    aFailoverWorksWhileTheHeirsWallClockIsWrong(SECONDS_AN_HOUR);
   }
 
   /** What the speaker takes for the present, in seconds: the pages that it serves tell it. */

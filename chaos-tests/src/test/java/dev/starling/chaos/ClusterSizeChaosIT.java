@@ -77,6 +77,7 @@ class ClusterSizeChaosIT {
   }
 
   @Test
+  @Tag("long")
   void theSurvivorOfTwoIsSilentWithoutItsWitness() {
     try (Lab lab = joined(withWitness(2, "10.77.0.77"))) {
       String owner = lab.plan().firstOwner();
@@ -94,6 +95,7 @@ class ClusterSizeChaosIT {
   }
 
   @Test
+  @Tag("long")
   void aSplitOfTwoAndTwoIsServedOnBothSides() {
     try (Lab lab = joined(LabSetup.of(4, Needs.lab()).withObserver())) {
       String owner = lab.plan().firstOwner();
@@ -142,6 +144,7 @@ class ClusterSizeChaosIT {
   }
 
   @Test
+  @Tag("long")
   void fiveMayDieOneByOneAndTheLastOneServes() {
     try (Lab lab = joined(LabSetup.of(5, Needs.lab()).withObserver())) {
       List<String> left = new ArrayList<>(lab.plan().nodes());
@@ -165,7 +168,7 @@ class ClusterSizeChaosIT {
       lab.plan().nodes().stream()
           .filter(node -> !live.contains(node))
           .forEach(node -> lab.network().onSwitch(Network.cut(node)));
-      live.forEach(lab::startSpeaker);
+      lab.startSpeakersInWaves(live);
       Steadiness.await(lab, Expected.of(live));
 
       long most = 0;
@@ -200,11 +203,13 @@ class ClusterSizeChaosIT {
 
   @Test
   void theyMayStartInAnyOrder() {
-    startInOrderOf(5, 1);
+    startInOrderOf(3, 1);
   }
 
   @ParameterizedTest
-  @CsvSource({"5, 2", "5, 3", "5, 4", "5, 5", "5, 6", "5, 7", "9, 2", "9, 8", "9, 9", "9, 10"})
+  @CsvSource({
+    "5, 1", "5, 2", "5, 3", "5, 4", "5, 5", "5, 6", "5, 7", "9, 2", "9, 8", "9, 9", "9, 10"
+  })
   @Tag("long")
   void theyMayStartInEveryOrder(int nodes, long seed) {
     startInOrderOf(nodes, seed);

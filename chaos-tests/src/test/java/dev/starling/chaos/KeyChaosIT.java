@@ -124,14 +124,27 @@ class KeyChaosIT extends ChaosCase {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"KILL", "FREEZE", "CUT", "SPLIT", "LOSS", "RESTART"})
+  @EnumSource(names = {"KILL", "SPLIT"})
   void theKeyMayChangeBesideAFailure(Trouble failure) {
     changeBeside(failure);
   }
 
   @ParameterizedTest
   @EnumSource(
-      names = {"POWER_OFF", "LINK_DOWN", "MUTE", "DEAF", "DRAIN", "RELOADS", "PART", "DUPLICATES"})
+      names = {
+        "POWER_OFF",
+        "LINK_DOWN",
+        "MUTE",
+        "DEAF",
+        "DRAIN",
+        "RELOADS",
+        "PART",
+        "DUPLICATES",
+        "FREEZE",
+        "CUT",
+        "LOSS",
+        "RESTART"
+      })
   @Tag("long")
   void theKeyMayChangeBesideAnyFailure(Trouble failure) {
     changeBeside(failure);

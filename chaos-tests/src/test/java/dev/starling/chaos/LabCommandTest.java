@@ -38,8 +38,20 @@ class LabCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--nodes=2", "--nodes=10", "--runs=0", "--fault=flood", "--colour"})
+  @ValueSource(
+      strings = {
+        "--nodes=2",
+        "--nodes=10",
+        "--runs=0",
+        "--pages=-1",
+        "--pages=101",
+        "--hold=0",
+        "--hold=1 --fault=cut",
+        "--hold=1 --json=figures.json",
+        "--fault=flood",
+        "--colour"
+      })
   void refusesWrongOptions(String option) {
-    assertThat(command.execute(option)).isEqualTo(2);
+    assertThat(command.execute(option.split(" ", -1))).isEqualTo(2);
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.chaos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,8 +10,15 @@ import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.measure.Report;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.WireFrame;
+import dev.starling.chaos.page.OpenPages;
+import dev.starling.chaos.page.PageForwarder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
@@ -37,6 +45,7 @@ class LabIT {
   /** All at once, they have two cores between them; the goal is for one: see the restart. */
   private static final double START_LIMIT_MILLIS = 20_000;
 
+  private final List<ProcessHandle> processes = new ArrayList<>();
   private Lab lab;
   private List<Report.Start> starts;
 
@@ -55,7 +64,7 @@ class LabIT {
     if (lab == null) {
       return;
     }
-    List<ProcessHandle> speakers = lab.plan().nodes().stream().map(this::process).toList();
+    lab.plan().nodes().forEach(node -> processes.add(process(node)));
     lab.close();
 
     assertThat(Path.of("/run/netns"))
@@ -64,7 +73,7 @@ class LabIT {
     // A killed process goes on to exist until its memory is freed and its parent has noticed.
     await()
         .atMost(Duration.ofSeconds(10))
-        .untilAsserted(() -> assertThat(speakers).noneMatch(ProcessHandle::isAlive));
+        .untilAsserted(() -> assertThat(processes).noneMatch(ProcessHandle::isAlive));
   }
 
   @Test
@@ -136,6 +145,33 @@ class LabIT {
     assertThat(lab.capture().since(start))
         .extracting(WireFrame::mac)
         .allMatch(Plan.macOf(lab.plan().firstOwner())::equals);
+  }
+
+  @Test
+  void tenOpenPagesAreAnsweredThroughAFailover() {
+    try (OpenPages pages = lab.openPages(10)) {
+      List<Failover> both = new Experiment(lab, Fault.KILL).run();
+
+      assertThat(both)
+          .allSatisfy(run -> assertThat(run.millis().firstFrame()).isLessThan(80 * SLACK));
+      assertThat(pages.counts().answers()).isGreaterThan(40);
+      assertThat(pages.counts().errors()).isZero();
+    }
+  }
+
+  @Test
+  void theHostReachesTheFirstSpeakerThatAccepts() throws IOException {
+    // The client runs no speaker, so it refuses like a node whose speaker is dead.
+    PageForwarder.Running forwarder =
+        PageForwarder.start(List.of(lab.network().client(), lab.network().node("n2")));
+    processes.add(forwarder.process());
+
+    URLConnection request =
+        forwarder.address().resolve("/api/why?q=nothing").toURL().openConnection(Proxy.NO_PROXY);
+    request.setReadTimeout(10_000);
+    try (InputStream body = request.getInputStream()) {
+      assertThat(new String(body.readAllBytes(), UTF_8)).containsPattern("\"node\": ?\"n2\"");
+    }
   }
 
   private static void assertNothingLost(List<Failover> both) {

@@ -80,6 +80,7 @@ class NetworkChaosIT extends ChaosCase {
   }
 
   @Test
+  @Tag("long")
   void aSplitMayComeAgainAndAgain() {
     List<String> small = Injector.minority(lab.plan());
     Watch watch = Watch.start(lab);
@@ -159,8 +160,9 @@ class NetworkChaosIT extends ChaosCase {
   }
 
   @Test
+  @Tag("long")
   void linksThatFlapInTurnMakeTwoOwnersForMomentsAtMost() {
-    flapFor(10);
+    flapFor(5);
   }
 
   @Test

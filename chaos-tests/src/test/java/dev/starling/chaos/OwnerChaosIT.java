@@ -8,6 +8,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens to the owner of both service IPs, five nodes, each time from a steady state. */
@@ -121,6 +122,7 @@ class OwnerChaosIT extends ChaosCase {
   }
 
   @Test
+  @Tag("long")
   void allCanBeRestartedOneByOneWithoutALoss() {
     Watch watch = Watch.start(lab);
     for (String node : nodes) {
@@ -132,6 +134,7 @@ class OwnerChaosIT extends ChaosCase {
   }
 
   @Test
+  @Tag("long")
   void theCoordinatorAndTheNextInLineMayDieTogether() {
     List<String> oldestFirst = lab.status(owner).orElseThrow().members();
     List<String> dead = oldestFirst.subList(0, 2);

@@ -17,7 +17,6 @@ class PauseChaosIT extends ChaosCase {
   /** The observer remembers five minutes. */
   private static final int PART_SECONDS = 120;
 
-  private static final int START_MILLIS = 5_000;
   private static final int STRAIN_PARTS_MAX = 8;
 
   @Override
@@ -26,9 +25,15 @@ class PauseChaosIT extends ChaosCase {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {300, 1_000, 5_000})
+  @ValueSource(ints = {300, 1_000})
   void aPausedOwnerNeverAnswersBesideAnother(int millis) {
     pauseOwnerFor(millis);
+  }
+
+  @Test
+  @Tag("long")
+  void anOwnerThatWasPausedForSecondsNeverAnswersBesideAnother() {
+    aPausedOwnerNeverAnswersBesideAnother(5_000);
   }
 
   @Test
@@ -76,8 +81,6 @@ class PauseChaosIT extends ChaosCase {
 
   /** If {@code rotating}, a new key in each part: a tenth of a second of work for each speaker. */
   private void keepBusyFor(int seconds, boolean rotating, int nice) {
-    // The lab may be new, and five new JVMs on two processors have work of their own for a while.
-    Patience.pause(START_MILLIS);
     try (BusyLoops _ = new BusyLoops(lab.network().client(), nice)) {
       long since = System.nanoTime();
       for (int left = seconds; left > 0; left -= PART_SECONDS) {

@@ -22,7 +22,8 @@ public final class Main {
         Boolean.getBoolean("starling.shebang") && given.length > 0
             ? Arrays.copyOfRange(given, 1, given.length)
             : given;
-    if (arguments.length > 0 && arguments[0].equals("speaker")) {
+    boolean plugin = Boolean.getBoolean("starling.plugin");
+    if (!plugin && arguments.length > 0 && arguments[0].equals("speaker")) {
       SpeakerRun.prepare();
     }
     Console console =
@@ -33,7 +34,7 @@ public final class Main {
     String version = packaged == null ? "development" : packaged;
     Starling starling =
         new Starling(options -> new SpeakerRun(version).run(options), Main::keyFault, version);
-    System.exit(starling.run(console, arguments));
+    System.exit((plugin ? starling.asPlugin("kubectl") : starling).run(console, arguments));
   }
 
   private static @Nullable String keyFault(String text) {

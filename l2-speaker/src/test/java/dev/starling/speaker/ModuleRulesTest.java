@@ -42,8 +42,11 @@ final class ModuleRulesTest {
     "dev.starling.membership.seal",
     "dev.starling.speaker.config..",
     "dev.starling.speaker.core..",
+    "dev.starling.speaker.doctor",
     "dev.starling.speaker.keepalived",
     "dev.starling.speaker.kube.assign.json",
+    "dev.starling.speaker.kube.deadnode.json",
+    "dev.starling.speaker.kube.deadnode.rules",
     "dev.starling.speaker.kube.inputs..",
     "dev.starling.speaker.kube.model..",
     "dev.starling.speaker.kube.plan..",
@@ -165,6 +168,7 @@ final class ModuleRulesTest {
           "dev.starling.speaker.core.address",
           "dev.starling.speaker.core.health",
           "dev.starling.speaker.core.placement",
+          "dev.starling.speaker.core.restart",
           "dev.starling.speaker.kube.model..",
           "dev.starling.election",
           "java.net",
@@ -260,7 +264,7 @@ final class ModuleRulesTest {
           .that()
           .resideOutsideOfPackages("dev.starling.arpndp.pcap..", "dev.starling.speaker.systemd")
           .and()
-          .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.NetlinkSocket.*")
+          .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.(Netlink|Echo)Socket.*")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.pcap4j..", "com.sun.jna..");
@@ -381,7 +385,8 @@ final class ModuleRulesTest {
   private static final class PackageFamilies implements SliceAssignment {
     private static final Pattern PART =
         Pattern.compile(
-            "(?<=speaker\\.config|speaker\\.core|kube\\.model|kube\\.writes|membership\\.jgroups)\\..*");
+            "(?<=speaker\\.cli|speaker\\.config|speaker\\.core|kube\\.model|kube\\.writes"
+                + "|membership\\.jgroups)\\..*");
 
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {

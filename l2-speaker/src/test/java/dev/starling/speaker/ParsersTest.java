@@ -60,6 +60,7 @@ class ParsersTest {
       Map.ofEntries(
           Map.entry(ARP_NDP + "link.NetlinkReply", "NetlinkReplyFuzzTest"),
           Map.entry(ARP_NDP + "wire.ArpPacket", "WireFuzzTest"),
+          Map.entry(ARP_NDP + "wire.EchoPacket", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.Ethernet", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.Icmpv6", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.IpAddresses", "WireFuzzTest"),
@@ -80,7 +81,8 @@ class ParsersTest {
           Map.entry(MEMBERSHIP + "jgroups.SignalHeader", "HeadersFuzzTest"),
           Map.entry(MEMBERSHIP + "seal.FrameHeader", "FrameFuzzTest"),
           Map.entry(MEMBERSHIP + "seal.Opener", "FrameFuzzTest"),
-          Map.entry(SPEAKER + "cli.table.JsonTree", "StatusFuzzTest"),
+          Map.entry(SPEAKER + "json.JsonTree", "StatusFuzzTest"),
+          Map.entry(SPEAKER + "http.Query", "HttpEndpointFuzzTest"),
           Map.entry(SPEAKER + "config.Addresses", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.bgp.LabelReader", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.assign.PoolAddresses", "ConfigFileFuzzTest"),
@@ -96,6 +98,7 @@ class ParsersTest {
           Map.entry("dev.starling.frr.model.Community", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.health.ProbeReader", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "core.bgp.RouteReport", "RouteReportFuzzTest"),
+          Map.entry(SPEAKER + "core.restart.RestartField", "RestartFieldFuzzTest"),
           Map.entry(SPEAKER + "core.ExtensionFields", "PeerMessageFuzzTest"),
           Map.entry(SPEAKER + "core.PeerMessage", "PeerMessageFuzzTest"),
           Map.entry(SPEAKER + "core.FieldCodec", "LinkReportFuzzTest"),
@@ -114,6 +117,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "keepalived.Script", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Words", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "kube.assign.json.ClaimFormat", "AssignFuzzTest"),
+          Map.entry(SPEAKER + "kube.deadnode.json.MarksCodec", "DeadNodeFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.ApiStatus", "InputsFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.BgpObjectReader", "InputsFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.bgp.BgpCodec", "InputsFuzzTest"),
@@ -124,6 +128,8 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.writer.KeySecretReader", "WriterFuzzTest"),
           Map.entry(SPEAKER + "kube.writer.Replies", "WriterFuzzTest"),
           Map.entry(SPEAKER + "kube.writes.KeyRotation", "WriterFuzzTest"),
+          Map.entry(SPEAKER + "overview.peers.OverviewMessage", "OverviewFuzzTest"),
+          Map.entry(SPEAKER + "overview.RouteTable", "OverviewFuzzTest"),
           Map.entry(SPEAKER + "link.Gateways", "GatewaysFuzzTest"));
 
   private static final Map<String, String> NEEDS_NONE =
@@ -143,7 +149,19 @@ class ParsersTest {
           Map.entry(MEMBERSHIP + "seal.Sealer", "writes"),
           Map.entry(SPEAKER + "cli.Starling", "reads the commit that the build has written"),
           Map.entry(SPEAKER + "cli.StatusCommand", "what the caller himself has typed"),
+          Map.entry(SPEAKER + "cli.client.SpeakerClient", "hands over to JsonTree"),
+          Map.entry(SPEAKER + "cli.client.SpeakerOption", "the JDK parses the caller's address"),
+          Map.entry(SPEAKER + "overview.Simulation", "splits a list of names"),
+          Map.entry(SPEAKER + "cli.drain.NodeState", "splits a speaker's list of reasons"),
+          Map.entry(SPEAKER + "cli.kubectl.PortForward", "one port number that kubectl prints"),
+          Map.entry(SPEAKER + "control.Lines", "looks for a line feed; the line is compared whole"),
+          Map.entry(SPEAKER + "cli.status.UnknownNames", "splits a name that a speaker has sent"),
+          Map.entry(SPEAKER + "doctor.MemberCheck", "splits a sentence that a speaker has sent"),
+          Map.entry(SPEAKER + "json.JsonObject", "reads what it has written"),
+          Map.entry(SPEAKER + "cli.why.WhyCommand", "hands over to JsonTree"),
           Map.entry(SPEAKER + "config.ConfigReader", "reads the defaults of the settings"),
+          Map.entry(SPEAKER + "doctor.probe.KernelFiles", "the kernel's numbers, by patterns"),
+          Map.entry(SPEAKER + "doctor.probe.ProcessProbe", "the kernel's numbers, by patterns"),
           Map.entry(SPEAKER + "exec.Account", "splits the lines of /etc/passwd"),
           Map.entry(SPEAKER + "exec.Descendants", "the kernel's numbers of processes"),
           Map.entry(SPEAKER + "exec.Output", "only shows the text"),
@@ -154,7 +172,9 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.BgpCheck", "hands over to ObjectList"),
           Map.entry(SPEAKER + "kube.client.KubeconfigFile", "fabric8 and the JDK parse the file"),
           Map.entry(SPEAKER + "kube.client.ServerName", "the JDK parses a configured name"),
+          Map.entry(SPEAKER + "kube.termination.TerminationQuery", "hands over to JsonFields"),
           Map.entry(SPEAKER + "kube.ChunkStream", "buffers"),
+          Map.entry(SPEAKER + "kube.deadnode.PodRequests", "hands over to the readers"),
           Map.entry(SPEAKER + "kube.Listing", "hands over to the readers of each kind"),
           Map.entry(SPEAKER + "kube.Reflector", "hands over to the readers of each kind"),
           Map.entry(SPEAKER + "kube.inputs.ApiObject", "holds what the readers have read"),
@@ -180,7 +200,8 @@ class ParsersTest {
     }
     SortedSet<String> listed = new TreeSet<>(FUZZED.keySet());
     listed.addAll(NEEDS_NONE.keySet());
-    assertThat(listed).isEqualTo(parsers);
+    assertThat(parsers.stream().filter(each -> !listed.contains(each))).as("not listed").isEmpty();
+    assertThat(listed.stream().filter(each -> !parsers.contains(each))).as("no parser").isEmpty();
   }
 
   @Test

@@ -1,13 +1,20 @@
 package dev.starling.speaker;
 
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.address.AddressReport;
+import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.FlightRecord.Cause;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.hooks.ApplicationStatus;
+import dev.starling.speaker.http.Findings;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -33,6 +40,25 @@ public final class Samples {
       new FlightRecord(
           Cause.DRAIN, "n3", "n1", "n1-6", List.of("10.0.0.81"), 1, 0, 0, 0, -500L, 999_500L);
 
+  /** Returns a grace of n2 that ends 20 s after the status, with an IP that n1 answers for. */
+  public static Grace grace(String text) {
+    ServiceIp ip = ServiceIp.of(text);
+    long endNanos = status().atNanos() + 20_000_000_000L;
+    return new Grace("n2", true, endNanos, new TreeMap<>(Map.of(ip, "n1")), Set.of(ip));
+  }
+
+  /** Returns findings with nothing but that grace. */
+  public static Findings restarting(String ip) {
+    return new Findings(
+        List.of(),
+        Map.of(),
+        AddressReport.NONE,
+        ApplicationStatus.NONE,
+        BgpReport.NONE,
+        null,
+        List.of(grace(ip)));
+  }
+
   /** One note of each kind. */
   public static final List<Note> NOTES =
       List.of(
@@ -55,6 +81,9 @@ public final class Samples {
           new Note.AnsweredElsewhere(false, "", ""),
           new Note.ConfigurationApplied(2, 3, new TreeSet<>(List.of("n2", "n3"))),
           new Note.BadMessage("n2", "TOO_SHORT"),
+          new Note.GraceBegan("n2", false, 30_000),
+          new Note.GraceEnded("n2", Grace.End.HOST_SILENT, 3),
+          new Note.GraceUnsupported(List.of("n3")),
           new Note.DrainFinished(0, 0, 180),
           new Note.DrainFinished(2, 3, 1000));
 

@@ -52,6 +52,10 @@ public interface Membership extends AutoCloseable {
    */
   void viewTaken(View view);
 
+  /** Makes the permit depend on a quorum lease before it returns, or ends that. */
+  @Internal
+  default void demandQuorum(QuorumDemand demand) {}
+
   /** Greets every expected speaker outside of the view at once: one that lives is then heard. */
   void hail();
 
@@ -68,6 +72,12 @@ public interface Membership extends AutoCloseable {
   @Internal
   default List<Problem> problems() {
     return List.of();
+  }
+
+  /** Returns the state of the host probe, by node name. */
+  @Internal
+  default HostProbeStatus<String> hostProbe() {
+    return HostProbeStatus.off();
   }
 
   /** Returns what the group's protocol is in the middle of, as of a moment ago. */
@@ -127,6 +137,26 @@ public interface Membership extends AutoCloseable {
      * it.
      */
     default void unsuspected(MemberId member, long nanos) {}
+
+    /**
+     * A member's kernel has reported the port of {@code member} closed: the host lives, and the
+     * process has probably crashed. Comes before the view without it, and may be repeated.
+     */
+    @Internal
+    default void portClosed(MemberId member, long nanos) {}
+
+    /** A heartbeat has come from {@code member}, which is not in the view. Repeated. */
+    @Internal
+    default void signOfLife(MemberId member, long nanos) {}
+
+    /**
+     * An observer of {@code subject} has installed a view without it. May come before that view.
+     *
+     * @param view the sequence number of the view
+     * @param heardNanos no earlier than when the observer last heard the subject
+     */
+    @Internal
+    default void dropped(MemberId subject, MemberId observer, long view, long heardNanos) {}
 
     /** An expected speaker outside of the view was heard, and hears this one. */
     void outsiderHeard(Outsider outsider, long nanos);

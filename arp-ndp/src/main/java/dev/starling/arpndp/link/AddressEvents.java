@@ -1,24 +1,32 @@
 package dev.starling.arpndp.link;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether any IP address of the host has changed, by a netlink subscription. Asking costs one
  * system call, whereas the JDK lists every interface to find the addresses of one. The socket needs
- * no capability, and its messages are never parsed. For one thread.
+ * no capability, and its messages are never parsed. For one thread, except {@link #wake}.
  */
 @Internal
 public final class AddressEvents implements AutoCloseable {
   private static final int RTMGRP_LINK = 0x1;
   private static final int RTMGRP_IPV4_AND_IPV6_IFADDR = 0x10 | 0x100;
 
+  private static final int NLMSG_HEADER_BYTES = 16;
+  private static final short NLMSG_NOOP = 1;
+  private static final short NLM_F_REQUEST_AND_ACK = 0x1 | 0x4;
+
   /** Messages that one call discards; the next call takes the rest. */
   private static final int MESSAGES_MAX = 256;
 
   private final ByteBuffer discarded = ByteBuffer.allocateDirect(1);
   private final @Nullable NetlinkSocket socket;
+  private boolean closed;
 
   /** Subscribes in the network namespace of this thread. If that fails, no change is reported. */
   AddressEvents() {
@@ -57,9 +65,38 @@ public final class AddressEvents implements AutoCloseable {
     return messages > 0;
   }
 
+  /** Whether the kernel reports changes. */
+  boolean isSubscribed() {
+    return socket != null;
+  }
+
+  /** Waits until {@link #poll} has something to report, for at most {@code limit}. */
+  void await(Duration limit) {
+    if (socket == null) {
+      LockSupport.parkNanos(this, limit.toNanos());
+    } else {
+      socket.await((int) limit.toMillis());
+    }
+  }
+
+  /** Ends a wait as a change would: the kernel acknowledges an empty request. For any thread. */
+  synchronized void wake() {
+    if (socket == null || closed) {
+      return;
+    }
+    ByteBuffer request = ByteBuffer.allocate(NLMSG_HEADER_BYTES).order(ByteOrder.nativeOrder());
+    request.putInt(NLMSG_HEADER_BYTES).putShort(NLMSG_NOOP).putShort(NLM_F_REQUEST_AND_ACK);
+    try {
+      socket.send(request.array());
+    } catch (NetlinkException _) {
+      // The wait has a limit.
+    }
+  }
+
   @Override
-  public void close() {
-    if (socket != null) {
+  public synchronized void close() {
+    if (socket != null && !closed) {
+      closed = true;
       socket.close();
     }
   }

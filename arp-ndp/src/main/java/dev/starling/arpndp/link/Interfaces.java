@@ -17,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The interfaces that this host has. */
 public final class Interfaces {
@@ -142,5 +143,11 @@ public final class Interfaces {
 
   private static String type(Path files) throws IOException {
     return Files.readString(files.resolve("type")).strip();
+  }
+
+  /** Returns the present state of one interface. */
+  @Internal
+  public static LinkInfo read(String name) {
+    return new InterfaceFiles(SYSFS).read(name, InterfaceFiles.addresses(name));
   }
 }

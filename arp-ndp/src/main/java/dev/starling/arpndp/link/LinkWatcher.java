@@ -10,22 +10,31 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at the configured interfaces ten times a second and reports each one at first and whenever
- * it has changed: gone, new, up, down, carrier, MAC address, IP addresses. One daemon thread; a
- * change is told within 100 ms and the time of a poll; one of the MTU or of its name within a
- * second.
+ * Reports each configured interface at first and whenever it has changed: gone, new, up, down,
+ * carrier, MAC address, MTU, IP addresses. One daemon thread, which netlink's events wake. It also
+ * polls sysfs, because the kernel may hold the event of a lost carrier back for a second. Without
+ * netlink it polls every 100 ms, and reads the MTU and the addresses once a second.
  */
 public final class LinkWatcher implements AutoCloseable {
   /** How many interfaces are watched at most. */
   public static final int LIMIT = 64;
 
-  /** The time between two polls. */
+  /** The shortest time between two reads, and the time between two polls without netlink. */
   public static final Duration INTERVAL = Duration.ofMillis(100);
 
-  /** The MTU is read once a second, and so are the addresses, in case netlink is unavailable. */
+  private static final Duration SAFETY_INTERVAL = Duration.ofMillis(250);
+
+  /** An event often has others behind it, as when a DHCP client replaces an address. */
+  private static final long SETTLE_NANOS = 20_000_000;
+
+  /** A full read includes the MTU and the addresses. */
   private static final int POLLS_PER_FULL_READ = 10;
+
+  private static final int SAFETY_POLLS_PER_FULL_READ = 120;
 
   private static final Path SYSFS = Path.of("/sys/class/net");
 
@@ -33,11 +42,14 @@ public final class LinkWatcher implements AutoCloseable {
   private final OpenFiles open = new OpenFiles();
   private final InterfaceFiles polled;
   private final Consumer<LinkInfo> linkChanged;
+  private final Runnable hostChanged;
   private final Thread thread;
+  private final AtomicLong polls = new AtomicLong();
   private final AtomicLong faults = new AtomicLong();
   private final Map<String, LinkInfo> last = new HashMap<>();
 
   private volatile List<String> names = List.of();
+  private volatile @Nullable AddressEvents events;
   private volatile boolean closed;
   private volatile long lastPollNanos = System.nanoTime();
 
@@ -48,11 +60,18 @@ public final class LinkWatcher implements AutoCloseable {
    *     change is told again
    */
   public LinkWatcher(Consumer<LinkInfo> linkChanged) {
-    this(SYSFS, linkChanged);
+    this(linkChanged, () -> {});
+  }
+
+  /** The same; {@code hostChanged} runs whenever any interface or address may have changed. */
+  @Internal
+  public LinkWatcher(Consumer<LinkInfo> linkChanged, Runnable hostChanged) {
+    this(SYSFS, linkChanged, hostChanged);
   }
 
   /** Watches the interfaces below {@code sysfs}, which may be another namespace's. */
-  LinkWatcher(Path sysfs, Consumer<LinkInfo> linkChanged) {
+  LinkWatcher(Path sysfs, Consumer<LinkInfo> linkChanged, Runnable hostChanged) {
+    this.hostChanged = hostChanged;
     this.files = new InterfaceFiles(sysfs);
     this.polled = new InterfaceFiles(sysfs, open::read);
     this.linkChanged = linkChanged;
@@ -70,7 +89,7 @@ public final class LinkWatcher implements AutoCloseable {
     List<String> wanted = List.copyOf(new TreeSet<>(interfaces));
     if (!wanted.equals(names)) {
       names = wanted;
-      LockSupport.unpark(thread);
+      wake();
     }
   }
 
@@ -84,37 +103,67 @@ public final class LinkWatcher implements AutoCloseable {
     return faults.get();
   }
 
+  long polls() {
+    return polls.get();
+  }
+
   /** Ends the watch. */
   @Override
   public void close() {
     closed = true;
+    wake();
+  }
+
+  private void wake() {
     LockSupport.unpark(thread);
+    AddressEvents subscription = events;
+    if (subscription != null) {
+      subscription.wake();
+    }
   }
 
   private void run() {
-    try (AddressEvents addresses = new AddressEvents()) {
+    try (AddressEvents subscription = AddressEvents.withLinks()) {
+      events = subscription;
+      boolean subscribed = subscription.isSubscribed();
+      int pollsPerFullRead = subscribed ? SAFETY_POLLS_PER_FULL_READ : POLLS_PER_FULL_READ;
+      boolean failed = false;
+      long readNanos = System.nanoTime() - INTERVAL.toNanos();
       for (int poll = 0; !closed; poll++) {
-        pollAndRest(addresses.poll() || poll % POLLS_PER_FULL_READ == 0);
+        // An overflow of the socket counts as an event, so no change is lost.
+        boolean changed = subscription.poll();
+        if (changed) {
+          long gapNanos = readNanos + INTERVAL.toNanos() - System.nanoTime();
+          LockSupport.parkNanos(this, Math.max(SETTLE_NANOS, gapNanos));
+          subscription.poll();
+          readNanos = System.nanoTime();
+        }
+        failed = !tryPoll(changed || failed || poll % pollsPerFullRead == 0);
+        subscription.await(subscribed ? SAFETY_INTERVAL : INTERVAL);
       }
     }
     open.closeAll();
   }
 
-  private void pollAndRest(boolean full) {
+  private boolean tryPoll(boolean full) {
     try {
       poll(full);
+      if (full) {
+        hostChanged.run();
+      }
+      return true;
     } catch (RuntimeException e) {
       faults.incrementAndGet();
+      return false;
+    } finally {
+      polls.incrementAndGet();
+      lastPollNanos = System.nanoTime();
     }
-    lastPollNanos = System.nanoTime();
-    LockSupport.parkNanos(this, INTERVAL.toNanos());
   }
 
   private void poll(boolean full) {
     List<String> watched = names;
-    last.keySet().retainAll(watched);
-    if (full) {
-      // An open file follows its interface, and the name may be another one's by now.
+    if (last.keySet().retainAll(watched)) {
       open.closeAll();
     }
     for (String name : watched) {
@@ -122,6 +171,8 @@ public final class LinkWatcher implements AutoCloseable {
       if (!full && before != null && polled.looksLike(before)) {
         continue;
       }
+      // An open file follows its interface, and the name may be another one's by now.
+      open.closeAll();
       LinkInfo now = files.read(name, InterfaceFiles.addresses(name));
       if (!now.equals(before)) {
         linkChanged.accept(now);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The network of the calling thread's namespace, through rtnetlink. It writes nothing to {@code
@@ -61,6 +62,15 @@ public final class Netlink implements HostNetwork {
   public boolean isLocal(InetAddress ip) throws IOException {
     // An unreachable address is an error, and not local.
     return exchange(NetlinkRequests.route(ip)).localRoute;
+  }
+
+  /**
+   * Returns the index of the link by which a packet would leave, or 0 if there is no route.
+   *
+   * @param source a local address of the same family, for routing rules; null for any
+   */
+  public int egress(InetAddress destination, @Nullable InetAddress source) throws IOException {
+    return exchange(NetlinkRequests.route(destination, source)).egress;
   }
 
   /** The kernel checks the capability before it finds that no link has the index 0. */

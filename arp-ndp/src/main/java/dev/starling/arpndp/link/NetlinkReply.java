@@ -39,6 +39,7 @@ final class NetlinkReply {
   private static final int IFA_F_DEPRECATED = 0x20;
   private static final int IFA_F_PERMANENT = 0x80;
   private static final int RTN_LOCAL = 2;
+  private static final int RTA_OIF = 4;
   private static final long FOREVER = 0xffff_ffffL;
 
   /** Longer than the lifetime at the largest {@code detection.timeout}. */
@@ -47,6 +48,10 @@ final class NetlinkReply {
   final List<Device> devices = new ArrayList<>();
   final List<Address> addresses = new ArrayList<>();
   boolean localRoute;
+
+  /** The index of the link by which the route leaves; 0 without a route. */
+  int egress;
+
   boolean complete;
 
   /** Whether a change during the dump may have hidden an entry. */
@@ -69,11 +74,17 @@ final class NetlinkReply {
         }
         case RTM_NEWLINK -> device(body);
         case RTM_NEWADDR -> address(body);
-        case RTM_NEWROUTE -> localRoute = slice(body, 0, 12).get(7) == RTN_LOCAL;
+        case RTM_NEWROUTE -> route(body);
         default -> {}
       }
       at += aligned(length);
     }
+  }
+
+  private void route(ByteBuffer body) throws NetlinkException {
+    localRoute = slice(body, 0, 12).get(7) == RTN_LOCAL;
+    ByteBuffer link = find(slice(body, 12, body.limit() - 12), RTA_OIF);
+    egress = link.hasRemaining() ? slice(link, 0, 4).getInt(0) : 0;
   }
 
   private void device(ByteBuffer body) throws NetlinkException {

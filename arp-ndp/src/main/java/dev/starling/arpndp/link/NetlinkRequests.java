@@ -4,6 +4,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes rtnetlink requests; the names are those of rtnetlink(7). */
 final class NetlinkRequests {
@@ -37,6 +38,7 @@ final class NetlinkRequests {
   private static final int RTEXT_FILTER_SKIP_STATS = 0x8;
   private static final int IFA_F_NODAD = 0x2;
   private static final int RTA_DST = 1;
+  private static final int RTA_SRC = 2;
 
   private NetlinkRequests() {}
 
@@ -51,10 +53,18 @@ final class NetlinkRequests {
   }
 
   static byte[] route(InetAddress ip) {
+    return route(ip, null);
+  }
+
+  static byte[] route(InetAddress ip, @Nullable InetAddress source) {
     byte[] bytes = ip.getAddress();
     ByteBuffer out = begin(RTM_GETROUTE, NLM_F_ACK);
-    out.put(family(ip)).put((byte) (8 * bytes.length)).put(new byte[10]);
+    out.put(family(ip)).put((byte) (8 * bytes.length));
+    out.put((byte) (source == null ? 0 : 8 * bytes.length)).put(new byte[9]);
     attribute(out, RTA_DST, bytes.length).put(bytes);
+    if (source != null) {
+      attribute(out, RTA_SRC, bytes.length).put(source.getAddress());
+    }
     return end(out);
   }
 

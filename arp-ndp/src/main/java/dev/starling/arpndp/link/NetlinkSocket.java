@@ -14,6 +14,7 @@ final class NetlinkSocket implements AutoCloseable {
   private static final int SOCKADDR_NL_BYTES = 12;
   private static final int MSG_TRUNC = 0x20;
   private static final int EAGAIN = 11;
+  private static final int POLLIN = 1;
 
   private final int socket;
 
@@ -30,6 +31,8 @@ final class NetlinkSocket implements AutoCloseable {
     static native NativeLong send(int socket, byte[] buffer, NativeLong length, int flags);
 
     static native NativeLong recv(int socket, ByteBuffer buffer, NativeLong length, int flags);
+
+    static native int poll(int[] sockets, NativeLong count, int millis);
 
     static native int close(int socket);
 
@@ -76,6 +79,13 @@ final class NetlinkSocket implements AutoCloseable {
       throw failure(Native.getLastError());
     }
     return length;
+  }
+
+  /** Waits until a datagram or an error can be read, a signal arrives, or the time has passed. */
+  void await(int millis) {
+    // A struct pollfd: the descriptor, and two shorts for the wanted and the returned events.
+    int events = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? POLLIN : POLLIN << Short.SIZE;
+    Libc.poll(new int[] {socket, events}, new NativeLong(1), millis);
   }
 
   @Override

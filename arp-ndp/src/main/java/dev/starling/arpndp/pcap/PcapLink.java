@@ -18,6 +18,7 @@ import org.pcap4j.core.PcapHandle;
 import org.pcap4j.core.PcapHandle.PcapDirection;
 import org.pcap4j.core.PcapNativeException;
 import org.pcap4j.core.PcapNetworkInterface.PromiscuousMode;
+import org.pcap4j.core.Pcaps;
 import org.pcap4j.core.RawPacketListener;
 import org.pcap4j.packet.namednumber.DataLinkType;
 
@@ -47,6 +48,9 @@ public final class PcapLink implements Link {
    * loop is to end, for another filter or for good; frames never wait for it, in immediate mode.
    */
   private static final int SLEEP_MILLIS = 100;
+
+  /** The same where libpcap wakes a loop that is to end. */
+  private static final int LONG_SLEEP_MILLIS = 5_000;
 
   /** An EtherType that means nothing to anybody (IEEE 802, local experimental 1). */
   private static final int LOCAL_EXPERIMENT = 0x88b5;
@@ -135,12 +139,18 @@ public final class PcapLink implements Link {
         .snaplen(SNAPSHOT_BYTES)
         .promiscuousMode(PromiscuousMode.NONPROMISCUOUS)
         .immediateMode(true)
-        .timeoutMillis(SLEEP_MILLIS)
+        .timeoutMillis(sleepMillis(Pcaps.libVersion()))
         .bufferSize(RING_BYTES)
         // Not "inbound" in the filter: libpcap runs a new filter once more itself, over the frames
         // that came before it and the first one after, and cannot tell there which way they went.
         .direction(PcapDirection.IN)
         .build();
+  }
+
+  static int sleepMillis(String libraryVersion) {
+    return libraryVersion.matches("libpcap version (1\\.[1-9][0-9]|[2-9]).*")
+        ? LONG_SLEEP_MILLIS
+        : SLEEP_MILLIS;
   }
 
   /** After the first failure the JVM says only that there was one, and names it as the cause. */

@@ -5,7 +5,10 @@ import java.net.InetAddress;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one link answers for, frozen: its MAC address, the service IPs owned here, the ones known at
@@ -28,7 +31,20 @@ public final class AnswerTable {
   private final byte[] roles;
   private final AddressIndex index;
 
+  /** By number: the MAC address of the host in whose name an IP is answered for, or 0. */
+  private final long @Nullable [] proxied;
+
   private AnswerTable(MacAddress mac, InetAddress[] addresses, byte[] roles, AddressIndex index) {
+    this(mac, addresses, roles, index, null);
+  }
+
+  private AnswerTable(
+      MacAddress mac,
+      InetAddress[] addresses,
+      byte[] roles,
+      AddressIndex index,
+      long @Nullable [] proxied) {
+    this.proxied = proxied;
     this.mac = mac;
     this.macValue = mac.value();
     this.addresses = addresses;
@@ -68,7 +84,7 @@ public final class AnswerTable {
     for (int i = 0; i < next.length; i++) {
       next[i] &= ~OWNED;
     }
-    AnswerTable table = new AnswerTable(mac, addresses, next, index);
+    AnswerTable table = new AnswerTable(mac, addresses, next, index, proxied);
     for (InetAddress ip : owned) {
       int number = index.find(ip);
       if (number < 0 || (next[number] & SERVICE) == 0) {
@@ -81,7 +97,38 @@ public final class AnswerTable {
 
   /** This table for a link whose MAC address is {@code other}. */
   public AnswerTable withMac(MacAddress other) {
-    return new AnswerTable(other, addresses, roles, index);
+    return new AnswerTable(other, addresses, roles, index, proxied);
+  }
+
+  /**
+   * This table with exactly these IPs to be answered for in the name of other hosts. An IP that is
+   * owned, or is no service IP of the table, is ignored.
+   */
+  @Internal
+  public AnswerTable withProxied(Map<InetAddress, MacAddress> hosts) {
+    if (hosts.isEmpty()) {
+      return new AnswerTable(mac, addresses, roles, index);
+    }
+    long[] macs = new long[addresses.length];
+    hosts.forEach(
+        (ip, host) -> {
+          int number = index.find(ip);
+          if (isService(number)) {
+            macs[number] = host.value();
+          }
+        });
+    return new AnswerTable(mac, addresses, roles, index, macs);
+  }
+
+  /** Whether a question of {@code asker} for the service IP with this number is answered. */
+  boolean answers(int number, long asker) {
+    // A host is not told its own MAC address.
+    return isOwned(number) || (proxied != null && proxied[number] != 0 && proxied[number] != asker);
+  }
+
+  /** The MAC address that an answer for the service IP with this number names. */
+  long macOf(int number) {
+    return proxied == null || isOwned(number) ? macValue : proxied[number];
   }
 
   private void mark(Collection<? extends InetAddress> which, byte role) {
@@ -90,7 +137,7 @@ public final class AnswerTable {
     }
   }
 
-  /** The link's MAC address, which every answer names. */
+  /** The link's MAC address, which every answer comes from. */
   public MacAddress mac() {
     return mac;
   }

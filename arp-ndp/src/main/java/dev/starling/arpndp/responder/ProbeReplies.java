@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Reports the replies to a link's own probes. Each reply is reported, since each is awaited, but at
- * a bounded rate. One thread calls {@link #expect}, and the capture thread reports.
+ * a bounded rate. Any thread may call {@link #expect}, and the capture thread reports.
  */
 final class ProbeReplies {
   /** Replies count from the targets of this many of the latest probes. */
@@ -36,7 +36,7 @@ final class ProbeReplies {
     this.clock = clock;
   }
 
-  void expect(InetAddress target) {
+  synchronized void expect(InetAddress target) {
     boolean known = latest.contains(target);
     latest.addLast(target);
     if (!known) {

@@ -19,13 +19,16 @@ final class ReplyFrames {
 
   private ReplyFrames() {}
 
-  /** The reply to the ARP request at {@code at}: to its sender, from the target (RFC 826). */
-  static int arpReply(byte[] request, int at, long mac, byte[] out) {
+  /**
+   * The reply to the ARP request at {@code at}: to its sender, from the target (RFC 826). The frame
+   * comes from {@code mac} even if it names another host, whose port the switches must not unlearn.
+   */
+  static int arpReply(byte[] request, int at, long mac, long named, byte[] out) {
     long asker = Octets.u48(request, at + ArpPacket.SENDER_MAC);
     Ethernet.write(out, asker, mac, Ethernet.ARP);
     ArpPacket.writeHeader(out, ArpPacket.Operation.REPLY.code());
     int to = Ethernet.HEADER;
-    Octets.put48(out, to + ArpPacket.SENDER_MAC, mac);
+    Octets.put48(out, to + ArpPacket.SENDER_MAC, named);
     System.arraycopy(request, at + ArpPacket.TARGET_IP, out, to + ArpPacket.SENDER_IP, 4);
     // The target's addresses are the sender's of the request, which stand there side by side.
     System.arraycopy(request, at + ArpPacket.SENDER_MAC, out, to + ArpPacket.TARGET_MAC, 10);
@@ -38,13 +41,14 @@ final class ReplyFrames {
    * With the O flag, unlike a host's usual answer to a unicast question: after a failover the asker
    * remembers the last owner's MAC address, and only O replaces it.
    */
-  static int advertisement(byte[] question, int ip, boolean probe, long mac, byte[] out) {
+  static int advertisement(
+      byte[] question, int ip, boolean probe, long mac, long named, byte[] out) {
     int to = Ethernet.HEADER;
     long destination =
         probe
             ? IpAddresses.multicastMac(IpAddresses.ALL_NODES_LOW)
             : Octets.u48(question, Ethernet.SOURCE);
-    writeAdvertisement(out, destination, mac);
+    writeAdvertisement(out, destination, mac, named);
     System.arraycopy(question, ip + Icmpv6.TARGET, out, to + Icmpv6.SOURCE, 16);
     System.arraycopy(question, ip + Icmpv6.TARGET, out, to + Icmpv6.TARGET, 16);
     int flags = NeighborAdvertisement.OVERRIDE;
@@ -60,12 +64,12 @@ final class ReplyFrames {
     return ADVERTISEMENT;
   }
 
-  private static void writeAdvertisement(byte[] out, long destination, long mac) {
+  private static void writeAdvertisement(byte[] out, long destination, long mac, long named) {
     int to = Ethernet.HEADER;
     Ethernet.write(out, destination, mac, Ethernet.IPV6);
     Icmpv6.writeHeader(out, to, ADVERTISEMENT - to - Icmpv6.TYPE, NeighborAdvertisement.TYPE);
     out[to + Icmpv6.OPTIONS] = NdpOption.TARGET_LINK_LAYER;
     out[to + Icmpv6.OPTIONS + 1] = 1;
-    Octets.put48(out, to + Icmpv6.OPTIONS + 2, mac);
+    Octets.put48(out, to + Icmpv6.OPTIONS + 2, named);
   }
 }

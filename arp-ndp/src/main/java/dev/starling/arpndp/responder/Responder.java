@@ -161,19 +161,20 @@ public final class Responder {
     if (!asks) {
       return DropReason.NOT_A_QUESTION.verdict();
     }
+    int target = table.find(targetIp);
     DropReason reason = arpSenderFault(table, frame, senderMac, senderIp);
     if (reason == null && !isHost(targetIp)) {
       reason = DropReason.BAD_TARGET_IP;
     }
     if (reason == null) {
       boolean deferred = deferral.ignoresArp(senderMac, senderIp, targetIp);
-      reason = deferred ? DropReason.NOT_OWNED : refusal(table, table.find(targetIp));
+      reason = deferred ? DropReason.NOT_OWNED : refusal(table, target, senderMac);
     }
     if (reason != null) {
       return reason.verdict();
     }
     counters.countAnswer(senderIp == 0 ? AnswerKind.ARP_PROBE : AnswerKind.ARP_REQUEST);
-    return ReplyFrames.arpReply(frame, at, table.macValue(), out);
+    return ReplyFrames.arpReply(frame, at, table.macValue(), table.macOf(target), out);
   }
 
   private static @Nullable DropReason arpSenderFault(
@@ -222,15 +223,15 @@ public final class Responder {
     }
     long targetHigh = Octets.i64(frame, ip + Icmpv6.TARGET);
     long targetLow = Octets.i64(frame, ip + Icmpv6.TARGET + 8);
+    int target = table.find(targetHigh, targetLow);
     boolean deferred = deferral.ignoresSolicitation(sourceMac, high, low, targetHigh, targetLow);
-    DropReason reason =
-        deferred ? DropReason.NOT_OWNED : refusal(table, table.find(targetHigh, targetLow));
+    DropReason reason = deferred ? DropReason.NOT_OWNED : refusal(table, target, sourceMac);
     if (reason != null) {
       return reason.verdict();
     }
     boolean probe = (high | low) == 0;
     counters.countAnswer(probe ? AnswerKind.DUPLICATE_ADDRESS_PROBE : AnswerKind.SOLICITATION);
-    return ReplyFrames.advertisement(frame, ip, probe, table.macValue(), out);
+    return ReplyFrames.advertisement(frame, ip, probe, table.macValue(), table.macOf(target), out);
   }
 
   private int judgeAdvertisement(AnswerTable table, byte[] frame, int length) {
@@ -276,11 +277,11 @@ public final class Responder {
     }
   }
 
-  private @Nullable DropReason refusal(AnswerTable table, int target) {
+  private @Nullable DropReason refusal(AnswerTable table, int target, long asker) {
     if (!table.isService(target)) {
       return DropReason.NOT_OURS;
     }
-    if (!table.isOwned(target)) {
+    if (!table.answers(target, asker)) {
       return DropReason.NOT_OWNED;
     }
     long now = clock.getAsLong();

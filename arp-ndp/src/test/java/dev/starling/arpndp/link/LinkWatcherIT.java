@@ -7,11 +7,13 @@ import dev.starling.arpndp.netns.NetworkNamespace;
 import dev.starling.arpndp.netns.Requirements;
 import dev.starling.arpndp.wire.MacAddress;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,7 +42,7 @@ class LinkWatcherIT {
     near = NetworkNamespace.create();
     far = NetworkNamespace.create();
     near.connect(WATCHED, far, "other");
-    watcher = new LinkWatcher(near.mountSysfs(), changes::add);
+    watcher = new LinkWatcher(near.mountSysfs(), changes::add, () -> {});
     watcher.watch(List.of(WATCHED, "missing"));
   }
 
@@ -154,6 +156,34 @@ class LinkWatcherIT {
     watcher.watch(List.of("second", WATCHED));
     waitFor(link -> link.name().equals(WATCHED) && !link.present());
     assertThat(watcher.faults()).isZero();
+  }
+
+  @Test
+  void anEventTellsWhatNoPollReads() {
+    watcher.close();
+    Path sysfs = near.mountSysfs();
+    AtomicInteger hostChanges = new AtomicInteger();
+    watcher = near.call(() -> new LinkWatcher(sysfs, changes::add, hostChanges::incrementAndGet));
+    watcher.watch(List.of(WATCHED));
+    near.ip("link", "set", WATCHED, "mtu", "1400");
+    waitFor(link -> link.mtu() == 1400);
+    near.ip("address", "add", "10.7.0.1/24", "dev", WATCHED);
+    waitFor(link -> link.addresses().contains(InetAddress.ofLiteral("10.7.0.1")));
+    int before = hostChanges.get();
+    near.ip("link", "add", "unwatched", "type", "bridge");
+    await().until(() -> hostChanges.get() > before);
+  }
+
+  @Test
+  void pollsFourTimesASecondAtRest() {
+    watcher.close();
+    Path sysfs = near.mountSysfs();
+    near.ip("link", "del", WATCHED);
+    watcher = near.call(() -> new LinkWatcher(sysfs, changes::add, () -> {}));
+    long beganNanos = System.nanoTime();
+    await().until(() -> watcher.polls() >= 5);
+    assertThat(Duration.ofNanos(System.nanoTime() - beganNanos))
+        .isGreaterThan(LinkWatcher.INTERVAL.multipliedBy(7));
   }
 
   @Test

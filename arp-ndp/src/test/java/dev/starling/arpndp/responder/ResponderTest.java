@@ -16,6 +16,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -75,6 +76,39 @@ class ResponderTest {
                 + "02000000000a0a07000a"
                 + "02000000000b0a070001"
                 + "00".repeat(18));
+  }
+
+  @Test
+  void aProxyNamesTheOtherHostInAFrameFromItsOwnCard() {
+    proxyFor(ReferenceTable.STRANGER);
+    byte[] request = ReferenceTable.request(f -> {});
+    ArpPacket reply = ok(ArpPacket.parse(out, responder.respond(request, request.length, out)));
+    assertThat(reply.senderMac()).isEqualTo(ReferenceTable.STRANGER);
+    assertThat(Octets.u48(out, Ethernet.SOURCE)).isEqualTo(ReferenceTable.OWN.value());
+
+    byte[] question =
+        ReferenceTable.solicitation(
+            ReferenceTable.V6_ASKER, ReferenceTable.group(ReferenceTable.V6), true);
+    int length = responder.respond(question, question.length, out);
+    assertThat(ok(NeighborAdvertisement.parse(out, length)).options())
+        .containsExactly(NdpOption.linkLayer(2, ReferenceTable.STRANGER));
+    assertThat(Octets.u48(out, Ethernet.SOURCE)).isEqualTo(ReferenceTable.OWN.value());
+
+    permitUntil = now;
+    assertThat(reason(request)).isEqualTo(DropReason.NO_PERMIT);
+  }
+
+  @Test
+  void aProxyDoesNotTellAHostItsOwnMacAddress() {
+    proxyFor(ReferenceTable.ASKER);
+    assertThat(reason(ReferenceTable.request(f -> {}))).isEqualTo(DropReason.NOT_OWNED);
+  }
+
+  private void proxyFor(MacAddress host) {
+    responder.publish(
+        ReferenceTable.answerTable()
+            .withOwned(List.of())
+            .withProxied(Map.of(ReferenceTable.V4, host, ReferenceTable.V6, host)));
   }
 
   @Test

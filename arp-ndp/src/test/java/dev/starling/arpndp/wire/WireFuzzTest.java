@@ -8,5 +8,6 @@ class WireFuzzTest {
   void readsWhatAnIndependentReaderReads(byte[] frame) {
     WireCheck.check(frame);
     WireCheck.check(new HexFrame(frame).sealed());
+    EchoCheck.check(frame);
   }
 }

@@ -7,11 +7,13 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Application;
 import dev.starling.chaos.observe.Capture;
+import dev.starling.chaos.observe.Inquirer;
 import dev.starling.chaos.observe.Prober;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -27,7 +29,17 @@ import org.jspecify.annotations.Nullable;
  * observers. Made anew for each session, so that no product finds what another has left.
  */
 public final class Bed implements AutoCloseable {
+  /** What a bed is made for. */
+  public enum Purpose {
+    /** Faults, rest, load, a rollout or starts. */
+    PLAIN,
+    /** The fault {@code app}: the product runs a health check of the application. */
+    CHECKS
+  }
+
   private final Plan plan;
+  private final boolean holds;
+  private final Duration steadyLimit;
   private final Network network;
   private final @Nullable Site beside;
   private final Installation installation;
@@ -35,7 +47,7 @@ public final class Bed implements AutoCloseable {
   private final SortedMap<String, Application> applications = new ConcurrentSkipListMap<>();
   private final List<Runnable> observers = new CopyOnWriteArrayList<>();
   private final Capture capture;
-  private final Inquirer inquirer;
+  private volatile Inquirer inquirer;
   private volatile Prober prober;
 
   /**
@@ -43,10 +55,19 @@ public final class Bed implements AutoCloseable {
    *
    * @param prefix what the names of the namespaces begin with
    * @param folder for the product's files; is made
-   * @param checked whether the product runs a health check of the application
+   * @param steadyLimit how long the bed may take to become steady
    */
-  public Bed(Product product, Path home, Plan plan, String prefix, Path folder, boolean checked) {
+  public Bed(
+      Product product,
+      Path home,
+      Plan plan,
+      String prefix,
+      Path folder,
+      Purpose purpose,
+      Duration steadyLimit) {
     this.plan = plan;
+    this.holds = product.holds(home);
+    this.steadyLimit = steadyLimit;
     this.network = Network.build(prefix, plan);
     this.beside =
         product.hasBeside(home)
@@ -57,14 +78,14 @@ public final class Bed implements AutoCloseable {
                 Site.BESIDE,
                 network.attach(Site.BESIDE, Site.BESIDE_NUMBER),
                 folder,
-                checked)
+                purpose)
             : null;
     this.installation =
         new Installation(
             plan.nodes().stream()
                 .map(
                     node ->
-                        new Site(product, home, plan, node, network.node(node), folder, checked))
+                        new Site(product, home, plan, node, network.node(node), folder, purpose))
                 .toList(),
             beside);
     // While the service IP is on every node's loopback, so that they can be bound to it.
@@ -88,6 +109,21 @@ public final class Bed implements AutoCloseable {
   public void probe() {
     prober = new Prober(network.client(), List.of(plan.ipv4()));
     observers.add(prober::close);
+  }
+
+  /** The inquirer asks again, with an empty log. */
+  void inquire() {
+    inquirer = new Inquirer(network.client(), plan.ipv4());
+    observers.add(inquirer::close);
+  }
+
+  /** Whether the product leaves the IP with a host whose daemon has crashed. */
+  boolean holds() {
+    return holds;
+  }
+
+  Duration steadyLimit() {
+    return steadyLimit;
   }
 
   /** Who has which address. */

@@ -1,5 +1,8 @@
 package dev.starling.chaos.bench;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.starling.chaos.bench.Bed.Purpose;
 import dev.starling.chaos.netns.BusyLoops;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
@@ -7,18 +10,23 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Remains;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +39,7 @@ public final class Bench implements AutoCloseable {
   private static final int MAX_CHECK_MILLIS = 2_000;
   private static final int IDLE_SECONDS = 30;
   private static final int FAILURES_LIMIT = 10;
+  private static final int BED_ATTEMPTS = 2;
 
   /** The client remembers ten minutes of probes. */
   private static final double PART_MINUTES = 5;
@@ -59,6 +68,10 @@ public final class Bench implements AutoCloseable {
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private final List<Cost> costs = new CopyOnWriteArrayList<>();
   private final List<Strain> strains = new CopyOnWriteArrayList<>();
+  private final List<Rollout> rollouts = new CopyOnWriteArrayList<>();
+  private final List<ColdStart> starts = new CopyOnWriteArrayList<>();
+  private final SequencedMap<String, String> titles = new LinkedHashMap<>();
+  private volatile Duration steadyLimit = Steady.LIMIT;
   private volatile @Nullable Path logs;
   private volatile boolean stopped;
 
@@ -80,6 +93,7 @@ public final class Bench implements AutoCloseable {
       for (Product product : products) {
         product.prove(home);
         versions.put(product.name(), product.version(home));
+        titles.put(product.name(), product.title(home));
       }
     } catch (RuntimeException e) {
       close();
@@ -104,36 +118,92 @@ public final class Bench implements AutoCloseable {
     }
   }
 
+  /** Waits no longer than {@code limit} for a bed to become steady. */
+  void limitWaits(Duration limit) {
+    steadyLimit = limit;
+  }
+
   /**
-   * What each product takes when idle; then, with some minutes, what it does at full load.
+   * Rounds of {@code faults} with one product in one bed: at least one, and then as many as fit
+   * into {@code time}, up to {@code runs}. Two failures end the series, but not the bench.
+   */
+  void series(Product product, Set<BenchFault> faults, int runs, Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    List<List<BenchFault>> cycles =
+        CYCLES.stream().filter(cycle -> cycle.stream().anyMatch(faults::contains)).toList();
+    int round = 1;
+    long roundNanos = 0;
+    for (int failed = 0; failed < BED_ATTEMPTS && round <= runs; failed++) {
+      @Nullable Bed bed = null;
+      try {
+        bed = start(product, Purpose.PLAIN);
+        do {
+          long began = System.nanoTime();
+          for (List<BenchFault> cycle : cycles) {
+            cycle(bed, product, round, cycle, faults);
+          }
+          roundNanos = System.nanoTime() - began;
+        } while (++round <= runs && System.nanoTime() + roundNanos - end < 0);
+        return;
+      } catch (RuntimeException e) {
+        note(product.name() + ", round " + round++, e);
+      } finally {
+        if (bed != null) {
+          remove(bed);
+        }
+      }
+      if (System.nanoTime() + roundNanos - end >= 0) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * What each product takes when idle; then, with some minutes, what it does at full load; then
+   * what a rollout does to open connections; then how long a start takes.
    *
    * @param restMinutes from the start until the idle time: a JVM compiles for its first minutes
    */
   public void quietThenFullLoad(double restMinutes, double loadMinutes) {
-    List<Bed> all = new ArrayList<>();
+    sideBySide(restMinutes, loadMinutes, List.of(), () -> {});
+  }
+
+  /**
+   * Like {@link #quietThenFullLoad}. A product that fails is noted and left out from then on.
+   *
+   * @param meanwhile jobs that run at the same time during the rest, and end before the idle time
+   * @param save is called after each part
+   */
+  void sideBySide(double restMinutes, double loadMinutes, List<Runnable> meanwhile, Runnable save) {
+    SequencedMap<String, Bed> all = new LinkedHashMap<>();
     try {
       for (Product product : products) {
-        all.add(start(product, false));
+        String name = product.name();
+        for (int tries = 0; tries < BED_ATTEMPTS && !all.containsKey(name); tries++) {
+          attempt(name + ", set-up", () -> all.put(name, hushed(start(product, Purpose.PLAIN))));
+        }
       }
-      all.forEach(Bed::hush);
       say.accept(
           String.format(
               Locale.ROOT,
               "Idle: all products side by side, %d s after %.1f minutes of rest",
               IDLE_SECONDS,
               restMinutes));
-      Patience.pause(Math.round(restMinutes * 60_000));
-      List<CostMeter> meters =
-          IntStream.range(0, all.size())
-              .mapToObj(i -> new CostMeter(all.get(i), products.get(i).name()))
-              .toList();
-      Patience.pause(IDLE_SECONDS * 1_000L);
-      meters.forEach(meter -> costs.add(meter.finish()));
-      if (loadMinutes > 0) {
-        fullLoad(all, loadMinutes);
+      try (ExecutorService jobs = Executors.newCachedThreadPool()) {
+        meanwhile.forEach(jobs::execute);
+        Patience.pause(Headline.minutes(restMinutes).toMillis());
       }
+      idle(all);
+      save.run();
+      if (loadMinutes > 0 && !all.isEmpty()) {
+        fullLoad(all, loadMinutes);
+        save.run();
+      }
+      all.forEach((product, bed) -> attempt(product + ", rollout", () -> rollout(product, bed)));
+      save.run();
+      all.forEach((product, bed) -> attempt(product + ", start", () -> coldStart(product, bed)));
     } finally {
-      all.forEach(this::remove);
+      all.values().forEach(this::remove);
     }
   }
 
@@ -147,7 +217,14 @@ public final class Bench implements AutoCloseable {
         samples,
         failures,
         costs,
-        strains);
+        strains,
+        rollouts,
+        starts);
+  }
+
+  /** Each product's name for a reader, in the order of the products. */
+  SequencedMap<String, String> titles() {
+    return new LinkedHashMap<>(titles);
   }
 
   /** Begins nothing new from now on; what is under way fails, and is not noted as a failure. */
@@ -181,12 +258,14 @@ public final class Bench implements AutoCloseable {
         }
         try {
           if (bed == null) {
-            bed = start(product, checked);
+            bed = start(product, checked ? Purpose.CHECKS : Purpose.PLAIN);
           }
           cycle(bed, product, round, cycle, faults);
         } catch (LabException e) {
-          checkOpen();
-          note(product, round, cycle, e);
+          note(product.name() + " " + cycle.getFirst().word() + ", round " + round, e);
+          if (failures.size() >= FAILURES_LIMIT) {
+            throw new LabException("too much could not be measured; giving up");
+          }
           if (bed != null) {
             remove(bed);
             bed = null;
@@ -223,11 +302,11 @@ public final class Bench implements AutoCloseable {
         : new SplittableRandom(1_000L * round + fault.word().hashCode()).nextInt(longest);
   }
 
-  private Bed start(Product product, boolean checked) {
+  private Bed start(Product product, Purpose purpose) {
     checkOpen();
     int number = bedsMade.incrementAndGet();
     Path folder = remains.folder().resolve("bed" + number);
-    Bed bed = new Bed(product, home, plan, prefix + "-" + number, folder, checked);
+    Bed bed = new Bed(product, home, plan, prefix + "-" + number, folder, purpose, steadyLimit);
     beds.add(bed);
     try {
       // Stopped meanwhile: nobody else knows of this bed.
@@ -238,6 +317,11 @@ public final class Bench implements AutoCloseable {
       remove(bed);
       throw e;
     }
+    return bed;
+  }
+
+  private static Bed hushed(Bed bed) {
+    bed.hush();
     return bed;
   }
 
@@ -256,23 +340,72 @@ public final class Bench implements AutoCloseable {
     beds.remove(bed);
   }
 
-  private void note(Product product, int round, List<BenchFault> cycle, LabException reason) {
-    String note =
-        String.format(
-            Locale.ROOT,
-            "%s %s, round %d: %s",
-            product.name(),
-            cycle.getFirst().word(),
-            round,
-            reason.getMessage());
+  private void note(String what, RuntimeException reason) {
+    checkOpen();
+    String note = what + ": " + (reason instanceof LabException ? reason.getMessage() : reason);
     failures.add(note);
     say.accept("not measured: " + note);
-    if (failures.size() >= FAILURES_LIMIT) {
-      throw new LabException("too much could not be measured; giving up");
+  }
+
+  /** Does {@code step} with each bed, and removes the bed of a product with which it fails. */
+  private void each(Map<String, Bed> all, String what, BiConsumer<String, Bed> step) {
+    for (Map.Entry<String, Bed> entry : new LinkedHashMap<>(all).entrySet()) {
+      Runnable checked =
+          () -> {
+            entry.getValue().installation().checkAlive();
+            step.accept(entry.getKey(), entry.getValue());
+          };
+      if (!attempt(entry.getKey() + ", " + what, checked)) {
+        all.remove(entry.getKey());
+        remove(entry.getValue());
+      }
     }
   }
 
-  private void fullLoad(List<Bed> all, double minutes) {
+  /** Runs {@code step}, and notes its failure, so that one cell cannot end the bench. */
+  private boolean attempt(String what, Runnable step) {
+    try {
+      step.run();
+      return true;
+    } catch (RuntimeException e) {
+      note(what, e);
+      return false;
+    }
+  }
+
+  private void idle(Map<String, Bed> all) {
+    Map<String, CostMeter> meters = new HashMap<>();
+    each(all, "idle", (product, bed) -> meters.put(product, new CostMeter(bed, product)));
+    Patience.pause(IDLE_SECONDS * 1_000L);
+    each(all, "idle", (product, _) -> costs.add(requireNonNull(meters.get(product)).finish()));
+  }
+
+  /** Leaves the bed without daemons, so that the starts have the machine to themselves. */
+  private void rollout(String product, Bed bed) {
+    try {
+      bed.probe();
+      bed.inquire();
+      Steady.await(bed);
+      Rollout rollout = Rollout.measure(bed, product);
+      rollouts.add(rollout);
+      say.accept(ResultsText.line(rollout));
+    } finally {
+      bed.hush();
+      bed.installation().killAll();
+    }
+  }
+
+  private void coldStart(String product, Bed bed) {
+    try {
+      ColdStart start = ColdStart.measure(bed, product);
+      starts.add(start);
+      say.accept(ResultsText.line(start));
+    } finally {
+      remove(bed);
+    }
+  }
+
+  private void fullLoad(SequencedMap<String, Bed> all, double minutes) {
     int loops = BusyLoops.count();
     say.accept(
         String.format(
@@ -280,48 +413,46 @@ public final class Bench implements AutoCloseable {
             "Full load: all products side by side, %d busy loops, %.1f minutes",
             loops,
             minutes));
-    all.forEach(Bed::probe);
-    try (BusyLoops _ = new BusyLoops(all.getFirst().network().client())) {
-      List<Strain> seen = products.stream().map(each -> Strain.none(each.name(), loops)).toList();
-      double left = minutes;
-      while (left > 0) {
-        double part = Math.min(left, PART_MINUTES);
-        seen = watch(all, seen, part);
-        left -= part;
+    all.values().forEach(Bed::probe);
+    Map<String, Strain> seen = new HashMap<>();
+    try (BusyLoops _ = new BusyLoops(all.sequencedValues().getFirst().network().client())) {
+      for (double left = minutes; left > 0; left -= PART_MINUTES) {
+        watch(all, seen, Math.min(left, PART_MINUTES));
       }
-      strains.addAll(seen);
     }
+    each(all, "full load", (product, _) -> strains.add(requireNonNull(seen.get(product))));
+    all.values().forEach(Bed::hush);
   }
 
   /** Adds what happens in the next minutes: the observers do not remember a whole hour. */
-  private List<Strain> watch(List<Bed> all, List<Strain> before, double minutes) {
+  private void watch(Map<String, Bed> all, Map<String, Strain> strained, double minutes) {
     long start = System.nanoTime();
-    Patience.pause(Duration.ofMillis(Math.round(minutes * 60_000)).toMillis());
+    Patience.pause(Headline.minutes(minutes).toMillis());
     long end = System.nanoTime();
     Patience.pause(500);
-    List<Strain> after = new ArrayList<>();
-    for (int i = 0; i < all.size(); i++) {
-      Sightings seen = all.get(i).since(start);
-      after.add(
-          before
-              .get(i)
-              .and(
+    all.forEach(
+        (product, bed) -> {
+          Sightings seen = bed.since(start);
+          Strain before = strained.getOrDefault(product, Strain.none(product, BusyLoops.count()));
+          strained.put(
+              product,
+              before.and(
                   minutes,
                   seen.departuresFrom(plan.firstOwner(), start, end),
                   seen.sent(start, end),
                   seen.lost(start, end)));
-    }
-    return after;
+        });
   }
 
   private static String describe(Sample sample) {
     return String.format(
         Locale.ROOT,
-        "%3d  %-18s%-9s first frame %8s ms, reply %8s ms, %4d lost, several answered %d ms,"
+        "%3d  %-20s%-9s wait %8s ms, first frame %8s ms, reply %8s ms, %4d lost, several answered %d ms,"
             + " after it %d lost, several %d ms",
         sample.round(),
         sample.product(),
         sample.fault().word(),
+        sample.waitMillis(),
         sample.firstFrameMillis(),
         sample.firstReplyMillis(),
         sample.during().lostProbes(),

@@ -1,11 +1,14 @@
 package dev.starling.chaos.bench;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.show.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -92,6 +95,26 @@ public final class BenchCommand implements Callable<Integer> {
   private @Nullable Path svg;
 
   @Option(
+      names = "--table",
+      paramLabel = "FILE",
+      description = "Replace the marked table in this Markdown file. Repeatable.")
+  private List<Path> tables = new ArrayList<>();
+
+  @Option(
+      names = "--headline",
+      description =
+          "Measure what the README shows, with as many runs as fit into --limit-minutes. A product"
+              + " that fails is left out.")
+  private boolean headline;
+
+  @Option(
+      names = "--limit-minutes",
+      defaultValue = "15",
+      paramLabel = "M",
+      description = "When --headline ends at the latest (default: ${DEFAULT-VALUE}).")
+  private double limitMinutes;
+
+  @Option(
       names = "--logs",
       paramLabel = "FOLDER",
       description = "Keep what the products print, a file for each network and node.")
@@ -125,14 +148,17 @@ public final class BenchCommand implements Callable<Integer> {
       System.err.println("--merge needs --json with the earlier figures; see bin/bench --help");
       return 2;
     }
+    if (headline && (merge || !faults.isEmpty() || !course().faultTime().isPositive())) {
+      System.err.println(
+          "--headline takes no --merge and no --fault, and needs --limit-minutes above 5 plus"
+              + " those of rest and load; see bin/bench --help");
+      return 2;
+    }
     try {
       earlier = merge && json != null ? EarlierResults.read(json, nodes) : null;
-      List<Product> products =
-          names.isEmpty()
-              ? Product.usual(home)
-              : names.stream().distinct().map(name -> Product.of(home, name)).toList();
-      run(products);
-      return 0;
+      // A missing mark is to fail now, not after the measurements.
+      tables.forEach(page -> HeadlineTable.in(page, MissingNode.getInstance()));
+      return run(products());
     } catch (LabException e) {
       if (!interrupted) {
         System.err.println("bin/bench: " + e.getMessage());
@@ -141,9 +167,19 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  private void run(List<Product> products) {
-    Set<BenchFault> wanted =
-        faults.isEmpty() ? EnumSet.allOf(BenchFault.class) : EnumSet.copyOf(faults);
+  private Headline course() {
+    return new Headline(Headline.minutes(limitMinutes), runs, restMinutes, loadMinutes);
+  }
+
+  private List<Product> products() {
+    if (names.isEmpty() && !headline) {
+      return Product.usual(home);
+    }
+    return (names.isEmpty() ? Headline.PRODUCTS : names)
+        .stream().distinct().map(name -> Product.of(home, name)).toList();
+  }
+
+  private int run(List<Product> products) {
     try (Bench bench = new Bench(home, nodes, products, BenchCommand::say)) {
       Thread hook = new Thread(() -> interrupt(bench), "interrupt");
       Runtime.getRuntime().addShutdownHook(hook);
@@ -151,14 +187,11 @@ public final class BenchCommand implements Callable<Integer> {
         bench.keepLogs(make(logs));
       }
       try {
-        long start = System.nanoTime();
-        for (int round = 1; round <= runs; round++) {
-          bench.round(round, wanted);
-          save(bench.results());
-          tellTime(round, (System.nanoTime() - start) / 1e9);
-        }
-        if (!merge) {
-          bench.quietThenFullLoad(restMinutes, loadMinutes);
+        if (headline) {
+          exitAfter(course().limit());
+          course().run(bench, home, products, () -> save(bench));
+        } else {
+          rounds(bench);
         }
       } finally {
         remove(hook);
@@ -166,7 +199,39 @@ public final class BenchCommand implements Callable<Integer> {
           finish(bench);
         }
       }
+      boolean incomplete =
+          headline
+              ? !bench.results().failures().isEmpty()
+              : !merge && bench.results().costs().size() < products.size();
+      return incomplete ? 1 : 0;
     }
+  }
+
+  private void rounds(Bench bench) {
+    Set<BenchFault> wanted =
+        faults.isEmpty() ? EnumSet.allOf(BenchFault.class) : EnumSet.copyOf(faults);
+    long start = System.nanoTime();
+    for (int round = 1; round <= runs; round++) {
+      bench.round(round, wanted);
+      save(bench);
+      tellTime(round, (System.nanoTime() - start) / 1e9);
+    }
+    if (!merge) {
+      bench.quietThenFullLoad(restMinutes, loadMinutes);
+    }
+  }
+
+  /** The shutdown hook then writes what has been measured. */
+  private static void exitAfter(Duration limit) {
+    Thread.ofPlatform()
+        .name("limit")
+        .daemon()
+        .start(
+            () -> {
+              Patience.pause(limit.toMillis());
+              System.err.println("bin/bench: the time of --limit-minutes is over");
+              System.exit(1);
+            });
   }
 
   private static void say(String line) {
@@ -208,12 +273,13 @@ public final class BenchCommand implements Callable<Integer> {
     Results results = bench.results();
     System.out.println();
     ResultsText.lines(results).forEach(System.out::println);
-    save(results);
+    save(bench);
   }
 
-  private void save(Results results) {
+  private synchronized void save(Bench bench) {
     EarlierResults kept = earlier;
-    ObjectNode latest = ResultsJson.tree(results);
+    ObjectNode latest = ResultsJson.tree(bench.results()).put("headline", headline);
+    bench.titles().forEach(latest.putObject("titles")::put);
     ObjectNode all = kept == null ? latest : kept.with(latest);
     if (json != null) {
       TextFile.write(json, TextFile.json(all));
@@ -221,6 +287,7 @@ public final class BenchCommand implements Callable<Integer> {
     if (svg != null) {
       TextFile.write(svg, ResultsSvg.of(all));
     }
+    tables.forEach(page -> TextFile.write(page, HeadlineTable.in(page, all)));
   }
 
   private static Path make(Path folder) {

@@ -32,7 +32,12 @@ final class Blow implements AutoCloseable {
   /** Lets the fault happen and returns the moment before. */
   long strike() {
     return switch (fault) {
-      case KILL -> signalAll(Posix.SIGKILL);
+      case KILL -> {
+        // Stopped first: keepalived's child would resign if it outlived its parent for a moment.
+        long nanos = signalAll(Posix.SIGSTOP);
+        signalAll(Posix.SIGKILL);
+        yield nanos;
+      }
       case FREEZE -> signalAll(Posix.SIGSTOP);
       case CUT -> fire(Network.cut(victim));
       case ONEWAY -> fire(Network.mute(victim));

@@ -23,6 +23,11 @@ public record Cell(String product, BenchFault fault, List<Sample> samples) {
     return samples.size();
   }
 
+  /** The longest time for which a client had no answer. */
+  public Distribution waitMillis() {
+    return of(Sample::waitMillis);
+  }
+
   /** From the fault until the new owner's first frame. */
   public Distribution firstFrameMillis() {
     return of(Sample::firstFrameMillis);

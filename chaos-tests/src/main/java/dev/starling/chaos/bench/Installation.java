@@ -95,6 +95,19 @@ public final class Installation {
         () -> "processes " + site(node).processIds());
   }
 
+  /** Kills the product on every node, and waits until it is gone. */
+  void killAll() {
+    SortedMap<String, List<Long>> running = new TreeMap<>();
+    sites.keySet().forEach(node -> running.put(node, processIds(node)));
+    running.values().forEach(ids -> ids.forEach(pid -> Posix.signal(pid, Posix.SIGKILL)));
+    running.forEach(
+        (node, ids) -> {
+          // A daemon that was starting may have forked since the list was made.
+          site(node).processIds().forEach(pid -> Posix.signal(pid, Posix.SIGKILL));
+          awaitEnd(node, ids);
+        });
+  }
+
   /** Fails, with the end of its log, if a main process has ended by itself. */
   public synchronized void checkAlive() {
     main.forEach((node, process) -> checkAlive(site(node), process));

@@ -100,6 +100,21 @@ public record Product(String name, Path script) {
     return Command.run(words(home, "extras")).contains("checks");
   }
 
+  /** Its name in a table, for a reader. */
+  String title(Path home) {
+    return Command.run(words(home, "title"));
+  }
+
+  /** Whether it takes seconds to fail over. */
+  boolean isSlow(Path home) {
+    return Command.run(words(home, "extras")).contains("slow");
+  }
+
+  /** Whether it leaves the IP with a host whose daemon has crashed. */
+  boolean holds(Path home) {
+    return Command.run(words(home, "extras")).contains("holds");
+  }
+
   private List<String> words(Path home, String action) {
     return List.of("env", "BENCH_HOME=" + home, "bash", script.toString(), action);
   }

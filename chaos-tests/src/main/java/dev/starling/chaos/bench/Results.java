@@ -14,6 +14,8 @@ import java.util.SortedMap;
  * @param failures trials that could not be measured, as {@code product fault: reason}
  * @param costs what each product takes when idle; empty if it was not measured
  * @param strains what happened at full load; empty if it was not measured
+ * @param rollouts what a restart of every node did; empty if it was not measured
+ * @param starts how long a start of all nodes took; empty if it was not measured
  */
 public record Results(
     String machine,
@@ -23,7 +25,9 @@ public record Results(
     List<Sample> samples,
     List<String> failures,
     List<Cost> costs,
-    List<Strain> strains) {
+    List<Strain> strains,
+    List<Rollout> rollouts,
+    List<ColdStart> starts) {
   /** Copies the lists. */
   public Results {
     products = List.copyOf(products);
@@ -31,6 +35,8 @@ public record Results(
     failures = List.copyOf(failures);
     costs = List.copyOf(costs);
     strains = List.copyOf(strains);
+    rollouts = List.copyOf(rollouts);
+    starts = List.copyOf(starts);
   }
 
   /** The samples of one product and one fault; of none if it was not tried. */

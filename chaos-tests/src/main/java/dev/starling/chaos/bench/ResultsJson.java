@@ -45,6 +45,10 @@ final class ResultsJson {
     results.costs().forEach(cost -> put(idle.addObject(), cost));
     ArrayNode load = root.putArray("fullLoad");
     results.strains().forEach(strain -> put(load.addObject(), strain));
+    ArrayNode rollouts = root.putArray("rollouts");
+    results.rollouts().forEach(rollout -> put(rollouts.addObject(), rollout));
+    ArrayNode starts = root.putArray("starts");
+    results.starts().forEach(start -> put(starts.addObject(), start));
     ArrayNode failures = root.putArray("failures");
     results.failures().forEach(failures::add);
     return root;
@@ -55,6 +59,7 @@ final class ResultsJson {
         .put("product", cell.product())
         .put("fault", cell.fault().word())
         .put("runs", cell.runs());
+    putTimes(object.putObject("waitMillis"), cell.waitMillis());
     putTimes(object.putObject("firstFrameMillis"), cell.firstFrameMillis());
     putTimes(object.putObject("firstReplyMillis"), cell.firstReplyMillis());
     putCounts(object.putObject("lostProbes"), cell.lostProbes());
@@ -68,6 +73,8 @@ final class ResultsJson {
     }
     ArrayNode samples = object.putArray("firstFrameSamples");
     cell.samples().forEach(sample -> samples.add(sample.firstFrameMillis()));
+    ArrayNode waits = object.putArray("waitSamples");
+    cell.samples().forEach(sample -> waits.add(sample.waitMillis()));
   }
 
   private static void putTimes(ObjectNode object, Distribution times) {
@@ -103,6 +110,19 @@ final class ResultsJson {
         .put("falseFailovers", strain.falseFailovers())
         .put("probes", strain.probes())
         .put("lostProbes", strain.lostProbes());
+  }
+
+  private static void put(ObjectNode object, Rollout rollout) {
+    object
+        .put("product", rollout.product())
+        .put("connections", rollout.connections())
+        .put("reset", rollout.reset());
+  }
+
+  private static void put(ObjectNode object, ColdStart start) {
+    object.put("product", start.product());
+    putTimes(object.putObject("firstFrameMillis"), start.times());
+    start.millis().forEach(object.putArray("firstFrameSamples")::add);
   }
 
   private static @Nullable Long whole(@Nullable Double value) {

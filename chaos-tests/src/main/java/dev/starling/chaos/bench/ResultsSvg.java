@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Results as one picture (SVG 1.1): for each fault a group, for each product a row in it, on a
- * logarithmic axis from the fault to the new owner's first frame. A dot is the median, a tick the
- * 90th percentile, a bar the worst. Every figure also stands there as text, so that nothing depends
- * on seeing colours; light or dark follows the reader's setting.
+ * logarithmic axis from the fault to the new owner's first frame, or of a client's wait in a
+ * headline run. A dot is the median, a tick the 90th percentile, a bar the worst. Every figure also
+ * stands there as text, so that nothing depends on seeing colours; light or dark follows the
+ * reader's setting.
  */
 final class ResultsSvg {
   private static final int WIDTH = 900;
@@ -61,6 +62,7 @@ final class ResultsSvg {
   private static final int COLOURS = 4;
 
   private final JsonNode results;
+  private final boolean waits;
   private final List<JsonNode> cells;
   private final List<String> products;
   private final List<BenchFault> faults;
@@ -70,13 +72,14 @@ final class ResultsSvg {
 
   private ResultsSvg(JsonNode results) {
     this.results = results;
+    this.waits = results.path("headline").asBoolean();
     this.cells = results.path("cells").valueStream().toList();
     this.products = cells.stream().map(cell -> cell.path("product").asText()).distinct().toList();
     this.faults =
         Stream.of(BenchFault.values()).filter(fault -> !cellsOf(fault).isEmpty()).toList();
     List<Double> values =
         cells.stream()
-            .map(ResultsSvg::times)
+            .map(this::times)
             .flatMap(times -> times.sorted().stream())
             .map(value -> Math.max(value, 1.0))
             .sorted()
@@ -103,8 +106,8 @@ final class ResultsSvg {
         .toList();
   }
 
-  private static Distribution times(JsonNode cell) {
-    JsonNode samples = cell.path("firstFrameSamples");
+  private Distribution times(JsonNode cell) {
+    JsonNode samples = cell.path(waits ? "waitSamples" : "firstFrameSamples");
     List<Double> times =
         samples.valueStream().filter(JsonNode::isNumber).map(JsonNode::asDouble).toList();
     return new Distribution(times, samples.size() - times.size());
@@ -142,7 +145,11 @@ final class ResultsSvg {
   }
 
   private void head() {
-    text(LABELS, 34, "title", "From the fault to the new owner's first frame");
+    text(
+        LABELS,
+        34,
+        "title",
+        waits ? "The longest wait of a client" : "From the fault to the new owner's first frame");
     text(LABELS, 56, "soft", description());
     text(LABELS, 76, "soft", "dot: median, tick: 90th percentile, bar: worst; logarithmic");
     text(MEDIAN_RIGHT, TOP - 12, "soft end", "median");
@@ -151,13 +158,22 @@ final class ResultsSvg {
   }
 
   private String description() {
-    int runs = cells.stream().mapToInt(cell -> cell.path("runs").asInt()).max().orElse(0);
     return String.format(
         Locale.ROOT,
-        "%d runs each, %d nodes, a client that asks 200 times a second; %s",
-        runs,
+        "%s runs each, %d nodes, a client that asks 200 times a second; %s",
+        runs(cells),
         results.path("nodes").asInt(),
         results.path("machine").asText() + (isMixed() ? " (not all rows)" : ""));
+  }
+
+  /** The number of runs of {@code cells}, as a range if they differ. */
+  static String runs(List<JsonNode> cells) {
+    List<Integer> runs = cells.stream().map(cell -> cell.path("runs").asInt()).sorted().toList();
+    if (runs.isEmpty()) {
+      return "0";
+    }
+    return runs.getFirst()
+        + (runs.getFirst().equals(runs.getLast()) ? "" : " to " + runs.getLast());
   }
 
   private boolean isMixed() {
@@ -181,7 +197,10 @@ final class ResultsSvg {
         LABELS,
         bottom + 44,
         "soft",
-        "kill, freeze: the host goes on forwarding. return: nobody waits, the other still serves.");
+        waits
+            ? "kill: the host goes on forwarding, so only a new client waits, for its ARP reply."
+            : "kill, freeze: the host goes on forwarding. return: nobody waits, the other still"
+                + " serves.");
   }
 
   private void rows() {

@@ -26,6 +26,14 @@ final class ResultsText {
     if (!results.strains().isEmpty()) {
       lines.addAll(strains(results));
     }
+    if (!results.rollouts().isEmpty()) {
+      lines.addAll(List.of("", "Every node restarted in turn"));
+      results.rollouts().forEach(rollout -> lines.add(line(rollout)));
+    }
+    if (!results.starts().isEmpty()) {
+      lines.addAll(List.of("", "All nodes started at once"));
+      results.starts().forEach(start -> lines.add(line(start)));
+    }
     if (!results.failures().isEmpty()) {
       lines.addAll(List.of("", "Not measured:"));
       results.failures().forEach(failure -> lines.add("  " + failure));
@@ -42,7 +50,7 @@ final class ResultsText {
                 + " reply from it;",
             "probes lost, of 200 a second; for how long several nodes answered, in ms, until the"
                 + " fault was mended (and after)",
-            "%-10s%-18s%5s%9s%9s%9s%9s%9s%9s%7s%7s%11s"
+            "%-10s%-20s%5s%9s%9s%9s%9s%9s%9s%7s%7s%11s"
                 .formatted(
                     "fault", "product", "runs", "frame", "p90", "p99", "max", "reply", "max",
                     "lost", "max", "several")));
@@ -57,12 +65,26 @@ final class ResultsText {
     return lines;
   }
 
+  static String line(ColdStart start) {
+    return "%-20s%s ms from the start to the first frame"
+        .formatted(start.product(), start.millis());
+  }
+
+  static String line(Rollout rollout) {
+    return String.format(
+        Locale.ROOT,
+        "%-20s%3d of %d open TCP connections reset by a rollout",
+        rollout.product(),
+        rollout.reset(),
+        rollout.connections());
+  }
+
   private static String line(Cell cell) {
     Distribution frame = cell.firstFrameMillis();
     Distribution reply = cell.firstReplyMillis();
     return String.format(
         Locale.ROOT,
-        "%-10s%-18s%5d%9s%9s%9s%9s%9s%9s%7s%7s%11s",
+        "%-10s%-20s%5d%9s%9s%9s%9s%9s%9s%7s%7s%11s",
         cell.fault().word(),
         cell.product(),
         cell.runs(),
@@ -86,13 +108,13 @@ final class ResultsText {
         List.of(
             "",
             "Idle, per node: mean (highest)",
-            "%-18s%22s%18s%20s%20s"
+            "%-20s%22s%18s%20s%20s"
                 .formatted("product", "CPU, % of a core", "RSS, MiB", "frames/s out", "in")));
     for (Cost cost : results.costs()) {
       lines.add(
           String.format(
               Locale.ROOT,
-              "%-18s%22s%18s%20s%20s",
+              "%-20s%22s%18s%20s%20s",
               cost.product(),
               pair(cost.mean(Cost.PerNode::cpuPercent), cost.max(Cost.PerNode::cpuPercent)),
               pair(cost.mean(Cost.PerNode::residentMib), cost.max(Cost.PerNode::residentMib)),
@@ -111,7 +133,7 @@ final class ResultsText {
       lines.add(
           String.format(
               Locale.ROOT,
-              "%-18s%3d false failovers in %.1f minutes (%d busy loops), %d of %d probes lost",
+              "%-20s%3d false failovers in %.1f minutes (%d busy loops), %d of %d probes lost",
               strain.product(),
               strain.falseFailovers(),
               strain.minutes(),

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param product the product's name
  * @param fault what was done
  * @param round the round, from 1
+ * @param waitMillis the longest time for which a client had no answer; null if none came within the
+ *     limit
  * @param firstFrameMillis from the fault until the client's cable carried the new owner's first
  *     frame; null if there was none within the limit
  * @param firstReplyMillis from the fault until the client had the new owner's first reply
@@ -20,6 +22,7 @@ public record Sample(
     String product,
     BenchFault fault,
     int round,
+    @Nullable Double waitMillis,
     @Nullable Double firstFrameMillis,
     @Nullable Double firstReplyMillis,
     @Nullable Double oneOwnerMillis,

@@ -1,5 +1,7 @@
 package dev.starling.chaos.bench;
 
+import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.observe.Inquirer;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.WireFrame;
 import java.util.List;
@@ -25,6 +27,9 @@ public record Sightings(
     List<Probe> probes,
     List<Long> asked) {
 
+  /** A frame's time is converted from the kernel's wall clock, and may precede its question. */
+  private static final long CLOCK_ERROR_NANOS = 2_000_000L;
+
   /**
    * When a node of those {@code wanted} spoke for the IP first: by a gratuitous frame, or if none
    * of them sent any, by a reply.
@@ -47,6 +52,40 @@ public record Sightings(
     return Stream.concat(
             framesOf(wanted).map(WireFrame::nanos), answers(wanted).map(Probe.Answer::nanos))
         .reduce((a, b) -> b - a > 0 ? b : a);
+  }
+
+  /**
+   * The longest time from a request in the given span to the next answer of its kind: from a probe
+   * to a reply, or from a question by ARP, as a new client asks it, to a claim. Empty if a request
+   * is followed by no answer.
+   */
+  public Optional<Double> longestWaitMillis(long fromNanos, long toNanos) {
+    List<Long> questions =
+        asked.stream().filter(nanos -> nanos - fromNanos >= 0 && nanos - toNanos < 0).toList();
+    Optional<Long> known =
+        longestWait(
+            probesWithin(fromNanos, toNanos).map(Probe::sentNanos).toList(),
+            answers(node -> true).map(Probe.Answer::nanos),
+            0);
+    Optional<Long> fresh =
+        longestWait(questions, frames.stream().map(WireFrame::nanos), CLOCK_ERROR_NANOS);
+    return known.flatMap(one -> fresh.map(other -> Millis.between(0, Math.max(one, other))));
+  }
+
+  private static Optional<Long> longestWait(List<Long> requests, Stream<Long> answers, long error) {
+    List<Long> sorted = answers.sorted((a, b) -> Long.signum(a - b)).toList();
+    long longest = 0;
+    int next = 0;
+    for (long request : requests) {
+      while (next < sorted.size() && sorted.get(next) - request < -error) {
+        next++;
+      }
+      if (next == sorted.size()) {
+        return Optional.empty();
+      }
+      longest = Math.max(longest, sorted.get(next) - request);
+    }
+    return Optional.of(longest);
   }
 
   /** How many probes were sent from one moment until before another. */

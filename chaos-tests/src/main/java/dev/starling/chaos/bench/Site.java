@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * @param node the node, or {@code beside}
  * @param namespace the node's namespace
  * @param shared a folder that all nodes of this product see; the node's own is in it
- * @param checked whether the product is to run a health check of the application
+ * @param purpose what the bed is made for
  */
 public record Site(
     Product product,
@@ -33,7 +33,7 @@ public record Site(
     String node,
     Namespace namespace,
     Path shared,
-    boolean checked) {
+    Bed.Purpose purpose) {
 
   /** The name of the machine that a product may want beside its nodes. */
   static final String BESIDE = "beside";
@@ -85,6 +85,13 @@ public record Site(
     return start("start");
   }
 
+  /** Tells the main process to end, in the way that the product documents for a restart. */
+  void endForRestart(long main) {
+    List<String> words = new ArrayList<>(inside("restart"));
+    words.add(Long.toString(main));
+    Command.run(words);
+  }
+
   /** Starts what the product wants on a machine that is no node. */
   public Process startBeside() {
     return start(BESIDE);
@@ -118,7 +125,7 @@ public record Site(
     all.put("BENCH_WITNESS", Plan.CLIENT_IPV4);
     all.put("BENCH_FOLDER", folder().toString());
     all.put("BENCH_SHARED", shared.toString());
-    if (checked) {
+    if (purpose == Bed.Purpose.CHECKS) {
       all.put("BENCH_APP_PORT", String.valueOf(Application.PORT));
     }
     return all;

@@ -13,7 +13,7 @@ import java.util.Set;
  */
 final class Steady {
   /** MetalLB looks for the members that it has lost once a minute. */
-  private static final Duration LIMIT = Duration.ofSeconds(100);
+  static final Duration LIMIT = Duration.ofSeconds(100);
 
   private static final long HOLD_NANOS = 300_000_000L;
   private static final long LATE_NANOS = 50_000_000L;
@@ -26,7 +26,7 @@ final class Steady {
   static void await(Bed bed) {
     Patience.await(
         "every node to be a full member",
-        LIMIT,
+        bed.steadyLimit(),
         () -> {
           bed.installation().checkAlive();
           boolean ready = bed.installation().ready();
@@ -36,7 +36,7 @@ final class Steady {
         () -> describe(bed));
     Patience.await(
         bed.plan().firstOwner() + " answering alone for 0.3 s",
-        LIMIT,
+        bed.steadyLimit(),
         () -> {
           bed.installation().checkAlive();
           return holds(bed, System.nanoTime());

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class Trial {
   private static final Duration TAKEOVER_LIMIT = Duration.ofSeconds(12);
   private static final long AFTERMATH_MILLIS = 300;
+  private static final long HOLD_NANOS = 500_000_000L;
   private static final long LATE_REPLY_MILLIS = 50;
 
   private final Bed bed;
@@ -38,11 +39,11 @@ final class Trial {
     long struck;
     long mended;
     long end;
+    boolean reached;
     try (Blow blow = new Blow(bed, fault, victim)) {
       Patience.pause(delayMillis);
       struck = blow.strike();
-      boolean reached =
-          Patience.within(TAKEOVER_LIMIT, () -> bed.since(struck).firstReply(heir).isPresent());
+      reached = Patience.within(TAKEOVER_LIMIT, () -> isServed(fault, struck, heir));
       Patience.pause(reached && !returns ? AFTERMATH_MILLIS : 0);
       mended = blow.mend();
       if (fault != BenchFault.SIGTERM) {
@@ -56,11 +57,21 @@ final class Trial {
         product,
         fault,
         round,
+        reached ? seen.longestWaitMillis(struck, returns ? end : mended).orElse(null) : null,
         millis(struck, seen.firstFrame(heir)),
         millis(struck, seen.firstReply(heir)),
         returns ? millis(struck, oneOwner(seen, heir)) : null,
         span(seen, struck, returns ? end : mended),
         returns ? Sample.Span.EMPTY : span(seen, mended, end));
+  }
+
+  /** The heir has replied, or the product leaves the IP where it is and ARP is answered again. */
+  private boolean isServed(BenchFault fault, long struck, Predicate<String> heir) {
+    Sightings seen = bed.since(struck);
+    return seen.firstReply(heir).isPresent()
+        || (fault == BenchFault.KILL
+            && bed.holds()
+            && !seen.repliers(struck + HOLD_NANOS, System.nanoTime()).isEmpty());
   }
 
   private static Optional<Long> oneOwner(Sightings seen, Predicate<String> heir) {

@@ -4,6 +4,7 @@ import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.bgp.router.Traffic;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.page.PageForwarder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,8 @@ public final class BgpLabCommand implements Callable<Integer> {
           // The health ports end with this program, and their checks would withdraw every route.
           speakers.configure(detection.settings(BgpLab.IPS).replaceAll(" *checks:.*\n", ""));
           lab.keep();
+          System.out.println(
+              PageForwarder.offer(lab.nodes().stream().map(lab.network()::node).toList()));
           System.out.println(howToLookAround(lab, speakers));
         }
       }

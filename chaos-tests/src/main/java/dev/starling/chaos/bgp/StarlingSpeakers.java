@@ -42,6 +42,7 @@ public final class StarlingSpeakers implements Speakers {
       #!/bin/sh -e
       mkdir -p /run/starling '%1$s/run'
       mount --bind '%1$s/run' /run/starling
+      export STARLING_CONTROL_DIR='%1$s/control'
       STARLING_NODE=%2$s exec '%3$s/bin/starling' "$@"
       """;
 
@@ -107,7 +108,7 @@ public final class StarlingSpeakers implements Speakers {
 
   @Override
   public long signal(String node, int signal) {
-    boolean ends = signal == Posix.SIGKILL || signal == Posix.SIGTERM;
+    boolean ends = signal == Posix.SIGKILL || signal == Posix.SIGTERM || signal == Posix.SIGUSR1;
     return ends ? speaker(node).end(signal) : speaker(node).signal(signal);
   }
 
@@ -146,6 +147,19 @@ public final class StarlingSpeakers implements Speakers {
   public void awaitCalm() {
     awaitGroup(lab.nodes());
     Patience.within(CALM_LIMIT, () -> lab.nodes().stream().allMatch(this::isCalm));
+  }
+
+  /** Whether a node drains, as a member of exactly this group. */
+  public boolean isDrainingIn(String node, List<String> group) {
+    return status(node)
+        .filter(status -> status.state().equals("DRAINING"))
+        .filter(status -> Set.copyOf(status.members()).equals(Set.copyOf(group)))
+        .isPresent();
+  }
+
+  /** Whether a node answers ARP or NDP for an IP. */
+  public boolean answers(String node, String ip) {
+    return status(node).filter(status -> status.answersFor(ip)).isPresent();
   }
 
   /** Returns the speaker of a node that was started. */

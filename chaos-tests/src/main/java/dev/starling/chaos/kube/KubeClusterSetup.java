@@ -14,9 +14,18 @@ import java.util.List;
  */
 public record KubeClusterSetup(
     int nodes, String prefix, ControlPlaneSetup plane, List<Path> images) {
+  /** kube-proxy ignores flags beside a configuration file, so NodeFiles translates this one. */
+  static final String DEFAULT_PACE = "--iptables-min-sync-period=1s";
+
   /** Copies the list. */
   public KubeClusterSetup {
     images = List.copyOf(images);
+  }
+
+  /** A cluster with Kubernetes' defaults for the node's grace period and for kube-proxy's pace. */
+  public static KubeClusterSetup withDefaultTimers(int nodes, KubeTools tools, List<Path> images) {
+    ControlPlaneSetup plane = ControlPlaneSetup.of(tools).withFlag("kube-proxy", DEFAULT_PACE);
+    return new KubeClusterSetup(nodes, "kub" + ProcessHandle.current().pid(), plane, images);
   }
 
   /**

@@ -168,6 +168,8 @@ final class NodeFiles {
   }
 
   private String proxy() {
+    boolean defaultPace =
+        plane.setup().flagsOf("kube-proxy").contains(KubeClusterSetup.DEFAULT_PACE);
     return """
         apiVersion: kubeproxy.config.k8s.io/v1alpha1
         kind: KubeProxyConfiguration
@@ -177,8 +179,8 @@ final class NodeFiles {
         clusterCIDR: %s
         # The kernel's limits are the test's machine's.
         conntrack: {maxPerCore: 0, min: 0, tcpEstablishedTimeout: 0s, tcpCloseWaitTimeout: 0s}
-        nftables: {syncPeriod: 30s, minSyncPeriod: 50ms}
+        nftables: {syncPeriod: 30s, minSyncPeriod: %s}
         """
-        .formatted(setup.name(), folder, POD_RANGES);
+        .formatted(setup.name(), folder, POD_RANGES, defaultPace ? "1s" : "50ms");
   }
 }

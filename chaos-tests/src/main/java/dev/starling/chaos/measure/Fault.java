@@ -20,6 +20,8 @@ public enum Fault {
   RESTART("the owner's speaker is restarted (SIGTERM, then a new one): a planned move"),
   /** The application dies; host and speaker go on. */
   APP("the owner's application is killed; a TCP health check at its defaults watches it"),
+  /** The switch port goes down while the others hold the IPs of a restarting speaker. */
+  GRACE("the owner's speaker ends for a restart (SIGUSR1), and then its cable is pulled"),
   /** Nothing at all. */
   NONE("nothing happens: the control");
 

@@ -1,5 +1,6 @@
 package dev.starling.chaos.netns;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,11 @@ public record Namespace(String name) {
               Posix.enterNetwork(file());
               body.run();
             });
+  }
+
+  /** Whether the namespace has not been removed. */
+  public boolean exists() {
+    return Files.exists(file());
   }
 
   private Path file() {

@@ -20,6 +20,9 @@ public final class Posix {
   /** End a process without a word. */
   public static final int SIGKILL = 9;
 
+  /** Restarts a speaker that has a grace. */
+  public static final int SIGUSR1 = 10;
+
   /** Ask a process to end. */
   public static final int SIGTERM = 15;
 

@@ -1,5 +1,6 @@
 package dev.starling.chaos.show;
 
+import dev.starling.chaos.measure.Distribution;
 import dev.starling.chaos.measure.Failover;
 import dev.starling.chaos.measure.Family;
 import dev.starling.chaos.measure.Fault;
@@ -11,6 +12,9 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The table at the end: medians of every fault and family; lost probes with the most behind. */
 public final class Summary {
@@ -39,6 +43,29 @@ public final class Summary {
       }
     }
     return lines;
+  }
+
+  /** The table of the time to the first announcement of the IPv4 address, over all runs. */
+  @Internal
+  public static List<String> percentiles(Screen screen, Report report) {
+    List<String> lines = new ArrayList<>();
+    lines.add(screen.dim(percentileRow("fault", Stream.of("p50", "p90", "p99", "longest"))));
+    for (Fault fault : report.faults()) {
+      Distribution all =
+          Distribution.of(
+              report.of(fault, Family.IPV4).stream()
+                  .map(run -> run.millis().firstFrame())
+                  .toList());
+      lines.add(
+          percentileRow(
+              fault.word(),
+              Stream.of(50, 90, 99, 100).map(each -> Timeline.number(all.percentile(each)))));
+    }
+    return lines;
+  }
+
+  private static String percentileRow(String name, Stream<String> cells) {
+    return "  %-9s".formatted(name) + cells.map(" %10s"::formatted).collect(Collectors.joining());
   }
 
   private static String line(Report report, Fault fault, Family family) {

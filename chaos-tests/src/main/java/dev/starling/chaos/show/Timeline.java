@@ -45,8 +45,11 @@ public final class Timeline {
     }
     // In the order in which it happened: in a planned move the frame comes before the view.
     phases().stream()
-        // No member leaves the view when only an application dies.
-        .filter(phase -> ipv4.fault() != Fault.APP || phase.moment() != null)
+        // No member leaves the view when only an application dies, or when it has left already.
+        .filter(
+            phase ->
+                (ipv4.fault() != Fault.APP && ipv4.fault() != Fault.GRACE)
+                    || phase.moment() != null)
         .sorted(Comparator.comparing(Phase::moment, Comparator.nullsLast(Double::compare)))
         .map(this::row)
         .forEach(lines::add);

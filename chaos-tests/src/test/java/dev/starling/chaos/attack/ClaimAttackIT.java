@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A stranger says that the service IPs are his, two speakers. */
+@Tag("long")
 class ClaimAttackIT extends AttackCase {
   /** A speaker defends an address once in ten seconds: RFC 5227, section 2.4. */
   private static final long DEFENCE_MILLIS = 10_000;

@@ -49,9 +49,11 @@ class BenchCommandTest {
         "--load-minutes=61",
         "--load-minutes=-1",
         "--merge",
+        "--headline --fault=cut",
+        "--headline --limit-minutes=11",
         "--colour"
       })
   void refusesWrongOptions(String option) {
-    assertThat(command.execute(option)).isEqualTo(2);
+    assertThat(command.execute(option.split(" ", -1))).isEqualTo(2);
   }
 }

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EarlierResultsTest {
   @TempDir Path folder;
@@ -27,7 +29,16 @@ class EarlierResultsTest {
     var versions = new TreeMap<>(Map.of("starling", "Starling 1"));
     var latest =
         new Results(
-            "other", 5, List.of("starling"), versions, samples, List.of(), List.of(), List.of());
+            "other",
+            5,
+            List.of("starling"),
+            versions,
+            samples,
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of());
 
     ObjectNode merged = EarlierResults.read(file, 5).with(ResultsJson.tree(latest));
 
@@ -40,16 +51,17 @@ class EarlierResultsTest {
     assertThatThrownBy(() -> EarlierResults.read(file, 3)).hasMessageContaining("of 3 nodes");
   }
 
-  @Test
-  void mergingNothingReproducesThePublishedFiles() throws IOException {
-    Path json = Path.of("../docs/bench.json");
+  @ParameterizedTest
+  @ValueSource(strings = {"bench", "bench-faults"})
+  void mergingNothingReproducesThePublishedFiles(String name) throws IOException {
+    Path json = Path.of("../docs", name + ".json");
     ObjectNode merged = EarlierResults.read(json, 5).with(ResultsJson.tree(SampleResults.none()));
     assertThat(json).hasContent(TextFile.json(merged));
-    assertThat(Path.of("../docs/bench.svg")).hasContent(ResultsSvg.of(merged));
+    assertThat(Path.of("../docs", name + ".svg")).hasContent(ResultsSvg.of(merged));
   }
 
   private static Sample sample(BenchFault fault, double millis) {
     return new Sample(
-        "starling", fault, 1, millis, millis, null, Sample.Span.EMPTY, Sample.Span.EMPTY);
+        "starling", fault, 1, millis, millis, millis, null, Sample.Span.EMPTY, Sample.Span.EMPTY);
   }
 }

@@ -27,7 +27,7 @@ class ProductFilesTest {
   private static final Plan PLAN = Plan.of(3);
 
   @TempDir private Path folder;
-  private boolean checked;
+  private Bed.Purpose purpose = Bed.Purpose.PLAIN;
 
   static List<Product> products() {
     return Product.all(HOME);
@@ -44,14 +44,28 @@ class ProductFilesTest {
   void starlingIsTheFirstAndTheOthersFollowByName() {
     assertThat(products())
         .extracting(Product::name)
-        .containsExactly("starling", "keepalived-100ms", "keepalived-1s", "metallb");
+        .containsExactly(
+            "starling",
+            "keepalived-100ms",
+            "keepalived-10ms",
+            "keepalived-1s",
+            "metallb",
+            "starling-kubernetes",
+            "starling-package",
+            "starling-probe");
   }
 
   @Test
   void whoeverNeedsMoreThanItsNodesIsMeasuredOnlyIfNamed() {
     assertThat(Product.usual(HOME))
         .extracting(Product::name)
-        .containsExactly("starling", "keepalived-100ms", "keepalived-1s");
+        .containsExactly(
+            "starling",
+            "keepalived-100ms",
+            "keepalived-10ms",
+            "keepalived-1s",
+            "starling-package",
+            "starling-probe");
   }
 
   @Test
@@ -117,7 +131,7 @@ class ProductFilesTest {
     assertThat(product.hasChecks(HOME)).isTrue();
     run(product, site(product, "n1").environment(), "prepare");
     assertThat(folder.resolve("n1").resolve(file)).content().doesNotContain(text);
-    checked = true;
+    purpose = Bed.Purpose.CHECKS;
     run(product, site(product, "n1").environment(), "prepare");
     assertThat(folder.resolve("n1").resolve(file)).content().contains(text);
   }
@@ -171,8 +185,15 @@ class ProductFilesTest {
         .contains("  priority 220\n", "  advert_int 1\n");
   }
 
+  @Test
+  void theHeadlineNamesProductsThatExistAndTwoOfThemAreSlow() {
+    assertThat(Headline.PRODUCTS)
+        .filteredOn(name -> Product.of(HOME, name).isSlow(HOME))
+        .containsExactly("metallb", "keepalived-1s");
+  }
+
   private Site site(Product product, String node) {
-    return new Site(product, HOME, PLAN, node, new Namespace("none-" + node), folder, checked);
+    return new Site(product, HOME, PLAN, node, new Namespace("none-" + node), folder, purpose);
   }
 
   private void run(Product product, Map<String, String> environment, String action) {

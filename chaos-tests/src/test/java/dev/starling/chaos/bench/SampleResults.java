@@ -34,7 +34,9 @@ final class SampleResults {
                 "starling",
                 30,
                 List.of(new Cost.PerNode(1, 90, 160, 161), new Cost.PerNode(2, 100, 162, 159)))),
-        List.of(new Strain("starling", 5, 4, 0, 60_000, 2)));
+        List.of(new Strain("starling", 5, 4, 0, 60_000, 2)),
+        List.of(new Rollout("starling", 100, 0), new Rollout("a<b&c", 100, 97)),
+        List.of(new ColdStart("starling", List.of(1_900.0, 2_400.0, 2_100.0))));
   }
 
   /** Nothing yet. */
@@ -44,6 +46,8 @@ final class SampleResults {
         3,
         List.of("starling"),
         new TreeMap<>(),
+        List.of(),
+        List.of(),
         List.of(),
         List.of(),
         List.of(),
@@ -57,6 +61,7 @@ final class SampleResults {
         product,
         fault,
         round,
+        frame == null ? null : frame + 4,
         frame,
         frame,
         returns ? frame : null,

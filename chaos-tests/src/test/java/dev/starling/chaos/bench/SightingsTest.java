@@ -116,6 +116,31 @@ class SightingsTest {
         .isZero();
   }
 
+  @Test
+  void aClientWaitsFromItsFirstLostProbeUntilTheNextReply() {
+    List<Probe> probes = List.of(probe(0, "n1", 1), lost(5), lost(10), probe(60, "n2", 61));
+
+    assertThat(seen(List.of(), probes, List.of()).longestWaitMillis(at(0), at(99))).hasValue(56.0);
+  }
+
+  @Test
+  void aNewClientWaitsForArpThoughNoProbeIsLost() {
+    Sightings seen =
+        seen(
+            List.of(reply(-1, "m1"), announcement(55, "m2"), reply(60, "m2")),
+            List.of(probe(0, "n1", 1), probe(30, "n1", 31)),
+            List.of(at(0), at(20), at(40), at(60)));
+
+    assertThat(seen.longestWaitMillis(at(0), at(99))).hasValue(35.0);
+    assertThat(seen.longestWaitMillis(at(0), at(20))).as("a reply stamped early").hasValue(1.0);
+  }
+
+  @Test
+  void aWaitWithoutAnEndHasNoLength() {
+    assertThat(seen(List.of(), List.of(lost(5)), List.of()).longestWaitMillis(at(0), at(99)))
+        .isEmpty();
+  }
+
   private static Sightings seen(List<WireFrame> frames, List<Probe> probes, List<Long> asked) {
     return new Sightings(NODES, frames, probes, asked);
   }

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The life of the packages on two hosts under systemd, in order. The first owner has the Debian
- * package, and the other host the archive. They are built from a shallow clone of the last commit;
- * {@code -Dpackages=FOLDER} takes those of {@code bin/package} instead.
+ * package, and the other host the archive. They are made of the jars of this build; {@code
+ * -Dpackages=FOLDER} takes those of {@code bin/package} instead.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -50,7 +50,7 @@ class HostPackagesIT {
     Needs.need(Files.exists(Path.of("/usr/lib/systemd/systemd")), "run bin/setup --chaos");
     Needs.need(Shell.in(home).attempt("findmnt -t cgroup2").code() == 0, "no cgroup2 is mounted");
     String given = System.getProperty("packages");
-    packages = given == null ? buildFromClone(home, folder) : home.resolve(given);
+    packages = given == null ? build(home, folder) : home.resolve(given);
 
     String prefix = "stl" + ProcessHandle.current().pid();
     Remains remains = Remains.of(home, prefix);
@@ -66,20 +66,10 @@ class HostPackagesIT {
     archive = hosts.get(1);
   }
 
-  private static Path buildFromClone(Path home, Path folder) {
-    Needs.need(Files.exists(home.resolve(".git")), "these sources are not a git clone");
-    // Git reads safe.directory only from a file, and root may run in another user's clone.
-    Shell.in(folder)
-        .run(
-            """
-            git config --file gitconfig safe.directory '*'
-            GIT_CONFIG_GLOBAL=$PWD/gitconfig git clone -q --depth 1 --no-tags "file://$1" 'a clone'
-            # The packages do not use the build's own start-up cache.
-            echo -Daot.skip=true >'a clone/.mvn/maven.config'
-            'a clone/bin/package'
-            """,
-            home);
-    return folder.resolve("a clone/target/packages");
+  private static Path build(Path home, Path folder) {
+    Path output = folder.resolve("my packages");
+    Shell.in(home).run("bin/package --no-build --output \"$1\"", output);
+    return output;
   }
 
   @AfterAll
@@ -131,13 +121,15 @@ class HostPackagesIT {
     assertThat(archive.run("cp -rH /opt/starling /tmp/copy; /tmp/copy/bin/starling --version"))
         .as("new time stamps invalidate the cache")
         .matches("starling \\S+\ncommit \\S+");
+    assertThat(deb.run("kubectl-starling --help")).contains("kubectl starling");
+    assertThat(archive.run("/opt/starling/bin/kubectl-starling -h")).contains("kubectl starling");
   }
 
   @Test
   @Order(3)
   void theManualTheCompletionAndTheLicencesAreInstalled() {
     assertThat(deb.run("zcat /usr/share/man/man1/starling.1.gz | groff -man -ww -Tascii -P-cbou"))
-        .contains("starling speaker", "--config FILE")
+        .contains("starling speaker", "--config FILE", "kubectl-starling")
         .doesNotContain("warning:", "troff:");
     String complete =
         """
@@ -199,6 +191,9 @@ class HostPackagesIT {
     awaitServedBy(plan.nextOwner());
     deb.run("systemctl start starling");
     awaitServedBy(plan.firstOwner());
+    assertThat(deb.run("starling drain")).contains("1 IP moved");
+    awaitServedBy(plan.nextOwner());
+    assertThat(deb.run("starling undrain")).contains("1 IP returned");
   }
 
   @Test
@@ -253,6 +248,14 @@ class HostPackagesIT {
     assertThat(archive.run("ps -o user= -p $1", archive.unit("MainPID"))).isEqualTo("starling");
     deb.run("systemctl stop starling");
     awaitServedBy(plan.nextOwner());
+    assertThat(archive.attempt("starling drain").code()).as("the last node").isEqualTo(3);
+    archive.run("starling drain --force; systemctl restart starling");
+    assertThat(archive.run("starling status")).contains("DRAINING", "starling drain");
+    archive.run("test -s /var/lib/starling/drain-*");
+    assertThat(archive.attempt("setpriv --reuid nobody starling undrain").output())
+        .contains("permission denied");
+    archive.run("starling undrain");
+    awaitServedBy(plan.nextOwner());
     archive.await("journalctl _UID=$(id -u starling) | grep 'check exec pgrep .* passes'");
 
     archive.run(
@@ -268,7 +271,7 @@ class HostPackagesIT {
 
   @Test
   @Order(9)
-  void anUpgradeRestartsOnlyARunningSpeakerAndKeepsTheFiles() {
+  void anUpgradeRestartsOnlyARunningSpeakerAndKeepsTheIpAndTheFiles() {
     String files = deb.run(FILES);
     deb.run(
         """
@@ -287,12 +290,19 @@ class HostPackagesIT {
     assertThat(deb.unit("MainPID")).isEqualTo(pid);
 
     long since = System.nanoTime();
+    deb.await("systemctl is-active app");
+    String application = deb.run("systemctl show -P InvocationID app");
     try (Connections client = new Connections(network.client(), plan.ipv4())) {
       deb.run("sed -i /^typo/d /etc/starling/starling.yaml; dpkg --install /tmp/next.deb");
-      assertThat(isServedBy(client, since, plan.nextOwner())).as("a handover").isTrue();
+      assertThat(deb.unit("MainPID")).isNotEqualTo(pid);
+      deb.run("systemctl restart starling");
+      awaitServedBy(plan.firstOwner());
+      assertThat(isServedBy(client, since, plan.nextOwner())).as("a handover").isFalse();
     }
+    assertThat(deb.run("systemctl show -P InvocationID app"))
+        .as("no onRelease has stopped the application")
+        .isEqualTo(application);
     assertThat(deb.unit("ActiveState")).isEqualTo("active");
-    assertThat(deb.unit("MainPID")).isNotEqualTo(pid);
     awaitServedBy(plan.firstOwner());
     assertThat(deb.run(FILES)).isEqualTo(files);
   }

@@ -75,6 +75,8 @@ final class ControlNodes implements AutoCloseable {
       node.namespace().call(ControlNodes::resetArpSysctls);
       nodes.put(name, new KubeNode(plane, node));
       append(name, "kubelet.yaml", "staticPodPath: /etc/kubernetes/manifests\n");
+      // A kubelet that started before its API server creates the mirror Pod at its next sync.
+      append(name, "kubelet.yaml", "syncFrequency: 5s\n");
       Command.run(List.of("cp", "-a", files.toString(), file(name, "kubernetes").toString()));
       apiServers.put(name, plane.programs().apiServerOn(node, Plan.ipv4Of(KubeCluster.CONTROL)));
       pages.put(name, new StatusPage(node.namespace(), POLL_MILLIS, STATUS_PORT));

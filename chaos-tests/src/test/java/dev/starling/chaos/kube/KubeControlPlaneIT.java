@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The test control plane is a real one, and does what tests of an API server's failures need. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("parallel")
+@Tag("long")
 class KubeControlPlaneIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 

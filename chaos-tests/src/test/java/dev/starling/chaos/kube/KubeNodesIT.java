@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two real nodes run what a real control plane tells them, without power and with it again. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("parallel")
+@Tag("long")
 class KubeNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String IMAGE = "starling.test/busybox:1";

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
@@ -38,6 +39,7 @@ final class ChartIT {
   private static final Path CHART = PackageFiles.HOME.resolve("charts/starling");
   private static final String NAMESPACE = "mine";
   private static final String DIGEST = "starling.dev/restart-settings";
+  private static final String DASHBOARD = "ConfigMap starling-dashboard";
 
   private KubeTools tools;
   private Helm helm3;
@@ -64,6 +66,8 @@ final class ChartIT {
           {assign: false, key: {existingSecret: memberlist}} | ''
           {key: {autoRotate: 24h}}               | assign generate-key auto-rotate rotate-daily
           {monitoring: {enabled: true}}          | assign generate-key monitoring expose-metrics
+          {monitoring: {enabled: true, dashboard: ~}}|assign generate-key monitoring expose-metrics
+          {deadNodes: {mode: mark}}              | assign generate-key dead-nodes
           {bgp: {enabled: true}}                 | assign generate-key bgp
           {bgp: {enabled: true, bfd: true}}      | assign generate-key bgp bfd
           {key: ~, bgp: ~, monitoring: ~, pools: ~, settings: ~} | assign generate-key
@@ -83,7 +87,7 @@ final class ChartIT {
       expected.forEach(
           (name, object) ->
               assertThat(rendered.get(name))
-                  .as("%s; bin/manifests copies the alert rules", name)
+                  .as("%s; bin/manifests copies the alert rules and the dashboard", name)
                   .isEqualTo(object));
     }
   }
@@ -114,7 +118,7 @@ final class ChartIT {
               bgp: {localAs: 4200000001, peers: [{address: 192.0.2.1, as: 65000}]}
             """);
 
-    String text = PackageFiles.only(objects, "ConfigMap").at("/data/starling.yaml").asText();
+    String text = PackageFiles.settings(objects);
     assertThat(ConfigFile.parse(text, new Surroundings("n1", "192.0.2.11", NAMESPACE)))
         .isInstanceOf(ConfigResult.Good.class);
     assertThat(text)
@@ -179,6 +183,8 @@ final class ChartIT {
           {settings: {http.port: 80}}                    | Use the value `httpPort`
           {settings: {kubernetes: true}}                 | must be a map
           {key: {autoRotate: 5m}}                        | from 10m to 366d
+          {restartGrace: 4m1s}                           | minutes up to 4m
+          {restartGrace: 500ms}                          | minutes up to 4m
           {key: {autoRotate: daily}}                     | from 10m to 366d
           """)
   void anInvalidValueIsRefusedWithItsCause(String values, String cause) throws IOException {
@@ -188,6 +194,31 @@ final class ChartIT {
       assertThat(outcome.isSuccess()).isFalse();
       assertThat(outcome.error()).contains(cause);
     }
+  }
+
+  @Test
+  void theDashboardGoesWhereGrafanaLooksOrIsLeftOut() throws IOException {
+    String values = "{monitoring: {enabled: true, dashboard: {%s}}}";
+    String elsewhere = "namespace: grafana, labels: {board: 'yes'}, annotations: {folder: Network}";
+
+    var objects = comparable(render(helm4, values.replace("%s", elsewhere)));
+
+    assertThat(Objects.requireNonNull(objects.get(DASHBOARD)).path("metadata"))
+        .isEqualTo(
+            PackageFiles.documents(
+                    """
+                    name: starling-dashboard
+                    namespace: grafana
+                    labels:
+                      app.kubernetes.io/name: starling
+                      app.kubernetes.io/component: metrics
+                      board: "yes"
+                    annotations: {folder: Network}
+                    """)
+                .getFirst());
+    assertThat(comparable(render(helm3, values.replace("%s", "enabled: false"))))
+        .containsKey("ServiceMonitor starling-speaker")
+        .doesNotContainKey(DASHBOARD);
   }
 
   @Test
@@ -316,7 +347,11 @@ final class ChartIT {
       switch (kind) {
         case "ConfigMap" -> {
           String text = object.at("/data/starling.yaml").asText();
-          object.withObject("/data").set("starling.yaml", PackageFiles.documents(text).getFirst());
+          if (!text.isEmpty()) {
+            object
+                .withObject("/data")
+                .set("starling.yaml", PackageFiles.documents(text).getFirst());
+          }
         }
         case "Secret" ->
             removeAnnotation(object.withObject("/metadata"), "helm.sh/resource-policy");
@@ -327,6 +362,9 @@ final class ChartIT {
           keyByName((ObjectNode) pod.at("/containers/0"), "env");
           keyByName((ObjectNode) pod.at("/containers/0"), "volumeMounts");
         }
+        // kustomize takes these kinds for namespaced. The API server drops the field.
+        case "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding" ->
+            object.withObject("/metadata").remove("namespace");
         default -> {}
       }
       if (!kind.equals("Namespace")) {

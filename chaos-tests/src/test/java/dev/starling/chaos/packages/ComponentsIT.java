@@ -40,6 +40,7 @@ final class ComponentsIT {
               "auto-rotate", Map.of(),
               "bfd", Map.of(),
               "bgp", Map.of("STARLING_FRR_SOCKETS", "/run/starling-frr"),
+              "dead-nodes", Map.of("STARLING_DEAD_NODES", "mark"),
               "expose-metrics", Map.of("STARLING_HTTP_ADDRESS", "0.0.0.0"),
               "generate-key", Map.of("STARLING_GENERATE_KEY", "true"),
               "monitoring", Map.of(),
@@ -79,7 +80,7 @@ final class ComponentsIT {
       List<String> components = withBgpBeforeBfd(combination);
       List<JsonNode> objects = build(components);
 
-      Map<String, String> variables = new TreeMap<>();
+      Map<String, String> variables = new TreeMap<>(Map.of("STARLING_RESTART_GRACE", "30s"));
       for (String component : components) {
         variables.putAll(VARIABLES.get(component));
         assertThat(objects)
@@ -140,6 +141,6 @@ final class ComponentsIT {
   }
 
   private static String settingsOf(List<JsonNode> objects) {
-    return PackageFiles.only(objects, "ConfigMap").at("/data/starling.yaml").asText();
+    return PackageFiles.settings(objects);
   }
 }

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.Images;
 import dev.starling.chaos.kube.KubeCluster;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's commands with real Helm and real Pods, then an upgrade and the removal. */
+/** The README's commands with real Helm and real Pods, the plugin, an upgrade and the removal. */
+@Tag("parallel")
 final class HelmInstallIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int NODES = 2;
@@ -58,6 +62,25 @@ final class HelmInstallIT {
   private static final String WEB_IMAGE = "starling.test/web:1";
   private static final String WEB =
       "mkdir /www; echo served >/www/index.html; exec httpd -f -p 80 -h /www";
+
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final String PLUGIN = "kubectl starling ";
+
+  /** Also checks that the port is closed once the plugin has ended. */
+  private static final String FETCH_PAGE =
+      """
+      set -e
+      coproc { exec kubectl starling page; }
+      plugin=$COPROC_PID
+      trap 'kill $plugin' EXIT
+      read -r url <&"${COPROC[0]}"
+      fetch --header 'Accept: text/html' "$url" >page.html
+      fetch "${url}api/cluster" >cluster.json
+      trap - EXIT
+      kill $plugin
+      wait $plugin || true
+      ! fetch "$url"
+      """;
 
   @TempDir private Path clone;
   private @Nullable KubeCluster cluster;
@@ -96,12 +119,60 @@ final class HelmInstallIT {
     assertThat(run(readme("starling status"))).contains(IP, "default/web", "n1", "n2");
     String key = run(KEY);
     assertThat(key).isNotEmpty();
+    usePlugin();
 
     upgrade();
     assertThat(run(KEY)).isEqualTo(key);
     awaitServed();
 
     remove();
+  }
+
+  /** The only test of these commands against a real API server and real kubelets. */
+  private void usePlugin() throws IOException, InterruptedException {
+    Path plugin = PackageFiles.HOME.resolve("bin/kubectl-starling");
+    new UserShell(clone).program("lab/kubectl-starling", "exec '" + plugin + "' \"$@\"");
+    run("kubectl create service loadbalancer idle --tcp=80");
+
+    String owner = JSON.readTree(ask("why default/web --json", 0, IP)).at("/ips/0/owner").asText();
+    String other = owner.equals("n1") ? "n2" : "n1";
+    ask("status --via " + other + " --node " + owner, 0, IP, "default/web");
+    ask("simulate --down " + owner, 0, "1 would move", IP);
+    ask("why idle", 3, "no ready endpoint");
+    run("kubectl delete service idle");
+
+    assertThat(run(PLUGIN + "drain " + owner)).contains(owner + " is drained", IP, other);
+    awaitServed();
+    assertThat(run(PLUGIN + "drain " + other + "; [ $? = 3 ]")).contains("Refused", IP);
+    assertThat(run(PLUGIN + "undrain " + owner)).contains("back in service", IP);
+    assertThat(run("kubectl get nodes -o yaml")).doesNotContain("starling.dev/drain");
+
+    assertThat(ask("doctor --via " + owner, 0, "UDP passes both ways: " + other).lines())
+        .filteredOn(line -> line.startsWith("WARNING"))
+        .allMatch(line -> line.startsWith("WARNING  cpu"));
+    ask("status --as guest 2>&1", 1, "permission to list pods");
+    await().atMost(LIMIT).untilAsserted(this::checkPage);
+  }
+
+  /** Repeats a question: on a busy machine, a speaker may lose its lease for a moment. */
+  private String ask(String command, int exitCode, String... words) {
+    return await()
+        .atMost(LIMIT)
+        .until(
+            () -> attempt(PLUGIN + command),
+            it -> it.exitCode() == exitCode && Stream.of(words).allMatch(it.output()::contains))
+        .output();
+  }
+
+  private void checkPage() throws IOException, InterruptedException {
+    run(FETCH_PAGE);
+    assertThat(clone.resolve("page.html")).content().containsIgnoringCase("<!doctype html>");
+    JsonNode overview = JSON.readTree(clone.resolve("cluster.json").toFile());
+    assertThat(overview.at("/pools/0/assignedIPv4").asInt()).as("%s", overview).isOne();
+    assertThat(overview.at("/verdict/level").asText()).isIn("healthy", "warning");
+    // A busy machine does starve the speakers. Any other finding is a false alarm.
+    assertThat(overview.at("/verdict/findings"))
+        .allSatisfy(finding -> assertThat(finding.path("cause").asText()).isEqualTo("cpu_starved"));
   }
 
   private void upgrade() throws IOException, InterruptedException {
@@ -158,6 +229,7 @@ final class HelmInstallIT {
     Namespace plane = requireNonNull(cluster.plane().setup().namespace());
     program("helm", plane, helm.program().toString());
     program("kubectl", plane, tools.path("kubectl"));
+    program("fetch", plane, "timeout 5 busybox wget -Y off -q -O -");
     program("curl", cluster.network().client(), "timeout 3 busybox wget -Y off -q -O -");
     Files.createDirectory(clone.resolve("charts"));
     run("cp -r '%s' charts/".formatted(PackageFiles.HOME.resolve("charts/starling")));
@@ -183,7 +255,7 @@ final class HelmInstallIT {
 
   private String run(String command) throws IOException, InterruptedException {
     Outcome outcome = attempt(command);
-    assertThat(outcome.isSuccess()).as("%s%n%s", command, outcome.error()).isTrue();
+    assertThat(outcome.isSuccess()).as("%s%n%s", command, outcome).isTrue();
     return outcome.output().strip();
   }
 

@@ -33,9 +33,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The component generate-key on a real API server, with the speakers' token and start-up code. */
+@Tag("parallel")
 class KeyGenerationIT extends PackageCase {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String HERE = "--namespace=" + NAMESPACE;

@@ -13,7 +13,8 @@ final class KubernetesPages {
   static final Path KEYS = page("kubernetes-keys.md");
   static final Path METALLB = page("metallb.md");
   static final Path REFERENCE = page("kubernetes-reference.md");
-  static final List<Path> ALL = List.of(INSTALL, ADDRESSES, KEYS, METALLB, REFERENCE);
+  static final Path MONITORING = page("monitoring.md");
+  static final List<Path> ALL = List.of(INSTALL, ADDRESSES, KEYS, METALLB, REFERENCE, MONITORING);
 
   private KubernetesPages() {}
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.netns.Command;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,6 +81,15 @@ final class PackageFiles {
     return found.getFirst();
   }
 
+  /** The text of the speakers' settings file. */
+  static String settings(List<JsonNode> objects) {
+    List<JsonNode> named =
+        objects.stream()
+            .filter(each -> each.at("/metadata/name").asText().equals("starling"))
+            .toList();
+    return only(named, "ConfigMap").at("/data/starling.yaml").asText();
+  }
+
   /** The texts of a list. */
   static List<String> texts(JsonNode list) {
     List<String> texts = new ArrayList<>();
@@ -112,7 +122,19 @@ final class PackageFiles {
   static List<JsonNode> kustomize(KubeTools tools, Path folder) {
     List<String> words = new ArrayList<>(tools.kustomize());
     words.add(folder.toString());
-    return documents(Command.run(words));
+    // Command reads no more than a pipe holds, and the dashboard is larger.
+    try {
+      Path output = Files.createTempFile("kustomize", ".yaml");
+      try {
+        words.add("--output=" + output);
+        Command.run(words);
+        return documents(output);
+      } finally {
+        Files.delete(output);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Builds a user's kustomization of the base, beside a copy of {@code kustomize/}. */

@@ -111,6 +111,7 @@ final class PackageFilesTest {
       told.put(
           variable.path("name").asText(), variable.at("/valueFrom/fieldRef/fieldPath").asText());
     }
+    assertThat(told.remove("STARLING_RESTART_GRACE")).as("the same on each node").isEmpty();
     assertThat(told).isEqualTo(new TreeMap<>(ENVIRONMENT));
   }
 

@@ -151,8 +151,7 @@ final class PackagesIT extends PackageCase {
     assertThat(PackageFiles.ports(container))
         .containsEntry("gossip", "7946 7946")
         .containsEntry("pages", "7474 7474");
-    assertThat(PackageFiles.only(objects, "ConfigMap").at("/data/starling.yaml").asText())
-        .isEqualTo("keyFile: k\nkubernetes: {}\n");
+    assertThat(PackageFiles.settings(objects)).isEqualTo("keyFile: k\nkubernetes: {}\n");
     assertThat(objects.stream().map(PackagesIT::name))
         .contains("Role starling-speaker-rotate", "PrometheusRule starling-speaker");
     for (JsonNode object : objects) {
@@ -273,7 +272,7 @@ final class PackagesIT extends PackageCase {
   }
 
   private static JsonNode settingsOf(List<JsonNode> objects) {
-    String text = PackageFiles.only(objects, "ConfigMap").at("/data/starling.yaml").asText();
+    String text = PackageFiles.settings(objects);
     return PackageFiles.documents(text).getFirst();
   }
 

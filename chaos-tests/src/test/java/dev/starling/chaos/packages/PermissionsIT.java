@@ -6,12 +6,20 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.starling.chaos.doctor.Diagnosis;
 import dev.starling.chaos.kube.Kubectl;
 import dev.starling.chaos.kube.Outcome;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +51,7 @@ final class PermissionsIT extends PackageCase {
           "create events starling-system",
           "list pods starling-system",
           "watch pods starling-system",
+          "list daemonsets.apps starling-system starling-speaker",
           "get secrets starling-system memberlist",
           "watch secrets starling-system memberlist",
           "list ipaddresspools.metallb.io starling-system",
@@ -71,6 +80,7 @@ final class PermissionsIT extends PackageCase {
           "patch services/status default",
           "patch nodes - n1",
           "patch nodes/status - n1",
+          "list daemonsets.apps starling-system",
           "list pods -",
           "list pods default",
           "create pods starling-system",
@@ -120,6 +130,7 @@ final class PermissionsIT extends PackageCase {
     atHome.addAll(
         List.of(
             "bgpadvertisements.metallb.io [] [] [list]",
+            "daemonsets.apps [] [starling-speaker] [list]",
             "ipaddresspools.metallb.io [] [] [list watch]",
             "l2advertisements.metallb.io [] [] [list watch]",
             "pods [] [] [list watch]",
@@ -156,6 +167,42 @@ final class PermissionsIT extends PackageCase {
           "delete", "role,rolebinding", "--namespace=" + NAMESPACE, "starling-speaker-rotate");
     }
     await().atMost(LIMIT).untilAsserted(() -> assertThat(allowedOf(more)).isEmpty());
+  }
+
+  @Test
+  void theDoctorFindsTheMissingRightsAndItsCommandsGrantThem() throws IOException {
+    await().atMost(LIMIT).untilAsserted(() -> assertThat(allowedOf(MUST)).isEqualTo(MUST));
+    doctor("starling-speaker", "").passes("api-rights");
+
+    // Another account, so that the other tests see no additional right.
+    kubectl.run("create", "serviceaccount", "--namespace=" + NAMESPACE, "bare");
+    String more = ", assign: true, autoRotate: 24h";
+    Diagnosis bare = doctor("bare", more + ", status: false");
+    bare.has("api-rights", "failure", "may not list, watch nodes in all namespaces");
+    bare.has("api-rights", "failure", "patch services/status", "kubernetes.assign");
+    bare.has("api-rights", "warning", "patch secrets memberlist", "kubernetes.autoRotate");
+    for (JsonNode finding : bare.json().path("findings")) {
+      if (finding.path("check").asText().equals("api-rights")) {
+        for (String command : finding.path("command").asText().split(" && ", -1)) {
+          kubectl.run(Stream.of(command.split(" ", -1)).skip(1).toList(), "");
+        }
+      }
+    }
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(() -> doctor("bare", more + ", status: false").passes("api-rights"));
+  }
+
+  private Diagnosis doctor(String account, String more) throws IOException {
+    // The port is bound and does not listen, so the doctor finds no speaker there.
+    try (Socket closed = new Socket()) {
+      closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String settings =
+          "{node: n1, bind: 192.0.2.11, keyFile: key, kubernetes: {namespace: %s, kubeconfig: %s%s}}"
+              .formatted(NAMESPACE, plane.kubeconfig(NAMESPACE, account), more);
+      Path file = Files.writeString(copy.resolve("doctor.yaml"), settings);
+      return Diagnosis.of(List.of(), file, "--address=127.0.0.1:" + closed.getLocalPort());
+    }
   }
 
   @Test

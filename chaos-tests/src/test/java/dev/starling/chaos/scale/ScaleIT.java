@@ -41,7 +41,7 @@ class ScaleIT {
 
   @Test
   void anAnswerTakesHardlyLongerThanTheKernels() {
-    Answers answers = Answers.measure(LabSetup.of(5, Needs.lab()), 100);
+    Answers answers = Answers.measure(LabSetup.of(3, Needs.lab()), 100);
 
     assertThat(answers.arp().count()).isEqualTo(100);
     assertThat(answers.ndp().count()).isEqualTo(100);

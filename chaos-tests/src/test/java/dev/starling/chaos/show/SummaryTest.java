@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SummaryTest {
@@ -36,6 +37,22 @@ class SummaryTest {
               cut       IPv6          1.0        2.0          7.0         17.0            3        12.0
             """
                 .stripTrailing());
+  }
+
+  @Test
+  void givesThePercentilesOfTheFirstAnnouncement() {
+    List<Failover> runs =
+        IntStream.rangeClosed(1, 200).mapToObj(millis -> cut(Family.IPV4, millis, 0)).toList();
+    Screen screen =
+        new Screen(
+            new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8),
+            false,
+            false);
+
+    assertThat(Summary.percentiles(screen, new Report(5, 5, List.of(), runs)))
+        .containsExactly(
+            "  fault            p50        p90        p99    longest",
+            "  cut            100.0      180.0      198.0      200.0");
   }
 
   private static Failover cut(Family family, double frame, int lost) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param launcher its {@code bin/starling}
  * @param lib the folder of its jars
  */
-record Build(String name, Path launcher, Path lib) {
+public record Build(String name, Path launcher, Path lib) {
   private static final int EXIT_NO_HISTORY = 3;
 
   static Build current() {
@@ -27,7 +27,7 @@ record Build(String name, Path launcher, Path lib) {
   }
 
   /** Builds the baseline unless it is cached. The script has its own deadlines. */
-  static Build baseline() {
+  public static Build baseline() {
     try {
       Process script =
           new ProcessBuilder(Needs.home().resolve("bin/lib/baseline").toString())

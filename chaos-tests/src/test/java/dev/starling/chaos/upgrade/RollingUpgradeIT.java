@@ -116,6 +116,23 @@ class RollingUpgradeIT extends ChaosCase {
     assertThat(capability.path("active").asBoolean()).isEqualTo(baselineNodes.isEmpty());
     assertThat(capability.path("waitingFor").valueStream().map(JsonNode::asText))
         .containsExactlyInAnyOrderElementsOf(baselineNodes);
+    assertOverviewLacksReportsOf(node, baselineNodes);
+  }
+
+  /**
+   * The check of the logs after the next step shows that no baseline speaker was sent a request.
+   */
+  private void assertOverviewLacksReportsOf(String node, List<String> baselineNodes)
+      throws IOException {
+    JsonNode cluster = new ObjectMapper().readTree(Ledger.page(lab, node, "/api/cluster"));
+    assertThat(cluster.at("/ips/announced").asInt()).isEqualTo(lab.plan().serviceIps().size());
+    assertThat(
+            cluster
+                .path("nodes")
+                .valueStream()
+                .filter(each -> !each.path("reports").asBoolean())
+                .map(each -> each.path("name").asText()))
+        .containsExactlyInAnyOrderElementsOf(baselineNodes);
   }
 
   private void replace(String node, Build build) throws IOException {

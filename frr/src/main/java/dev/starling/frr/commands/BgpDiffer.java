@@ -53,6 +53,7 @@ public final class BgpDiffer implements Differ {
   private final RouteClasses classes = new RouteClasses();
   private final Map<PeerAddress, Session> sessions = new LinkedHashMap<>();
   private final SortedMap<Subnet, RouteClass> networks = new TreeMap<>();
+  private final int restartSeconds;
   private boolean prepared;
 
   /** The AS of the instance; 0 while there is none. */
@@ -76,6 +77,21 @@ public final class BgpDiffer implements Differ {
           this::addNeighbors,
           this::adjustNeighbors,
           this::collect);
+
+  /** Makes a differ that leaves FRR's restart time of 120 s. */
+  public BgpDiffer() {
+    this(0);
+  }
+
+  /**
+   * Makes a differ for an empty bgpd.
+   *
+   * @param restartSeconds how long a peer with graceful restart keeps the routes; 0 for FRR's
+   *     default. It is fixed, because FRR 10 resets the sessions for a change
+   */
+  public BgpDiffer(int restartSeconds) {
+    this.restartSeconds = restartSeconds;
+  }
 
   @Override
   @SuppressWarnings("ReferenceEquality") // The routes are the same object until they change.
@@ -121,8 +137,12 @@ public final class BgpDiffer implements Differ {
     }
     long chosen = instanceAs(router);
     String instance = "router bgp " + chosen;
+    List<String> commands = new ArrayList<>(INSTANCE);
+    if (restartSeconds > 0) {
+      commands.add("bgp graceful-restart restart-time " + restartSeconds);
+    }
     return List.of(
-        new Step(List.of(instance), INSTANCE, List.of("no " + instance), () -> as = chosen));
+        new Step(List.of(instance), commands, List.of("no " + instance), () -> as = chosen));
   }
 
   /** FRR 8.4 has iBGP only in the AS of the instance, so an iBGP peer decides it. */

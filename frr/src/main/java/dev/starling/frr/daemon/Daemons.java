@@ -21,6 +21,11 @@ public interface Daemons extends AutoCloseable {
   /** Returns why a required daemon does not run, with the remedy; null if no cause is known. */
   @Nullable String obstacle(Daemon daemon);
 
+  /** Ends the lease like {@link #close}, but a peer with graceful restart keeps the routes. */
+  default void closeForRestart() {
+    close();
+  }
+
   /** Ends the lease, and so the daemons. */
   @Override
   void close();

@@ -44,6 +44,7 @@ public final class GuardedDaemons implements Daemons {
   private volatile Path folderPath;
   private volatile @Nullable String guardObstacle;
   private volatile boolean closed;
+  private volatile boolean restarting;
 
   // Only the lease's thread uses these.
   private @Nullable SocketFolder folder;
@@ -156,7 +157,7 @@ public final class GuardedDaemons implements Daemons {
             Collectors.joining(
                 "",
                 "1 " + leaseId + " " + options.timeout().toMillis() + " " + now.listenPort(),
-                "\n"));
+                restarting ? " restart\n" : "\n"));
   }
 
   /** Returns whether a guard runs. */
@@ -177,6 +178,9 @@ public final class GuardedDaemons implements Daemons {
   private void release() {
     try (SocketFolder _ = folder) {
       if (pipe != null) {
+        if (restarting) {
+          pipe.sendLast(line());
+        }
         pipe.close();
       }
       if (guard != null) {
@@ -188,6 +192,12 @@ public final class GuardedDaemons implements Daemons {
     folder = null;
     pipe = null;
     guard = null;
+  }
+
+  @Override
+  public void closeForRestart() {
+    restarting = true;
+    close();
   }
 
   @Override

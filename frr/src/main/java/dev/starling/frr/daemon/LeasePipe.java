@@ -42,6 +42,14 @@ final class LeasePipe implements AutoCloseable {
     return known;
   }
 
+  /** Sends a line even behind an unread one. The FIFO has room for both. */
+  void sendLast(String line) throws IOException {
+    Ends open = ends;
+    if (open != null) {
+      open.writer().write(ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII)));
+    }
+  }
+
   private @Nullable Object fileKey() throws IOException {
     try {
       BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);

@@ -66,6 +66,7 @@ public final class FrrDriver {
   private long pollNanos = System.nanoTime();
   private long changedNanos = pollNanos;
   private volatile boolean stopped;
+  private volatile int restartSeconds;
 
   /**
    * Makes a driver that does nothing before {@link #run}.
@@ -91,10 +92,15 @@ public final class FrrDriver {
     selector = Selector.open();
     // A withdrawal may have to wait for the other daemons, so they get less time.
     Duration shorter = patience.dividedBy(2);
-    bgpd = new DaemonLink(Daemon.BGPD, daemons, patience, _ -> new BgpDiffer());
+    bgpd = new DaemonLink(Daemon.BGPD, daemons, patience, _ -> new BgpDiffer(restartSeconds));
     bfdd = new DaemonLink(Daemon.BFDD, daemons, shorter, _ -> new BfdDiffer(sources));
     zebra = new DaemonLink(Daemon.ZEBRA, daemons, shorter, ZebraDiffer::new);
     links = List.of(bgpd, bfdd, zebra);
+  }
+
+  /** Sets the restart time of each bgpd that starts from now on; 0 for FRR's default. */
+  public void setRestartSeconds(int seconds) {
+    restartSeconds = seconds;
   }
 
   /** Has the driver look at the desired state and report. For any thread; does not block. */

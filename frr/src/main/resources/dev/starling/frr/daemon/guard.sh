@@ -4,7 +4,8 @@
 #   guard.sh PROGRAMS FOLDER [ID]
 # With ID the guard serves that one speaker, which is its parent, and ends with it.
 #
-# The speaker writes lines to the FIFO FOLDER/lease:   1 ID TIMEOUT_MS LISTEN_PORT [DAEMON ...]
+# The speaker writes lines to the FIFO FOLDER/lease:   1 ID TIMEOUT_MS LISTEN_PORT [DAEMON ...] [restart]
+# After a line with "restart", the end of the lease leaves the routes of a graceful restart in place.
 # The guard writes FOLDER/DAEMON.obstacle:             CAUSE DETAIL
 # The link FOLDER/ID leads to the sockets, and exists only while they belong to that lease.
 set -u
@@ -265,9 +266,11 @@ supervise() {
 end_lease() {
   local daemon
   [[ -n $lease ]] || return 0
+  # Without a NOTIFICATION, and before BFD ends: a router then keeps the routes.
+  if [[ $wanted == *' restart' && -v pid[bgpd] ]]; then reap bgpd; fi
   for daemon in bgpd bfdd zebra; do stop "$daemon"; done
   rm -f "$lease"
-  lease='' timeout=$IDLE_SECONDS
+  lease='' timeout=$IDLE_SECONDS wanted=''
   # With a writer of its own, the idle guard waits for a line and does not see end-of-file.
   exec 4<>lease
   say "the lease ended, and FRR is stopped: $1"
@@ -279,7 +282,7 @@ renew() {
     return
   fi
   local id=${BASH_REMATCH[1]} millis=${BASH_REMATCH[2]}
-  port=${BASH_REMATCH[3]} wanted=${BASH_REMATCH[4]}
+  local next_port=${BASH_REMATCH[3]} words=${BASH_REMATCH[4]}
   [[ -z $only || $id == "$only" ]] || exit 0
   if [[ $id != "$lease" ]]; then
     end_lease 'another speaker began'
@@ -287,6 +290,7 @@ renew() {
     lease=$id
     ln -s . "$lease"
   fi
+  port=$next_port wanted=$words
   printf -v timeout '%d.%03d' $((millis / 1000)) $((millis % 1000))
 }
 

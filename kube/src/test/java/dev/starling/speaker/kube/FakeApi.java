@@ -35,6 +35,11 @@ final class FakeApi implements AutoCloseable {
   private static final String END = "";
   private static final Pattern VERSION = Pattern.compile("'resourceVersion':'(\\d+)'");
 
+  static {
+    // The server writes head and body apart, and would wait for an acknowledgement between them.
+    System.setProperty("sun.net.httpserver.nodelay", "true");
+  }
+
   private final HttpServer server;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final CountDownLatch closing = new CountDownLatch(1);

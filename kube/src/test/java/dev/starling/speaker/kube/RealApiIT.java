@@ -133,6 +133,7 @@ class RealApiIT {
   }
 
   @Test
+  @Tag("long")
   void aFrozenServerIsNoticedAndChangesNothing() throws IOException, InterruptedException {
     create("frozen");
     await().until(() -> source.status().kinds().getFirst().objects() == 1);

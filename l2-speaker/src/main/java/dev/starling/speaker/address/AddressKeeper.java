@@ -68,6 +68,7 @@ final class AddressKeeper {
   private long renewedNanos;
   private long sysctlLoggedNanos;
   private long confirmed;
+  private boolean adopting;
   private volatile List<Problem> problems = List.of();
   private volatile Map<String, List<String>> links = Map.of();
   private final LongAdder errors = new LongAdder();
@@ -98,6 +99,11 @@ final class AddressKeeper {
     }
   }
 
+  /** Has the next pass remove the previous speaker's addresses that this one does not want. */
+  void adoptLeftovers() {
+    adopting = true;
+  }
+
   /** Whether this host may have to hold an address. */
   boolean isActive() {
     return request != null && !(request.services().isEmpty() && held.isEmpty());
@@ -109,6 +115,19 @@ final class AddressKeeper {
       var none = new TreeSet<ServiceIp>();
       hold(new HoldAddresses(confirmed, new TreeMap<>(), none, none, 0), requestNanos);
     }
+  }
+
+  /**
+   * Removes the speaker's addresses, except those that the next speaker takes over.
+   *
+   * @param leftovers whether to remove those of the previous speaker too
+   */
+  void closeKeeping(Set<ServiceIp> kept, boolean leftovers) {
+    if (leftovers && request != null) {
+      held.addAll(request.services().keySet());
+    }
+    held.removeAll(kept);
+    close();
   }
 
   private void reconcile(HoldAddresses wish, boolean renew) {
@@ -237,6 +256,10 @@ final class AddressKeeper {
       HoldAddresses wish, HostSnapshot now, Map<ServiceIp, Kind> obstacles) {
     // An address that this speaker never wanted may be a live speaker's. A dead one's expires.
     wish.wanted().stream().filter(ip -> now.lease(ip) != null).forEach(held::add);
+    if (adopting) {
+      adopting = false;
+      wish.services().keySet().stream().filter(ip -> now.lease(ip) != null).forEach(held::add);
+    }
     boolean changed = false;
     for (ServiceIp ip : List.copyOf(held)) {
       boolean stays = wish.wanted().contains(ip) || wish.fading().contains(ip);

@@ -3,6 +3,7 @@ package dev.starling.speaker.address;
 import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.core.Effect.HoldAddresses;
@@ -13,9 +14,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +38,10 @@ public final class AddressWorker {
   private static final long FIRST_AUDIT_NANOS = 2_000_000_000L;
 
   private static final long AUDIT_NANOS = 10_000_000_000L;
+
+  /** After the speaker has settled, its first claim may still wait for probes and for peers. */
+  private static final long FIRST_CLAIM_NANOS = 4_000_000_000L;
+
   private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
 
   private record Request(HoldAddresses wish, long madeNanos) {}
@@ -42,17 +50,22 @@ public final class AddressWorker {
   private final AtomicReference<@Nullable Request> pending = new AtomicReference<>();
   private final AddressKeeper keeper;
   private final Thread thread;
+  private final BooleanSupplier settled;
   private @Nullable AddressEvents changes;
   private long verifiedNanos;
   private boolean joinSeen;
+  private @Nullable Long settledNanos;
+  private boolean adopted;
   private volatile long auditNanos = System.nanoTime() + FIRST_AUDIT_NANOS;
   private volatile ExtendedConfig config;
   private volatile AddressReport audited = AddressReport.NONE;
   private volatile boolean joined;
   private volatile boolean closed;
+  private volatile Set<ServiceIp> kept = Set.of();
 
   /** Starts the thread. An uncaught exception there ends the speaker. */
-  public AddressWorker(ExtendedConfig config, Consumer<Event> events) {
+  public AddressWorker(ExtendedConfig config, Consumer<Event> events, BooleanSupplier settled) {
+    this.settled = settled;
     this.config = config;
     keeper = new AddressKeeper(host, events, System::nanoTime, () -> joined);
     thread = Thread.ofPlatform().daemon().name("addresses").unstarted(this::run);
@@ -69,6 +82,16 @@ public final class AddressWorker {
   public void hold(HoldAddresses wish) {
     pending.set(new Request(wish, System.nanoTime()));
     LockSupport.unpark(thread);
+  }
+
+  /** Has {@link #close} leave the addresses that survive a restart, until their lifetime ends. */
+  public void expectRestart() {
+    ExtendedConfig current = config;
+    kept =
+        current.base().services().stream()
+            .filter(current::survivesRestart)
+            .flatMap(service -> service.ips().stream())
+            .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Audits the host for changed settings. */
@@ -91,7 +114,7 @@ public final class AddressWorker {
             this, keeper.isActive() ? POLL_NANOS : auditNanos - System.nanoTime());
       }
     }
-    keeper.close();
+    keeper.closeKeeping(kept, /* leftovers= */ config.restartGrace().isPositive());
     if (changes != null) {
       changes.close();
     }
@@ -111,12 +134,26 @@ public final class AddressWorker {
       changed = true;
     }
     long now = System.nanoTime();
+    adoptLeftovers(now);
     if (request != null) {
       verifiedNanos = now;
       keeper.hold(request.wish, request.madeNanos);
     } else if (changed || now - verifiedNanos >= VERIFY_NANOS) {
       verifiedNanos = now;
       keeper.verify();
+    }
+  }
+
+  /* With a grace, an address that moved away meanwhile would take long to expire. */
+  private void adoptLeftovers(long now) {
+    if (settledNanos == null && settled.getAsBoolean()) {
+      settledNanos = now;
+    }
+    if (!adopted && settledNanos != null && now - settledNanos >= FIRST_CLAIM_NANOS) {
+      adopted = true;
+      if (config.restartGrace().isPositive()) {
+        keeper.adoptLeftovers();
+      }
     }
   }
 

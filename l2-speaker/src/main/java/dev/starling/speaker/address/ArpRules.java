@@ -3,6 +3,7 @@ package dev.starling.speaker.address;
 import dev.starling.arpndp.link.HostNetwork.Arp;
 import dev.starling.arpndp.link.HostNetwork.Device;
 import java.util.Collection;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * applies the larger of the values of {@code all} and of the link, and treats an undefined value as
  * 0.
  */
-record ArpRules(Arp all) {
+@Internal
+public record ArpRules(Arp all) {
   /** Returns the setting that lets the kernel use ARP for the address on the link, or null. */
-  @Nullable String leak(Device device, boolean hostScope) {
+  public @Nullable String leak(Device device, boolean hostScope) {
     int ignore = Math.max(all.ignore(), device.arp().ignore());
     int announce = Math.max(all.announce(), device.arp().announce());
     boolean silent = ignore == 1 || ignore == 2 || ignore == 8 || (ignore == 3 && hostScope);
@@ -29,7 +31,7 @@ record ArpRules(Arp all) {
   }
 
   /** Returns a setting that would still leak after {@link #raised} was applied, or null. */
-  @Nullable String leakAfterRaising(Collection<Device> devices) {
+  public @Nullable String leakAfterRaising(Collection<Device> devices) {
     for (Device each : devices) {
       String leak =
           leak(new Device(each.index(), each.name(), each.resolves(), raised(each)), true);

@@ -79,6 +79,11 @@ final class Applications {
     health.stop();
   }
 
+  /** Keeps the stop from releasing the services that survive a restart. */
+  void expectRestart() {
+    hooks.expectRestart();
+  }
+
   /** Runs the remaining {@code onRelease} commands, after the speaker has fallen silent. */
   void finishStop() throws InterruptedException {
     hooks.stop(stopLimit());

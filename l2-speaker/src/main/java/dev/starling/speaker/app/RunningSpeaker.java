@@ -6,6 +6,7 @@ import dev.starling.frr.daemon.GuardedDaemons;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
+import dev.starling.membership.Observers;
 import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.membership.detect.DetectorSettings;
@@ -21,16 +22,22 @@ import dev.starling.speaker.bgp.observe.UnusedPeers;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.bgp.FrrSettings;
+import dev.starling.speaker.control.Control;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.cluster.KeyConvergence;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.health.HealthMonitor;
 import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
+import dev.starling.speaker.http.Route;
 import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.WarmUps;
+import dev.starling.speaker.link.EchoProbers;
 import dev.starling.speaker.link.Gateways;
 import dev.starling.speaker.link.HostInterfaces;
 import dev.starling.speaker.link.HostSubnets;
@@ -49,27 +56,38 @@ import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.NotificationDispatcher;
 import dev.starling.speaker.loop.Watchdog;
 import dev.starling.speaker.metrics.SpeakerMetrics;
+import dev.starling.speaker.overview.NodeReporter;
+import dev.starling.speaker.overview.Overview;
+import dev.starling.speaker.overview.peers.PeerExchange;
 import dev.starling.speaker.realtime.RealTime;
 import dev.starling.speaker.source.ConfigReloader;
 import dev.starling.speaker.source.FilePlanSource;
+import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.status.BindLinkProblems;
+import dev.starling.speaker.status.GraceFilter;
+import dev.starling.speaker.status.HostProbeMonitor;
 import dev.starling.speaker.status.NoteReporter;
 import dev.starling.speaker.status.ProblemMonitor;
 import dev.starling.speaker.status.ProgressDeadline;
 import dev.starling.speaker.status.StatusProvider;
 import dev.starling.speaker.systemd.StatusLine;
 import dev.starling.speaker.systemd.SystemdNotifier;
+import dev.starling.speaker.why.LocalState;
+import dev.starling.speaker.why.WhyRoute;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,9 +106,11 @@ final class RunningSpeaker {
   private static final long LOOP_STALL_NANOS = 2_000_000_000L;
 
   private final CountDownLatch left = new CountDownLatch(1);
+  private final PeerExchange peers = new PeerExchange();
   private final FatalErrorHandler fatalErrors;
   private final EventQueue queue;
   private final Membership membership;
+  private final EchoProbers echo;
   private final FramePermit permit;
   private final PortTable ports;
   private final NoteReporter reporter;
@@ -103,7 +123,9 @@ final class RunningSpeaker {
   private final AddressWorker addresses;
   private final BgpWorker bgp;
   private final BgpMonitor bgpMonitor;
+  private final Control control;
   private final PlanSource plans;
+  private final DeadNodeWiring deadNodes;
   private final Applications applications;
   private final ProgressDeadline deadline;
   private final ProblemMonitor problems;
@@ -111,7 +133,9 @@ final class RunningSpeaker {
   private @Nullable ConfigReloader reloader;
   private @Nullable HttpEndpoint http;
   private volatile ExtendedConfig inForce;
+  private volatile List<ServicePlan> services = List.of();
   private volatile @Nullable RealTime realTime;
+  private volatile boolean keepsIps;
 
   /**
    * What a process is.
@@ -134,17 +158,21 @@ final class RunningSpeaker {
     queue = new EventQueue(System::nanoTime, fatalErrors);
     inForce = extended;
     bgp = new BgpWorker(this::startDaemons, queue::post, fatalErrors);
+    echo = new EchoProbers(config.bind());
     var joined = new CompletableFuture<Boolean>();
-    membership =
-        membership(config, keys, new MembershipEvents(queue, view -> onView(view, joined)));
+    deadNodes = new DeadNodeWiring(extended, peers);
+    membership = membership(config, keys, deadNodes.listenTo(membershipEvents(joined)));
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     fatalErrors.silencedBy(ports::silence);
+    var self = new Control.Identity(config.node(), config.cluster(), config.http());
+    control = new Control(System.getenv(), self, queue::post);
     var targets =
         new PlanSource.Targets(
             membership::expect,
-            queue::post,
+            control::post,
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
+    configureRestart(extended);
     plans = PlanSource.of(extended, targets, restart, fatalErrors);
     plans.start();
     applications = new Applications(extended, health, queue::post, permit);
@@ -153,12 +181,12 @@ final class RunningSpeaker {
         new Ports.Host(
             System::nanoTime, new PcapOpener(), groups, Gateways::read, new HostInterfaces());
     links = new LinkWorker(thread -> new Ports(ports, queue, host, permit, thread), fatalErrors);
-    addresses = new AddressWorker(extended, queue::post);
+    addresses = new AddressWorker(extended, queue::post, this::isSettled);
     // Without its port this may be a second speaker, and the host belongs to the first.
     var _ = joined.thenRun(addresses::begin);
     var _ = joined.thenRun(applications::begin);
     reporter = new NoteReporter(identity.executed(), this::warmUp);
-    reporter.forwardTo(plans::onNote);
+    reporter.forwardTo(((Consumer<Note>) plans::onNote).andThen(peers::onNote));
     notifications = new NotificationDispatcher(reporter);
     loop = loop(config);
     heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
@@ -175,6 +203,10 @@ final class RunningSpeaker {
         SystemdNotifier.of(
             System.getenv(),
             new SystemdNotifier.Sources(bgpMonitor::isReady, loop::turnNanos, this::statusLine));
+  }
+
+  private MembershipEvents membershipEvents(CompletableFuture<Boolean> joined) {
+    return new MembershipEvents(queue, view -> onView(view, joined)).divertingTo(peers::accept);
   }
 
   private Daemons startDaemons() {
@@ -194,11 +226,15 @@ final class RunningSpeaker {
     return List.of(
         deadline,
         () -> loop.diagnosis().problems(),
-        new BindLinkProblems(config.bind(), membership::problems),
+        new GraceFilter(
+            new BindLinkProblems(config.bind(), membership::problems),
+            () -> loop.diagnosis().graces()),
+        new HostProbeMonitor(membership::hostProbe, echo::failure, System::nanoTime),
         addresses::problems,
         plans::keyProblems,
         () -> UnusedPeers.problems(inForce),
         bgpMonitor::poll,
+        deadNodes::problems,
         new AssignmentProblems(plans::allocatorStatus, System::nanoTime),
         new UnadvertisedServices(
             plans::allocatorStatus, plans::unadvertisedServices, System::nanoTime));
@@ -235,6 +271,7 @@ final class RunningSpeaker {
       speaker.realTime = RealTime.begin();
     }
     speaker.observe(source, first, stretching, identity);
+    speaker.control.listen();
     speaker.systemd.start();
     return speaker;
   }
@@ -254,6 +291,7 @@ final class RunningSpeaker {
     reloader = reloading;
     reloading.start();
     bgp.listen(plans::routesChanged);
+    deadNodes.start(plans, ports, loop, membership);
     plans.watch(reloading::secretChanged, () -> isKeySettled(reloading));
     StatusProvider statusProvider =
         new StatusProvider(
@@ -281,11 +319,62 @@ final class RunningSpeaker {
             statusProvider::subnets,
             applications::status);
     metrics.countAddressErrors(addresses::errors);
+    metrics.readHostProbe(membership::hostProbe);
     metrics.readBgp(bgp::report);
+    metrics.readDeadNodes(deadNodes::status);
+    metrics.readGraces(() -> loop.diagnosis().graces());
     metrics.readAllocator(plans::allocatorStatus);
     reporter.count(metrics);
     refusals.count(metrics);
-    http = HttpEndpoint.start(first.config().http(), statusProvider.http(metrics), this::findings);
+    Map<String, Route> routes = routes(identity, reloading);
+    http =
+        HttpEndpoint.start(
+            first.config().http(),
+            statusProvider.http(metrics),
+            this::findings,
+            routes,
+            () -> HostGuard.of(inForce));
+  }
+
+  private Map<String, Route> routes(Identity identity, ConfigReloader reloading) {
+    Overview overview =
+        new Overview(
+            membership.self(),
+            () -> loop.snapshot(Duration.ofMillis(500)),
+            () -> facts(identity, reloading),
+            peers);
+    WhyRoute why = new WhyRoute(this::localState, subject -> peers.ask(WhyRoute.KIND, subject));
+    peers.register(WhyRoute.KIND, why::answerPeer);
+    overview.start(membership);
+    Map<String, Route> routes = new HashMap<>(overview.routes());
+    routes.put("/api/why", why);
+    return routes;
+  }
+
+  private NodeReporter.Facts facts(Identity identity, ConfigReloader reloading) {
+    Map<String, String> obstacles = new HashMap<>();
+    ports.all().forEach(port -> obstacles.put(port.name(), port.obstacle()));
+    KubernetesReport kubernetes = plans.report(links.withheld());
+    return new NodeReporter.Facts(
+        identity.version(),
+        identity.executed(),
+        scheduling(),
+        inForce.base(),
+        reloading.status().faults(),
+        membership.status(),
+        findings(),
+        obstacles,
+        kubernetes == null ? "" : kubernetes.trouble(),
+        kubernetes == null ? List.of() : kubernetes.unplanned());
+  }
+
+  private LocalState localState() {
+    return new LocalState(
+        loop.status(Duration.ofMillis(200)),
+        services,
+        ports.all().stream().map(Port::state).toList(),
+        findings(),
+        plans.clusterServices());
   }
 
   private Findings findings() {
@@ -296,22 +385,42 @@ final class RunningSpeaker {
         applications.status(),
         bgp.report(),
         AssignmentReport.of(
-            plans.allocatorStatus(), plans.allocatorLeader(), inForce, HostSubnets::all));
+            plans.allocatorStatus(), plans.allocatorLeader(), inForce, HostSubnets::all),
+        loop.diagnosis().graces());
   }
 
   private void reconfigure(ExtendedConfig changed) {
     inForce = changed;
+    configureRestart(changed);
     plans.reconfigure(changed);
     addresses.configure(changed);
     applications.reconfigure(changed);
   }
 
+  private void configureRestart(ExtendedConfig config) {
+    queue.post(new Event.RestartConfigured(config.restartGrace().toNanos(), config.hostProbe()));
+    bgp.configureRestart(config.restartGrace(), this::isSettled);
+  }
+
+  private boolean isSettled() {
+    // The threads that ask may start before the constructor has made the loop.
+    Loop made = loop;
+    return made != null && made.isSettled();
+  }
+
+  private void onRestart() {
+    keepsIps = true;
+    left.countDown();
+  }
+
   private void onView(View view, CompletableFuture<Boolean> joined) {
     joined.complete(true);
     plans.viewInstalled(view);
+    peers.onView(view);
   }
 
   private void ownersChanged(Owners owners) {
+    services = owners.wanted().services();
     plans.ownersChanged(owners);
     applications.ownersChanged(owners, loop.isSettled());
   }
@@ -329,20 +438,26 @@ final class RunningSpeaker {
     return asked == null ? "normal" : asked.status();
   }
 
-  private static Membership membership(
-      SpeakerConfig config, Keyring keys, Membership.Listener listener) {
+  private Membership membership(SpeakerConfig config, Keyring keys, Membership.Listener listener) {
     SpeakerConfig.Detection detection = config.detection();
-    return new JGroupsMembership(
-        new Config(
-            config.node(),
-            config.cluster(),
-            new InetSocketAddress(config.bind(), config.port()),
-            DetectorSettings.of(detection.interval(), detection.timeout(), detection.observers()),
-            keys,
-            FilePlanSource.peers(config),
-            Config.Policy.standard(),
-            new SecureRandom()),
-        listener);
+    var group =
+        new JGroupsMembership(
+            new Config(
+                config.node(),
+                config.cluster(),
+                new InetSocketAddress(config.bind(), config.port()),
+                DetectorSettings.of(
+                    detection.interval(), detection.timeout(), detection.observers()),
+                keys,
+                FilePlanSource.peers(config),
+                Config.Policy.standard(),
+                new SecureRandom()),
+            listener,
+            inForce.fewerObservers());
+    if (inForce.hostProbe()) {
+      group.probeHostsBy(echo);
+    }
+    return group;
   }
 
   private Loop loop(SpeakerConfig config) {
@@ -351,6 +466,7 @@ final class RunningSpeaker {
             membership.self(),
             config.node(),
             new Speaker.Patience(config.settle().toNanos(), config.detection().timeout().toNanos()),
+            new Observers(config.detection().observers()),
             membership.self().incarnation(),
             System.nanoTime());
     EffectExecutor executor =
@@ -364,6 +480,7 @@ final class RunningSpeaker {
             System::nanoTime);
     executor.holdAddressesBy(addresses::hold);
     executor.setRoutesBy(bgp::apply);
+    executor.restartBy(this::onRestart);
     return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
   }
 
@@ -380,18 +497,41 @@ final class RunningSpeaker {
     return applications.stopLimit();
   }
 
-  /** Hands over, falls silent, leaves the group and closes everything, within 4.5 s. */
-  void end() throws InterruptedException {
+  /** Returns whether this speaker should try to keep its IPs for the next one. */
+  boolean isRestart(Ending ending) throws InterruptedException {
+    return inForce.restartGrace().isPositive()
+        && switch (ending) {
+          case STOP -> false;
+          case RESTART -> true;
+          case TERMINATE -> plans.isRestarting();
+        };
+  }
+
+  /**
+   * Hands over, falls silent, leaves the group and closes everything, within 4.5 s.
+   *
+   * @param restart asks the core to keep the IPs; it hands them over if the group cannot hold them
+   */
+  void end(boolean restart) throws InterruptedException {
     long beganNanos = System.nanoTime();
     problems.close();
+    control.close();
+    deadNodes.close();
     applications.beginStop();
-    queue.post(new Event.DrainRequested());
+    queue.post(restart ? new Event.RestartRequested() : new Event.DrainRequested());
     systemd.stopping();
     boolean drained = left.await(DRAIN_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
     ports.silence();
     watchdog.close();
     loop.stop();
-    bgp.beginStop(RECONNECT_LIMIT.minusNanos(System.nanoTime() - beganNanos));
+    boolean keeping = keepsIps;
+    if (keeping) {
+      applications.expectRestart();
+      addresses.expectRestart();
+      bgp.beginRestart();
+    } else {
+      bgp.beginStop(RECONNECT_LIMIT.minusNanos(System.nanoTime() - beganNanos));
+    }
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
     Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
     if (!leaving.join(LEAVE_LIMIT)) {
@@ -410,12 +550,15 @@ final class RunningSpeaker {
     links.close();
     groups.close();
     ports.all().forEach(Port::close);
+    peers.close();
     applications.finishStop();
     notifications.close();
     if (http != null) {
       http.close();
     }
-    LOG.info("ended{}", drained ? "" : ", not drained in time");
+    LOG.info(
+        "ended{}",
+        keeping ? " for a restart, and kept its IPs" : drained ? "" : ", not drained in time");
   }
 
   /** Counts refused configurations, from when there are metrics. */

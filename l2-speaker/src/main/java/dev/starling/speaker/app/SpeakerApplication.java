@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>The start is ordered for speed: the join begins as soon as the key is derived, links open
  * during the join, and metrics and HTTP come last. SIGTERM or SIGINT drains the speaker, silences
  * it, leaves the group and closes the rest, within five seconds whatever hangs. Commands add at
- * most ten.
+ * most ten. With {@code restartGrace}, SIGUSR1 ends it in the same way but keeps its IPs.
  */
 public final class SpeakerApplication implements SpeakerProcess {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerApplication.class);
@@ -37,11 +39,18 @@ public final class SpeakerApplication implements SpeakerProcess {
   private static final int EXIT_BAD_FILE = 2;
   private static final Duration END_LIMIT = Duration.ofMillis(4_500);
 
+  /**
+   * With the value INT, SIGINT restarts too. The unit uses that signal, because it stops an older
+   * speaker in order, which SIGUSR1 would kill.
+   */
+  private static final String RESTART_SIGNAL = "STARLING_RESTART_SIGNAL";
+
   private final String version;
   private final CountDownLatch toEnd = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable RunningSpeaker speaker;
   private volatile int exitCode;
+  private final AtomicReference<@Nullable Ending> ending = new AtomicReference<>();
 
   /**
    * A speaker that has not begun.
@@ -128,8 +137,9 @@ public final class SpeakerApplication implements SpeakerProcess {
       running.reload();
     }
     toEnd.await();
+    boolean restart = running.isRestart(Objects.requireNonNull(ending.get()));
     Thread.ofPlatform().daemon().name("end-limit").start(this::haltLater);
-    running.end();
+    running.end(restart);
     Logging.flush();
     return exitCode;
   }
@@ -137,13 +147,21 @@ public final class SpeakerApplication implements SpeakerProcess {
   /** As a failure, after which every kind of supervisor starts it again. */
   private void endForRestart() {
     exitCode = EXIT_FAILED;
+    end(Ending.STOP);
+  }
+
+  /** A stop overrides a restart that has not begun, and not the other way round. */
+  private void end(Ending asked) {
+    ending.updateAndGet(before -> before == null || before == Ending.RESTART ? asked : before);
     toEnd.countDown();
   }
 
   private void handleSignals() {
     Signals.handle("HUP", this::reload);
-    boolean term = Signals.handle("TERM", toEnd::countDown);
-    boolean interrupt = Signals.handle("INT", toEnd::countDown);
+    boolean term = Signals.handle("TERM", () -> end(Ending.TERMINATE));
+    Signals.handle("USR1", () -> end(Ending.RESTART));
+    Ending byInterrupt = "INT".equals(System.getenv(RESTART_SIGNAL)) ? Ending.RESTART : Ending.STOP;
+    boolean interrupt = Signals.handle("INT", () -> end(byInterrupt));
     if (!term || !interrupt) {
       Runtime.getRuntime().addShutdownHook(new Thread(this::endAndWait, "end"));
     }
@@ -157,7 +175,7 @@ public final class SpeakerApplication implements SpeakerProcess {
   }
 
   private void endAndWait() {
-    toEnd.countDown();
+    end(Ending.STOP);
     try {
       var _ = ended.await(endLimit().toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

@@ -82,6 +82,13 @@ public record AssignmentReport(
         .toList();
   }
 
+  /** Returns the usage of the first pools; empty unless this speaker's allocator leads. */
+  public List<Map<String, Object>> pools(int limit) {
+    return status.role() == Role.LEADER
+        ? poolNames().stream().limit(limit).map(this::pool).toList()
+        : List.of();
+  }
+
   private List<String> poolNames() {
     return Stream.concat(status.poolFaults().keySet().stream(), status.pools().keySet().stream())
         .distinct()

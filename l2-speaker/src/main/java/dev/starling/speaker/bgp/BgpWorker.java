@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,11 @@ public final class BgpWorker {
   /** The longest that {@link #awaitStop} waits after the time for the withdrawal. */
   private static final Duration CLOSE_LIMIT = Duration.ofMillis(700);
 
+  /** How long the next owner takes to see that this speaker has left, and to announce. */
+  private static final Duration OWNER_OVERLAP = Duration.ofMillis(500);
+
+  private static final long START_POLL_NANOS = 20_000_000L;
+
   private final Supplier<Daemons> daemonSource;
   private final Consumer<Event> events;
   private final Consumer<Throwable> broken;
@@ -45,6 +52,9 @@ public final class BgpWorker {
   private volatile @Nullable FrrDriver driver;
   private volatile @Nullable Daemons daemons;
   private volatile boolean stopping;
+  private volatile @Nullable Routing kept;
+  private volatile Duration grace = Duration.ZERO;
+  private volatile BooleanSupplier settled = () -> true;
   private @Nullable Thread stopper;
   private volatile List<String> holders = List.of();
   private volatile long stopDeadlineNanos;
@@ -71,6 +81,25 @@ public final class BgpWorker {
   public void listen(Consumer<BgpReport> listener) {
     listeners.add(listener);
     wake();
+  }
+
+  /**
+   * Sets {@code restartGrace}, which also limits how long a router keeps the routes of a restart.
+   *
+   * @param settled tests whether the speaker has settled
+   */
+  public void configureRestart(Duration grace, BooleanSupplier settled) {
+    this.settled = settled;
+    this.grace = grace;
+    FrrDriver running = driver;
+    if (running != null) {
+      running.setRestartSeconds(restartSeconds());
+    }
+  }
+
+  private int restartSeconds() {
+    return (int)
+        Math.min(Math.ceilDiv(grace.toMillis(), 1000), StaleRoutes.RESTART_TIME.toSeconds());
   }
 
   /** Replaces the desired state. Does not block. */
@@ -108,14 +137,40 @@ public final class BgpWorker {
 
   private void run() {
     try {
+      awaitRoutes();
       Daemons started = daemonSource.get();
       daemons = started;
       FrrDriver made = new FrrDriver(started, new KernelSources(), this::take, this::publish);
       driver = made;
+      made.setRestartSeconds(restartSeconds());
       made.run();
     } catch (IOException | RuntimeException | Error e) {
       broken.accept(e);
     }
+  }
+
+  /*
+   * A session's first update ends with End-of-RIB, at which the router drops each route of the
+   * previous speaker that the update lacked.
+   */
+  private void awaitRoutes() {
+    long deadline = System.nanoTime() + grace.toNanos() / 2;
+    while (!stopping && deadline - System.nanoTime() > 0 && lacksRoutes()) {
+      LockSupport.parkNanos(this, START_POLL_NANOS);
+    }
+  }
+
+  private boolean lacksRoutes() {
+    // Read first: the loop hands over the routes of a step before it counts as settled.
+    boolean decided = settled.getAsBoolean();
+    Effect.SetRoutes request = last;
+    return request != null
+        && hasGracefulPeer(request.routing())
+        && (!decided || request.status().awaitsRoutes());
+  }
+
+  private static boolean hasGracefulPeer(Routing routing) {
+    return routing.router().neighbors().stream().anyMatch(Neighbor::gracefulRestart);
   }
 
   private Routing take() {
@@ -133,7 +188,12 @@ public final class BgpWorker {
     }
     listeners.forEach(listener -> listener.accept(made));
     holders = stale.holders(routing.router(), state.sessions(), System.nanoTime());
-    if (stopping && holders.isEmpty() && isWithdrawn(routing, state)) {
+    Routing shared = kept;
+    boolean done =
+        shared != null
+            ? routing.equals(shared) && state.converged()
+            : holders.isEmpty() && isWithdrawn(routing, state);
+    if (stopping && done) {
       withdrawn.countDown();
     }
   }
@@ -166,13 +226,58 @@ public final class BgpWorker {
     if (request != null && stopper == null) {
       last = new Effect.SetRoutes(request.routing().withdrawn(), request.status());
       wake();
-      boolean graceful =
-          request.routing().router().neighbors().stream().anyMatch(Neighbor::gracefulRestart);
+      boolean graceful = hasGracefulPeer(request.routing());
       long limitNanos =
           Math.max(WITHDRAWAL_LIMIT.toNanos(), graceful ? reconnectLimit.toNanos() : 0);
       stopDeadlineNanos = System.nanoTime() + limitNanos;
       stopper = Thread.ofPlatform().daemon().name("frr-end").start(this::stop);
     }
+  }
+
+  /**
+   * Ends the daemons in the background, so that peers with graceful restart keep the shared routes.
+   * An owner's routes are withdrawn, after the next owner has had time to announce them.
+   */
+  public synchronized void beginRestart() {
+    Effect.SetRoutes request = last;
+    stopping = true;
+    if (request != null && stopper == null) {
+      boolean owner = request.status().announcesAsOwner();
+      stopDeadlineNanos =
+          System.nanoTime()
+              + WITHDRAWAL_LIMIT.plus(owner ? OWNER_OVERLAP : Duration.ZERO).toNanos();
+      stopper = Thread.ofPlatform().daemon().name("frr-end").start(() -> restart(request, owner));
+    }
+  }
+
+  private void restart(Effect.SetRoutes request, boolean owner) {
+    Routing all = request.routing();
+    try {
+      Thread.sleep(owner ? OWNER_OVERLAP : Duration.ZERO);
+      if (!hasGracefulPeer(all)) {
+        replace(all.withdrawn(), request);
+        stop();
+        return;
+      }
+      boolean keep = true;
+      if (owner) {
+        var shared = new Routing(all.router(), request.status().sharedPrefixes(), all.med(), false);
+        kept = shared;
+        replace(shared, request);
+        // If an owner's route may be left, the guard closes the sessions, which removes all routes.
+        keep = withdrawn.await(stopDeadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        Thread.sleep(ROUTER_DELAY);
+      }
+      endDaemons(keep ? Daemons::closeForRestart : Daemons::close);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      endDaemons(Daemons::close);
+    }
+  }
+
+  private void replace(Routing routing, Effect.SetRoutes request) {
+    last = new Effect.SetRoutes(routing, request.status());
+    wake();
   }
 
   private void stop() {
@@ -185,13 +290,17 @@ public final class BgpWorker {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    endDaemons(Daemons::close);
+  }
+
+  private void endDaemons(Consumer<Daemons> close) {
     FrrDriver running = driver;
     if (running != null) {
       running.stop();
     }
     Daemons started = daemons;
     if (started != null) {
-      started.close();
+      close.accept(started);
     }
   }
 

@@ -5,11 +5,12 @@ import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.assign.AssignSettings;
 import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.config.assign.PoolOptions.ServiceAllocation;
+import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** What {@code starling check} prints about assigning IPs and generating the key. */
+/** What {@code starling check} prints about assigning IPs, the key and dead nodes. */
 final class AssignSummary {
   private AssignSummary() {}
 
@@ -31,6 +32,11 @@ final class AssignSummary {
     }
     if (kubernetes != null && settings.generateKey()) {
       lines.add("key: generated if the Secret " + kubernetes.secret() + " has none");
+    }
+    if (config.deadNodes() != DeadNodeMode.IGNORE) {
+      String action =
+          config.deadNodes() == DeadNodeMode.MARK ? "marked as not ready" : "only logged";
+      lines.add("dead nodes: their Pods are " + action + ", for Services that opt in");
     }
     return lines;
   }

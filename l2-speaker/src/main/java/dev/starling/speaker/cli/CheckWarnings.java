@@ -2,6 +2,7 @@ package dev.starling.speaker.cli;
 
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.ServiceOptions;
+import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.SpeakerConfig.Service;
 import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.core.address.AddressMode;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Finds network health checks that are valid, but cannot work as they are meant to. */
+/** Finds health checks and probes that are valid, but cannot work as they are meant to. */
 final class CheckWarnings {
   private CheckWarnings() {}
 
@@ -40,6 +41,14 @@ final class CheckWarnings {
               .forEach(pem -> warnings.add(path + "the check fails until " + pem + " is readable"));
         }
       }
+    }
+    SpeakerConfig base = config.base();
+    boolean pair =
+        base.kubernetes() == null
+            && base.peers().stream().filter(peer -> !peer.name().equals(base.node())).count() < 2;
+    if (config.hostProbe() && (pair || base.detection().observers() < 2)) {
+      warnings.add(
+          "detection.hostProbe: it has no effect with fewer than three nodes or two observers");
     }
     return warnings;
   }

@@ -37,7 +37,8 @@ public final class ConfigText {
   }
 
   /** As {@link #read}, with what is known of the key file. */
-  static ConfigFile.Reading reading(Path file) throws IOException {
+  @ApiStatus.Internal
+  public static ConfigFile.Reading reading(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return ConfigFile.read(
           in.readNBytes(Settings.MAX_FILE_BYTES + 1), surroundings(), frrSockets(), variables());

@@ -3,16 +3,18 @@ package dev.starling.speaker.cli;
 import dev.starling.speaker.manifest.StaticPod;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** The settings file of a command line that names none. */
-record DefaultFile(Path path) {
+@Internal
+public record DefaultFile(Path path) {
   /** Where the systemd unit has it. */
   static final DefaultFile STANDARD = new DefaultFile(Path.of("/etc/starling/starling.yaml"));
 
   /** Returns the file of the API server's static Pod if only that one exists. */
-  DefaultFile orStaticPod() {
+  public DefaultFile orStaticPod() {
     Path pod = Path.of(StaticPod.FOLDER, "starling.yaml");
     return Files.notExists(path) && Files.exists(pod) ? new DefaultFile(pod) : this;
   }
@@ -22,7 +24,7 @@ record DefaultFile(Path path) {
    *
    * @param argument how to name another file
    */
-  Path require(ParseResult arguments, String argument) {
+  public Path require(ParseResult arguments, String argument) {
     // Not !exists: a folder that this user may not enter is reported when the file is read.
     if (Files.notExists(path)) {
       throw new ParameterException(

@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Compares a good file with this host's network. A difference is no fault: the file may be meant
@@ -32,13 +33,14 @@ import java.util.stream.Stream;
  * @param addresses the addresses on them
  * @param subnets the subnets of each interface
  */
-record HostWarnings(
+@Internal
+public record HostWarnings(
     List<String> interfaces, List<InetAddress> addresses, SortedMap<String, List<Subnet>> subnets) {
   private static final int MAX_LISTED = 8;
   private static final int MAX_EXAMPLES = 3;
 
   /** Reads this host's network. */
-  static HostWarnings ofThisHost() throws IOException {
+  public static HostWarnings ofThisHost() throws IOException {
     // NetworkInterface leaves out the interfaces without an address.
     try (Stream<Path> links = Files.list(Path.of("/sys/class/net"))) {
       return new HostWarnings(
@@ -49,7 +51,7 @@ record HostWarnings(
   }
 
   /** One line for each address or interface that the file names and this host lacks. */
-  List<String> about(ExtendedConfig extended) {
+  public List<String> about(ExtendedConfig extended) {
     SpeakerConfig config = extended.base();
     List<SpeakerConfig.Service> onLayer2 =
         config.services().stream().filter(each -> extended.of(each).announce().l2()).toList();

@@ -51,7 +51,8 @@ final class SpeakerCommand implements Command {
         .header("Run a speaker.")
         .description(
             "Runs until it is told to end (SIGTERM, SIGINT: it hands its IPs over first). SIGHUP,"
-                + " or a change of the file, applies the file again.")
+                + " or a change of the file, applies the file again. SIGUSR1 ends it for a"
+                + " restart: with restartGrace it keeps its IPs.")
         .footer(
             "",
             "Exit codes: 0 ended as told, 1 failed, 2 bad arguments or a bad file,",

@@ -1,5 +1,12 @@
 package dev.starling.speaker.cli;
 
+import dev.starling.speaker.cli.client.SpeakerClient;
+import dev.starling.speaker.cli.client.SpeakerOption;
+import dev.starling.speaker.cli.doctor.DoctorCommand;
+import dev.starling.speaker.cli.drain.DrainCommand;
+import dev.starling.speaker.cli.kubectl.KubectlPlugin;
+import dev.starling.speaker.cli.simulate.SimulateCommand;
+import dev.starling.speaker.cli.why.WhyCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +24,7 @@ public final class Starling {
   private final List<Command> commands;
   private final SpeakerProcess process;
   private final String version;
+  private final boolean plugin;
 
   /**
    * The command with its subcommands.
@@ -32,6 +40,7 @@ public final class Starling {
   Starling(SpeakerProcess process, KeyCheck keyCheck, String version, DefaultFile defaultFile) {
     this.process = process;
     this.version = version;
+    this.plugin = false;
     this.commands =
         List.of(
             new SpeakerCommand(process, defaultFile),
@@ -41,13 +50,31 @@ public final class Starling {
             new ManifestCommand(),
             new OwnersCommand(),
             new StatusCommand(defaultFile),
+            new WhyCommand(new SpeakerOption(defaultFile)),
+            new SimulateCommand(new SpeakerOption(defaultFile)),
+            new DrainCommand(/* drain= */ true),
+            new DrainCommand(/* drain= */ false),
+            new DoctorCommand(defaultFile),
             new VersionCommand(),
             new HelpCommand());
   }
 
+  private Starling(Starling ordinary, String kubectl) {
+    this.process = ordinary.process;
+    this.version = ordinary.version;
+    this.plugin = true;
+    this.commands = KubectlPlugin.commands(ordinary.commands, kubectl);
+  }
+
+  /** Returns the command {@code kubectl starling}, which runs the program {@code kubectl}. */
+  @Internal
+  public Starling asPlugin(String kubectl) {
+    return new Starling(this, kubectl);
+  }
+
   /** Runs the command line and returns the exit code. */
   public int run(Console console, String... arguments) {
-    SpeakerOptions usual = SpeakerCommand.usual(List.of(arguments));
+    SpeakerOptions usual = plugin ? null : SpeakerCommand.usual(List.of(arguments));
     return usual == null ? parseAndRun(console, arguments) : process.run(usual);
   }
 
@@ -55,8 +82,11 @@ public final class Starling {
   @Internal
   public CommandLine model() {
     String[] versionLines = {"starling " + version, "commit " + commit()};
-    CommandSpec root = spec("starling").version(versionLines);
+    CommandSpec root = spec(plugin ? KubectlPlugin.NAME : "starling").version(versionLines);
     root.usageMessage().header("Layer-2 failover for service IPs.");
+    if (plugin) {
+      KubectlPlugin.describe(root);
+    }
     for (Command command : commands) {
       CommandSpec spec = spec(command.name()).version(versionLines);
       command.describe(spec);
@@ -112,6 +142,9 @@ public final class Starling {
     } catch (Failure e) {
       console.err().println(name + ": " + oneLine(String.valueOf(e.getMessage())));
       return ExitCode.SOFTWARE;
+    } catch (SpeakerClient.Refused e) {
+      throw new CommandLine.ParameterException(
+          arguments.commandSpec().commandLine(), e.getMessage());
     } catch (InvalidPathException e) {
       console.err().println(name + ": " + ConfigText.fault(e));
       return ExitCode.SOFTWARE;

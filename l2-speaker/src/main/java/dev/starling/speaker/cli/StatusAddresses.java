@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Where {@code starling status} looks for a speaker if the command line names none. */
-final class StatusAddresses {
-  static final String DEFAULT = "127.0.0.1:7473";
+@Internal
+public final class StatusAddresses {
+  public static final String DEFAULT = "127.0.0.1:7473";
 
   private StatusAddresses() {}
 
@@ -20,7 +22,7 @@ final class StatusAddresses {
    * Returns the address in the settings, and then the default: a speaker keeps its address until it
    * restarts.
    */
-  static List<String> of(Path settings, Consumer<String> warning) {
+  public static List<String> of(Path settings, Consumer<String> warning) {
     ExtendedConfig config;
     try {
       config = ConfigText.reading(settings).config();

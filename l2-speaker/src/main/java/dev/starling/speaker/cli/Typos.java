@@ -32,7 +32,24 @@ final class Typos {
           case "keygen" -> word.equals("help") ? "--help" : "> " + word;
           default -> nearest("--" + word, spec.optionsMap().keySet());
         };
-    return "unexpected argument '" + word + "'" + suggestion(meant);
+    String hint = meant == null ? nodeHint(word, spec) : suggestion(meant);
+    return "unexpected argument '" + word + "'" + hint;
+  }
+
+  /** The hint for a command at which a stray word is probably a node. */
+  private static String nodeHint(String node, CommandSpec spec) {
+    if (!spec.positionalParameters().isEmpty()) {
+      return "";
+    }
+    return switch (spec.name()) {
+      case "simulate" -> {
+        boolean drain = spec.commandLine().getParseResult().hasMatchedOption("--drain");
+        yield "; use " + (drain ? "--drain " : "") + "--down " + node;
+      }
+      case "drain", "undrain" ->
+          "; run it on " + node + ", or kubectl starling " + spec.name() + " " + node;
+      default -> "";
+    };
   }
 
   /** The line for a word that is none of {@code commands}. */

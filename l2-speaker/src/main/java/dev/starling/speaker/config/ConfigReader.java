@@ -1,6 +1,7 @@
 package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.Observers;
 import dev.starling.speaker.config.SpeakerConfig.Detection;
 import dev.starling.speaker.config.SpeakerConfig.Peer;
 import dev.starling.speaker.config.SpeakerConfig.Policy;
@@ -10,6 +11,7 @@ import dev.starling.speaker.config.bgp.BgpReader;
 import dev.starling.speaker.config.bgp.BgpSection;
 import dev.starling.speaker.config.bgp.PoolRoutesReader;
 import dev.starling.speaker.config.bgp.Speakers;
+import dev.starling.speaker.config.restart.RestartGraceReader;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.placement.Preference;
@@ -82,11 +84,10 @@ final class ConfigReader {
     Section detecting = subsection(file, "detection");
     Detection detection = detection(detecting, byFile);
     if (services.stream().anyMatch(service -> service.policy() == Policy.UNIQUE)) {
-      allMustWatch(detecting, peers.size(), detection.observers());
+      checkUniqueObservers(detecting, peers.size(), detection.observers());
     }
-    Duration settle = duration(file, Settings.SETTLE);
-    boolean realtime = flag(file, Settings.REALTIME);
-    InetSocketAddress http = http(subsection(file, "http"));
+    boolean hostProbe = flag(detecting, Settings.DETECTION_HOST_PROBE);
+    ProcessSettings process = process(file);
     if (faults.count() > 0 || bind == null) {
       return null;
     }
@@ -104,14 +105,37 @@ final class ConfigReader {
             witness,
             drain,
             detection,
-            settle,
-            realtime,
-            http),
+            process.settle,
+            process.realtime,
+            process.http),
         defaults,
         servicesReader.options(),
         bgp,
         routes.pools(),
-        kubernetesReader.assignment());
+        kubernetesReader.assignment(),
+        kubernetesReader.deadNodes(),
+        !byFile && detecting.value(Settings.DETECTION_OBSERVERS) == null,
+        hostProbe,
+        process.httpHosts,
+        process.restartGrace);
+  }
+
+  /** The settings of the process itself, which depend on no other. */
+  private record ProcessSettings(
+      Duration settle,
+      Duration restartGrace,
+      boolean realtime,
+      InetSocketAddress http,
+      List<String> httpHosts) {}
+
+  private ProcessSettings process(Section file) {
+    Section serving = subsection(file, "http");
+    return new ProcessSettings(
+        duration(file, Settings.SETTLE),
+        new RestartGraceReader(faults, variables).read(file, Settings.RESTART_GRACE),
+        flag(file, Settings.REALTIME),
+        http(serving),
+        new Fields(serving, faults).hostNames(Settings.HTTP_HOSTS));
   }
 
   private ConfigResult bad() {
@@ -264,23 +288,18 @@ final class ConfigReader {
     return hosts;
   }
 
-  /*
-   * A permit rests on the word of half of the observers. Only if all others observe, those are a
-   * majority together with the owner, and no two majorities are without a common member.
-   */
-  private void allMustWatch(Section section, int peers, int observers) {
-    if (observers >= peers) {
+  /* Either all peers observe an owner, or enough of them to relay its quorum lease in time. */
+  private void checkUniqueObservers(Section section, int peers, int observers) {
+    int least = Math.min(peers, Observers.RELAYING_MIN);
+    if (observers >= least) {
       return;
     }
     YamlNode given = section.value(Settings.DETECTION_OBSERVERS);
-    boolean possible = peers <= Settings.DETECTION_OBSERVERS.max();
     faults.add(
         given == null ? section.node() : given,
         section.pathOf(Settings.DETECTION_OBSERVERS),
-        observers + " are too few for the policy unique: every peer has to watch every other",
-        possible
-            ? "give at least " + peers
-            : "unique works with " + Settings.DETECTION_OBSERVERS.max() + " peers at most");
+        observers + " are too few for the policy unique",
+        "give at least " + least);
   }
 
   private InetSocketAddress http(Section section) {

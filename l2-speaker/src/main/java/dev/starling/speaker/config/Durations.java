@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Durations as Go, systemd, ISO 8601 and people write them: 200ms, 0.2 s, 1m30s, PT1S. */
-final class Durations {
+@Internal
+public final class Durations {
   private static final Pattern PART =
       Pattern.compile(" *(?=\\.?[0-9])([0-9]{0,9})(?:\\.([0-9]{1,9}))? *([a-zA-Zµμ]+)");
   private static final Pattern ISO =
@@ -19,7 +21,7 @@ final class Durations {
   private Durations() {}
 
   /** The duration that {@code text} spells, or null if it spells none. */
-  static @Nullable Duration parse(String text) {
+  public static @Nullable Duration parse(String text) {
     String parts =
         ISO.matcher(text).matches()
             ? text.substring(1).replace("T", "").toLowerCase(Locale.ROOT)

@@ -5,11 +5,13 @@ import dev.starling.frr.model.Router;
 import dev.starling.speaker.config.assign.AssignSettings;
 import dev.starling.speaker.config.bgp.BgpSection;
 import dev.starling.speaker.config.bgp.FrrSettings;
+import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.bgp.plan.PeerMerge;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.placement.Preference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,6 +28,11 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param defaults the settings {@code prefer} and {@code failback} at the top of the file
  * @param services the options of each service of {@code base}, by its name
  * @param routedPools those of {@code kubernetes.pools} that routers reach, by name
+ * @param fewerObservers whether {@code detection.observers} is the default of Kubernetes, which
+ *     holds only beside older speakers
+ * @param hostProbe the setting {@code detection.hostProbe}
+ * @param httpHosts the setting {@code http.hosts}, in lower case and without a final dot
+ * @param restartGrace zero if a restart hands the IPs over
  */
 @Internal
 public record ExtendedConfig(
@@ -34,7 +41,12 @@ public record ExtendedConfig(
     SortedMap<String, ServiceOptions> services,
     BgpSection bgpSection,
     Map<String, ClusterSettings.Pool> routedPools,
-    AssignSettings assignment) {
+    AssignSettings assignment,
+    DeadNodeMode deadNodes,
+    boolean fewerObservers,
+    boolean hostProbe,
+    List<String> httpHosts,
+    Duration restartGrace) {
   /** Copies the map. */
   public ExtendedConfig {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
@@ -83,6 +95,19 @@ public record ExtendedConfig(
     return keys;
   }
 
+  /** Returns the settings that differ and that the failure detector reads only at the start. */
+  public List<String> detectionChanged(ExtendedConfig next) {
+    List<String> keys = new ArrayList<>();
+    boolean sameNumber = base.detection().observers() == next.base.detection().observers();
+    if (sameNumber && fewerObservers != next.fewerObservers) {
+      keys.add(Settings.DETECTION_OBSERVERS.key());
+    }
+    if (hostProbe != next.hostProbe) {
+      keys.add(Settings.DETECTION_HOST_PROBE.key());
+    }
+    return keys;
+  }
+
   /** Returns how FRR's daemons are run. */
   public FrrSettings frr() {
     return bgpSection.frr();
@@ -91,7 +116,22 @@ public record ExtendedConfig(
   /** Returns these settings with the contents of this node's password files, by file name. */
   public ExtendedConfig withPasswords(Map<String, Password> passwords) {
     return new ExtendedConfig(
-        base, defaults, services, bgpSection.withPasswords(passwords), routedPools, assignment);
+        base,
+        defaults,
+        services,
+        bgpSection.withPasswords(passwords),
+        routedPools,
+        assignment,
+        deadNodes,
+        fewerObservers,
+        hostProbe,
+        httpHosts,
+        restartGrace);
+  }
+
+  /** Whether this node keeps an IP of the service during a restart. An owner's route must move. */
+  public boolean survivesRestart(SpeakerConfig.Service service) {
+    return !of(service).announce().ownerOnly();
   }
 
   /** Returns the options of a service of {@link #base}. */

@@ -3,16 +3,22 @@ package dev.starling.speaker.config;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The optional values of one section. Null means that a value is absent or has a noted fault. */
 @Internal
 public final class Fields {
+  private static final int HOST_NAME_BYTES = 254;
+  private static final Pattern HOST_NAME = Pattern.compile("[\\w-]+(\\.[\\w-]+)*\\.?");
+
   private final Section section;
   private final Faults faults;
   private final Values values;
@@ -109,6 +115,24 @@ public final class Fields {
       }
     }
     return names;
+  }
+
+  /** Returns a list of DNS names, in lower case and without a final dot. */
+  List<String> hostNames(Setting setting) {
+    List<YamlNode> items = items(setting);
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < items.size(); i++) {
+      YamlNode item = items.get(i);
+      String at = path(setting) + "[" + i + "]";
+      String name = values.text(item, at, "a host name", HOST_NAME_BYTES);
+      if (name != null && HOST_NAME.matcher(name).matches()) {
+        names.add(name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""));
+      } else if (name != null) {
+        String remedy = "give a name such as lb.example.org, without scheme, port or wildcard";
+        faults.add(item, at, item.what() + " is not a host name", remedy);
+      }
+    }
+    return List.copyOf(names);
   }
 
   /** Notes a fault of a value that is present. {@code problem} follows the value. */

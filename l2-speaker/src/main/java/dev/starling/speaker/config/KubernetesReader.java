@@ -7,6 +7,7 @@ import dev.starling.speaker.config.assign.AssignReader;
 import dev.starling.speaker.config.assign.AssignSettings;
 import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.PoolRoutesReader;
+import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import java.time.Duration;
@@ -27,6 +28,7 @@ final class KubernetesReader {
   private final PoolRoutesReader routes;
   private final Variables variables;
   private final AssignReader assignment;
+  private DeadNodeMode deadNodes = DeadNodeMode.IGNORE;
 
   /**
    * A reader.
@@ -59,6 +61,7 @@ final class KubernetesReader {
     String prefix = Settings.KUBERNETES + ".";
     Section section = new Section(Section.orEmpty(value), prefix, prefix, faults);
     assignment.readSwitches(section);
+    deadNodes = DeadNodeMode.read(section, faults, variables);
     String own = namespace(section);
     String metallb = optional(section, KubernetesSettings.METALLB_NAMESPACE);
     NodeStates states =
@@ -82,6 +85,10 @@ final class KubernetesReader {
         flag(section, KubernetesSettings.EVENTS),
         optional(section, KubernetesSettings.CACHE_FILE),
         autoRotate(section));
+  }
+
+  DeadNodeMode deadNodes() {
+    return deadNodes;
   }
 
   /** Returns the settings for assigning that {@link #read} found. */

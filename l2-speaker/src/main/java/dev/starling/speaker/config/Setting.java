@@ -60,7 +60,9 @@ public record Setting(
     /** A list of sections. */
     SECTIONS("list of sections"),
     /** Keys of Kubernetes labels, each with a value. */
-    LABELS("map of labels");
+    LABELS("map of labels"),
+    /** What to do about the Pods on a dead node. */
+    DEAD_NODE_MODE("ignore, log or mark");
 
     private final String words;
 
@@ -92,7 +94,8 @@ public record Setting(
       case NAME, TEXT -> "at most " + max + " bytes";
       case NAMES, ADDRESSES, SECTIONS, LABELS, ARGUMENTS, STATUS_CODES ->
           min + " to " + max + " elements";
-      case ADDRESS, FLAG, CHOICE, FAILURE_ACTION, ADDRESS_MODE, REMOTE_AS, BFD -> "";
+      case ADDRESS, FLAG, CHOICE, FAILURE_ACTION, ADDRESS_MODE, REMOTE_AS, BFD, DEAD_NODE_MODE ->
+          "";
     };
   }
 }

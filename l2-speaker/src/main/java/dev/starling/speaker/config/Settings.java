@@ -6,6 +6,7 @@ import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.AnnounceTable;
 import dev.starling.speaker.config.bgp.BgpTable;
 import dev.starling.speaker.config.bgp.ClusterTable;
+import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.config.health.HealthSettings;
 import java.util.List;
 import java.util.stream.Stream;
@@ -115,8 +116,7 @@ public final class Settings {
       optional("services[].policy", Kind.CHOICE, "available", 0, 0, true)
           .saying(
               "In a split, `available` lets each side serve its own clients; `unique` keeps every"
-                  + " side without a majority of all speakers silent, and wants as many"
-                  + " `detection.observers` as there are peers.");
+                  + " side without a majority of all speakers silent.");
   static final Setting SERVICE_ADDRESS =
       optional("services[].address", Kind.ADDRESS_MODE, "none", 0, 0, true)
           .saying(
@@ -151,16 +151,34 @@ public final class Settings {
           "detection.observers",
           Kind.INTEGER,
           "4",
-          "`4`, or `16` with Kubernetes",
+          "`4`; with Kubernetes `16` while an older speaker is a member",
           1,
           16,
           false,
-          "How many members watch each member, at most all others. More: surer, more datagrams.");
+          "How many members watch each member, at most all others. More: surer, more datagrams."
+              + " The same on every node. The policy `unique` needs 3, or all peers.");
+  static final Setting DETECTION_HOST_PROBE =
+      optional("detection.hostProbe", Kind.FLAG, "false", 0, 0, false)
+          .saying(
+              "Probes a peer's kernel when its heartbeat is late, and fails over before the timeout"
+                  + " if the kernel is silent. A short pause of a switch or virtual machine then"
+                  + " moves IPs.");
   static final Setting SETTLE =
       optional("settle", Kind.DURATION, "1s", 100, 60_000, false)
           .saying(
               "How long a start waits for peers that it does not hear. Longer: surer that it takes"
                   + " no IP from a living owner, slower start without them.");
+  static final Setting RESTART_GRACE =
+      new Setting(
+          "restartGrace",
+          Kind.DURATION,
+          "0s",
+          "`" + Variables.RESTART_GRACE + "`, then `0s`",
+          0,
+          240_000,
+          true,
+          "How long this node keeps its IPs while its speaker restarts or has crashed, such as"
+              + " `30s`; at least `1s`, or `0s` for never. No health check runs meanwhile.");
   static final Setting REALTIME =
       optional("realtime", Kind.FLAG, "false", 0, 0, false)
           .saying(
@@ -178,6 +196,11 @@ public final class Settings {
           "Where health, status and metrics are served, without a password.");
   static final Setting HTTP_PORT =
       optional("http.port", Kind.INTEGER, "7473", 1, 65_535, false).saying("Its TCP port.");
+  static final Setting HTTP_HOSTS =
+      optional("http.hosts", Kind.NAMES, "none", 0, 64, true)
+          .saying(
+              "More host names under which a browser may open the [status page](status-page.md#host-names)."
+                  + " IP addresses, `localhost` and the node's name always work.");
 
   /** Every setting, in the order of the page's table. */
   public static final List<Setting> ALL =
@@ -215,19 +238,23 @@ public final class Settings {
                   DETECTION_INTERVAL,
                   DETECTION_TIMEOUT,
                   DETECTION_OBSERVERS,
+                  DETECTION_HOST_PROBE,
                   SETTLE,
+                  RESTART_GRACE,
                   REALTIME,
                   HTTP_ADDRESS,
-                  HTTP_PORT),
+                  HTTP_PORT,
+                  HTTP_HOSTS),
               KubernetesSettings.ALL.stream(),
               ClusterTable.OF_POOL.stream(),
-              AssignTable.ALL.stream())
+              AssignTable.ALL.stream(),
+              Stream.of(DeadNodeMode.SETTING))
           .flatMap(settings -> settings)
           .toList();
 
   /**
-   * {@link #DETECTION_OBSERVERS} where peers come and go: a cluster grows without anybody looking
-   * at this file, and a service that is unique must not go silent with the sixth node.
+   * {@link #DETECTION_OBSERVERS} on Kubernetes while the view has a speaker without quorum leases,
+   * which uses this number (decision 21).
    */
   static final int OBSERVERS_IN_KUBERNETES = 16;
 

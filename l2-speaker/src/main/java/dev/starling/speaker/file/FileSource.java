@@ -12,6 +12,7 @@ import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.bgp.FrrSettings;
+import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.exec.ProgramAudit;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -281,8 +282,12 @@ public final class FileSource {
       fixed.addAll(frrInUse.restartNeeded(next.frr()));
     }
     if (extended != null) {
+      if (extended.deadNodes() != next.deadNodes()) {
+        fixed.add(DeadNodeMode.SETTING.key());
+      }
       fixed.addAll(extended.watchesChanged(next));
       fixed.addAll(extended.assignmentChanged(next));
+      fixed.addAll(extended.detectionChanged(next));
     }
     return fixed;
   }

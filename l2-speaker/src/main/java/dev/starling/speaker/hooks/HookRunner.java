@@ -58,6 +58,11 @@ public final class HookRunner {
   private volatile @Nullable Thread thread;
   private volatile boolean stopping;
   private boolean stopped;
+  private boolean restarting;
+
+  /** Until when a start runs no command, unless the speaker has settled; null if it runs them. */
+  private @Nullable Long quietUntilNanos;
+
   private @Nullable Election observed;
   private long observedNanos = System.nanoTime();
   private long decidedNanos = observedNanos;
@@ -69,6 +74,7 @@ public final class HookRunner {
     final ServiceTracker tracker;
     final SortedMap<String, HookStatus> status = new TreeMap<>();
     Hooks hooks;
+    boolean survivesRestart;
     boolean removed;
     boolean busy;
 
@@ -121,6 +127,7 @@ public final class HookRunner {
       Service service = services.computeIfAbsent(wanted.name(), _ -> new Service(node, hooks));
       service.hooks = hooks;
       service.removed = false;
+      service.survivesRestart = config.survivesRestart(wanted);
       service.tracker.configure(wanted.ips(), options.together(), decided);
       list(service, HookStatus.unused(wanted.name(), Invocation.ON_CLAIM, now), hooks.onClaim());
       list(
@@ -128,6 +135,7 @@ public final class HookRunner {
     }
     if (thread == null && !services.isEmpty()) {
       permitNanos = now;
+      quietUntilNanos = now + config.restartGrace().toNanos();
       thread = Thread.ofPlatform().daemon().name("commands").start(this::follow);
     }
     LockSupport.unpark(thread);
@@ -182,6 +190,11 @@ public final class HookRunner {
     stopping = true;
   }
 
+  /** Records no further change of the services that survive a restart, so they stay claimed. */
+  public synchronized void expectRestart() {
+    restarting = true;
+  }
+
   /**
    * Releases every IP and waits for the commands. It kills an {@code onClaim} after half of {@code
    * limit}, which leaves time for its {@code onRelease}, and every command at the end.
@@ -223,6 +236,10 @@ public final class HookRunner {
 
   /** Records what has changed and starts the commands; returns false after the stop. */
   private synchronized boolean update(long nowNanos) {
+    if (!stopped && isStarting(nowNanos)) {
+      permitNanos = nowNanos;
+      return true;
+    }
     // A speaker has no permit to lose before its first election.
     boolean held = owners == null || permitHeld.getAsBoolean();
     // This also catches a pause of the whole process, during which a peer ran its onClaim.
@@ -243,6 +260,17 @@ public final class HookRunner {
     return !stopped;
   }
 
+  /* The previous speaker's claims may still stand, and this one must not release them unasked. */
+  private boolean isStarting(long nowNanos) {
+    Election latest = owners;
+    Long until = quietUntilNanos;
+    if (until == null || until - nowNanos <= 0 || (latest != null && latest.settled)) {
+      quietUntilNanos = null;
+      return false;
+    }
+    return true;
+  }
+
   private void observe(@Nullable String silence, long nowNanos) {
     Election latest = owners;
     observed = latest;
@@ -253,7 +281,11 @@ public final class HookRunner {
             : new ServiceTracker.Situation(
                 latest.owners.byIp(), latest.owners.nodes(), latest.settled, silence);
     services.forEach(
-        (name, service) -> service.tracker.update(situation, healthy.test(name), nowNanos));
+        (name, service) -> {
+          if (!restarting || !service.survivesRestart) {
+            service.tracker.update(situation, healthy.test(name), nowNanos);
+          }
+        });
   }
 
   private void dispatch() {

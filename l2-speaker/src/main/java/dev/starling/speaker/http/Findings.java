@@ -5,6 +5,7 @@ import dev.starling.speaker.address.AddressReport;
 import dev.starling.speaker.assignment.AssignmentReport;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.hooks.ApplicationStatus;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,20 @@ public record Findings(
     AddressReport addresses,
     ApplicationStatus applications,
     BgpReport bgp,
-    @Nullable AssignmentReport assignment) {
+    @Nullable AssignmentReport assignment,
+    List<Grace> graces) {
   static final Findings NONE = new Findings(List.of(), Map.of());
+
+  /** Creates findings without a node in its restart grace. */
+  public Findings(
+      List<Problem> problems,
+      Map<String, LinkEvidence> links,
+      AddressReport addresses,
+      ApplicationStatus applications,
+      BgpReport bgp,
+      @Nullable AssignmentReport assignment) {
+    this(problems, links, addresses, applications, bgp, assignment, List.of());
+  }
 
   /** Creates findings without BGP and an allocator. */
   public Findings(

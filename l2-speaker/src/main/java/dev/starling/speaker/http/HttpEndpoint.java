@@ -1,14 +1,16 @@
 package dev.starling.speaker.http;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.membership.Problem;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import java.net.URI;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,7 +35,6 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final int THREADS = 4;
   private static final int WAITING = 32;
   private static final int CHUNKED = 0;
-  private static final String TEXT = "text/plain; charset=utf-8";
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String NO_PAGE = "no such page; / lists them\n";
   private static final String WAITING_FOR_KEY = "waiting for a key";
@@ -47,12 +48,19 @@ public final class HttpEndpoint implements AutoCloseable {
       """;
 
   private final InetSocketAddress wanted;
-  private final Function<String, Answer> pages;
-  private final ThreadPoolExecutor threads = threads();
+  private final Function<URI, Reply> pages;
+  private final ThreadPoolExecutor threads = threads("http-");
+
+  /** A route may wait for peers. With threads of its own it cannot delay a probe or a scrape. */
+  private final ThreadPoolExecutor apiThreads = threads("api-");
+
+  private final Supplier<HostGuard> guard;
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable HttpServer server;
 
-  private HttpEndpoint(InetSocketAddress wanted, Function<String, Answer> pages) {
+  private HttpEndpoint(
+      InetSocketAddress wanted, Supplier<HostGuard> guard, Function<URI, Reply> pages) {
+    this.guard = guard;
     this.wanted = wanted;
     this.pages = pages;
   }
@@ -71,18 +79,53 @@ public final class HttpEndpoint implements AutoCloseable {
   @Internal
   public static HttpEndpoint start(
       InetSocketAddress address, HttpSources sources, Supplier<Findings> findings) {
-    return serve(address, path -> answerTo(path, sources, findings));
+    return start(address, sources, findings, Map.of());
+  }
+
+  /** Also serves {@code routes}, by path. */
+  @Internal
+  public static HttpEndpoint start(
+      InetSocketAddress address,
+      HttpSources sources,
+      Supplier<Findings> findings,
+      Map<String, Route> routes) {
+    return start(address, sources, findings, routes, () -> HostGuard.DEFAULT);
+  }
+
+  /** Also asks {@code guard}, for each request, which host names a browser may use. */
+  @Internal
+  public static HttpEndpoint start(
+      InetSocketAddress address,
+      HttpSources sources,
+      Supplier<Findings> findings,
+      Map<String, Route> routes,
+      Supplier<HostGuard> guard) {
+    return serve(
+        address,
+        guard,
+        uri -> {
+          Route route = routes.get(uri.getPath());
+          return route == null ? answerTo(uri.getPath(), sources, findings) : answerBy(route, uri);
+        });
   }
 
   /** Serves the pages of a speaker that cannot start yet: healthy, not ready, and the cause. */
   @Internal
   public static HttpEndpoint startWaiting(InetSocketAddress address, Supplier<Problem> cause) {
-    return serve(address, path -> answerWhileWaiting(path, cause.get()));
+    return startWaiting(address, cause, HostGuard.DEFAULT);
   }
 
-  private static HttpEndpoint serve(InetSocketAddress address, Function<String, Answer> pages) {
+  /** Like {@link #startWaiting(InetSocketAddress, Supplier)}, with the settings' host names. */
+  @Internal
+  public static HttpEndpoint startWaiting(
+      InetSocketAddress address, Supplier<Problem> cause, HostGuard guard) {
+    return serve(address, () -> guard, uri -> answerWhileWaiting(uri.getPath(), cause.get()));
+  }
+
+  private static HttpEndpoint serve(
+      InetSocketAddress address, Supplier<HostGuard> guard, Function<URI, Reply> pages) {
     limit();
-    HttpEndpoint endpoint = new HttpEndpoint(address, pages);
+    HttpEndpoint endpoint = new HttpEndpoint(address, guard, pages);
     try {
       endpoint.bind();
     } catch (IOException e) {
@@ -109,6 +152,7 @@ public final class HttpEndpoint implements AutoCloseable {
       server.stop(0);
     }
     threads.shutdownNow();
+    apiThreads.shutdownNow();
   }
 
   private void tryOn() {
@@ -133,12 +177,12 @@ public final class HttpEndpoint implements AutoCloseable {
     }
     HttpServer bound = HttpServer.create(wanted, WAITING);
     bound.setExecutor(threads);
-    bound.createContext("/", this::answer);
+    bound.createContext("/", this::accept);
     bound.start();
     server = bound;
   }
 
-  private static ThreadPoolExecutor threads() {
+  private static ThreadPoolExecutor threads(String prefix) {
     AtomicInteger count = new AtomicInteger();
     ThreadPoolExecutor threads =
         new ThreadPoolExecutor(
@@ -148,7 +192,7 @@ public final class HttpEndpoint implements AutoCloseable {
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(WAITING),
             task -> {
-              Thread thread = new Thread(task, "http-" + count.incrementAndGet());
+              Thread thread = new Thread(task, prefix + count.incrementAndGet());
               thread.setDaemon(true);
               return thread;
             });
@@ -178,84 +222,113 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
+  private void accept(HttpExchange exchange) throws IOException {
+    if (!exchange.getRequestURI().getPath().startsWith("/api/")) {
+      answer(exchange);
+      return;
+    }
+    try {
+      apiThreads.execute(() -> answerApi(exchange));
+    } catch (RejectedExecutionException _) {
+      try (exchange) {
+        exchange.getResponseHeaders().set("Retry-After", "1");
+        send(exchange, Reply.unavailable("too many requests are waiting; try again"));
+      }
+    }
+  }
+
+  private void answerApi(HttpExchange exchange) {
+    try {
+      answer(exchange);
+    } catch (IOException | RuntimeException e) {
+      // The exchange is closed, and answer has logged what was not the client's fault.
+      LOG.debug("no answer to {}: {}", exchange.getRequestURI(), e.toString());
+    }
+  }
+
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
-      String method = exchange.getRequestMethod();
-      if (!method.equals("GET") && !method.equals("HEAD")) {
-        exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-        send(exchange, Answer.text(405, "only GET and HEAD\n"));
-        return;
-      }
-      send(exchange, pages.apply(exchange.getRequestURI().getPath()));
+      send(exchange, replyTo(exchange));
     } catch (RuntimeException e) {
       LOG.atError().setCause(e).addKeyValue("path", exchange.getRequestURI()).log("no answer");
       throw e;
     }
   }
 
-  private static Answer answerTo(String path, HttpSources sources, Supplier<Findings> findings) {
+  private Reply replyTo(HttpExchange exchange) throws IOException {
+    String method = exchange.getRequestMethod();
+    if (!method.equals("GET") && !method.equals("HEAD")) {
+      exchange.getResponseHeaders().set("Allow", "GET, HEAD");
+      return Reply.text(405, "only GET and HEAD\n");
+    }
+    String path = exchange.getRequestURI().getPath();
+    Headers request = exchange.getRequestHeaders();
+    boolean probe = path.equals("/healthz") || path.equals("/readyz");
+    if (!probe && !guard.get().allows(exchange.getLocalAddress().getAddress(), request)) {
+      return Reply.text(403, HostGuard.REFUSAL);
+    }
+    Reply file = PageFiles.find(path, request);
+    return file == null ? pages.apply(exchange.getRequestURI()) : file;
+  }
+
+  private static Reply answerBy(Route route, URI uri) {
+    try {
+      return route.answer(Query.of(uri.getRawQuery()));
+    } catch (BadRequest e) {
+      return Reply.refusal(e);
+    }
+  }
+
+  private static Reply answerTo(String path, HttpSources sources, Supplier<Findings> findings) {
     return switch (path) {
-      case "/" -> Answer.text(200, INDEX);
+      case "/" -> Reply.text(200, INDEX);
       case "/healthz" -> health(sources.health().get());
       case "/readyz" -> health(sources.readiness().get());
-      case "/metrics" -> Answer.of(200, METRICS, sources.metrics().get());
+      case "/metrics" -> Reply.of(200, METRICS, sources.metrics().get());
       case "/status" -> {
         // Sent as it is made: a few readers of 20,000 IPs would fill the heap otherwise.
         StatusReport report = sources.status().get();
-        yield new Answer(
-            200, "application/json", CHUNKED, out -> StatusJson.write(report, findings.get(), out));
+        yield new Reply(
+            200, Reply.JSON, CHUNKED, out -> StatusJson.write(report, findings.get(), out));
       }
-      default -> Answer.text(404, NO_PAGE);
+      default -> Reply.text(404, NO_PAGE);
     };
   }
 
-  private static Answer answerWhileWaiting(String path, Problem cause) {
+  private static Reply answerWhileWaiting(String path, Problem cause) {
     return switch (path) {
-      case "/" -> Answer.text(200, INDEX);
+      case "/" -> Reply.text(200, INDEX);
       case "/healthz" -> health(Health.good());
-      case "/readyz", "/status" ->
-          Answer.text(
+      case "/readyz", "/status", "/api/cluster", "/api/ips", "/api/simulate", "/api/why" ->
+          Reply.text(
               503, WAITING_FOR_KEY + ": " + cause.message() + " Remedy: " + cause.remedy() + "\n");
       case "/metrics" ->
-          Answer.of(
+          Reply.of(
               200,
               METRICS,
               "# TYPE starling_problems gauge\nstarling_problems{cause=\""
                   + cause.cause()
                   + "\",peer=\"\"} 1.0\n");
-      default -> Answer.text(404, NO_PAGE);
+      default -> Reply.text(404, NO_PAGE);
     };
   }
 
-  private static Answer health(Health health) {
+  private static Reply health(Health health) {
     return health.ok()
-        ? Answer.text(200, "ok\n")
-        : Answer.text(503, String.join("\n", health.reasons()) + "\n");
+        ? Reply.text(200, "ok\n")
+        : Reply.text(503, String.join("\n", health.reasons()) + "\n");
   }
 
-  private static void send(HttpExchange exchange, Answer answer) throws IOException {
-    exchange.getResponseHeaders().set("Content-Type", answer.type);
+  private static void send(HttpExchange exchange, Reply answer) throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", answer.type());
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    exchange.getResponseHeaders().set("Content-Security-Policy", PageFiles.POLICY);
+    exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
     if (exchange.getRequestMethod().equals("HEAD")) {
-      exchange.sendResponseHeaders(answer.code, -1);
+      exchange.sendResponseHeaders(answer.code(), -1);
       return;
     }
-    exchange.sendResponseHeaders(answer.code, answer.length);
-    answer.body.writeTo(exchange.getResponseBody());
-  }
-
-  private interface Body {
-    void writeTo(OutputStream out) throws IOException;
-  }
-
-  private record Answer(int code, String type, int length, Body body) {
-    static Answer of(int code, String type, String text) {
-      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-      return new Answer(code, type, bytes.length, out -> out.write(bytes));
-    }
-
-    static Answer text(int code, String text) {
-      return of(code, TEXT, text);
-    }
+    exchange.sendResponseHeaders(answer.code(), answer.length());
+    answer.body().writeTo(exchange.getResponseBody());
   }
 }

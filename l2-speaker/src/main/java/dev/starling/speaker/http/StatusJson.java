@@ -9,6 +9,7 @@ import dev.starling.speaker.bgp.observe.BgpFields;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.hooks.ApplicationStatus;
 import dev.starling.speaker.log.FlightStory;
 import dev.starling.speaker.log.JsonValues;
@@ -59,6 +60,7 @@ public final class StatusJson {
       warnings(json, findings);
       permit(json, speaker.permit());
       view(json, speaker.view());
+      restarts(json, findings.graces(), speaker.atNanos());
       links(json, speaker, findings.links());
       ips(json, speaker, findings.addresses());
       if (BgpFields.isInUse(findings.bgp())) {
@@ -151,6 +153,24 @@ public final class StatusJson {
     }
     json.writeEndArray();
     json.writeEndObject();
+  }
+
+  private static void restarts(JsonGenerator json, List<Grace> graces, long nowNanos)
+      throws IOException {
+    if (graces.isEmpty()) {
+      return;
+    }
+    json.writeArrayFieldStart("restarts");
+    for (Grace grace : graces) {
+      json.writeStartObject();
+      json.writeStringField("node", grace.node());
+      json.writeBooleanField("planned", grace.planned());
+      json.writeNumberField("remainingMillis", grace.leftMillis(nowNanos));
+      json.writeNumberField("ips", grace.holders().size());
+      json.writeNumberField("answering", grace.answered().size());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
   }
 
   private static void links(

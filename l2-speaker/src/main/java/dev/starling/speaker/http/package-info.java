@@ -2,6 +2,9 @@
  * What a running speaker tells over HTTP: {@code /healthz}, {@code /readyz}, {@code /status} and
  * {@code /metrics}. It reads through suppliers, decides nothing and changes nothing.
  *
+ * <p>A browser that asks for {@code /} gets the status page, whose files are in the resource folder
+ * {@code page}.
+ *
  * <p>{@code /healthz} and {@code /readyz} answer 200 {@code ok}, or 503 and one reason a line.
  *
  * <p>{@code /status} is one JSON object. Names are stable: new ones may come, none changes its
@@ -13,6 +16,7 @@
  * majority, expected, witnessed
  * problems     [{cause, peer (or empty), message, remedy}]
  * warnings     like problems, but without an alert; only if there are any
+ * restarts     [{node, planned, remainingMillis, ips, answering}]; only during a restart grace
  * permit       {held, remainingMillis (null: without end)}
  * view         null or {epoch, ageMillis, members [{node, member, self, known, settled, draining,
  *              usableLinks []}]}

@@ -8,9 +8,11 @@ import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The answer table of one link: the IPs that the core has published and that the link is configured
@@ -21,6 +23,7 @@ final class Answers {
   private AnswerTable blank = AnswerTable.EMPTY;
   private Set<ServiceIp> configured = Set.of();
   private SortedSet<ServiceIp> owned = Collections.emptySortedSet();
+  private Map<InetAddress, MacAddress> proxied = Map.of();
   private boolean silent;
 
   Answers(Responder responder) {
@@ -57,6 +60,14 @@ final class Answers {
     publish();
   }
 
+  /** These are to be answered for in the name of other hosts, and no others. */
+  synchronized void proxy(Map<ServiceIp, MacAddress> hosts) {
+    proxied =
+        hosts.entrySet().stream()
+            .collect(Collectors.toMap(each -> each.getKey().address(), Map.Entry::getValue));
+    publish();
+  }
+
   /** Nothing is answered for any more, whatever comes. */
   synchronized void silence() {
     silent = true;
@@ -68,6 +79,6 @@ final class Answers {
         silent
             ? List.of()
             : owned.stream().filter(configured::contains).map(ServiceIp::address).toList();
-    responder.publish(blank.withOwned(addresses));
+    responder.publish(blank.withOwned(addresses).withProxied(silent ? Map.of() : proxied));
   }
 }

@@ -6,12 +6,13 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.loop.EventQueue;
 import java.net.InetAddress;
+import java.util.function.Consumer;
 
 /**
  * Posts the foreign claims and witness replies that one capture sees. They are dropped when the
  * queue is busy.
  */
-record LinkRadar(String link, EventQueue queue) implements Radar {
+record LinkRadar(String link, EventQueue queue, Consumer<ServiceIp> replies) implements Radar {
   @Override
   public void foreignClaim(InetAddress ip, MacAddress claimant, boolean states) {
     queue.offer(new Event.ForeignClaim(new ServiceIp(ip), link, claimant.toString(), states));
@@ -25,5 +26,6 @@ record LinkRadar(String link, EventQueue queue) implements Radar {
   @Override
   public void probeAnswered(InetAddress neighbour, MacAddress mac) {
     queue.offer(new Event.ProbeAnswered(link, new ServiceIp(neighbour), mac));
+    replies.accept(new ServiceIp(neighbour));
   }
 }

@@ -6,16 +6,19 @@ import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.loop.GuardedExecutor;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Runs {@link Ports} on the link thread, and watches their interfaces. */
 public final class LinkWorker implements AutoCloseable {
   private static final long TICK_MILLIS = 250;
+  private static final long IDLE_TICK_MILLIS = 2_500;
 
   private final GuardedExecutor thread;
   private final LinkWatcher watcher;
   private final Ports ports;
+  private final AtomicBoolean tickScheduled = new AtomicBoolean();
   private volatile long lastTickNanos = System.nanoTime();
 
   /**
@@ -25,20 +28,45 @@ public final class LinkWorker implements AutoCloseable {
    */
   public LinkWorker(Function<Executor, Ports> factory, Consumer<Throwable> fatalErrors) {
     thread = new GuardedExecutor("links", fatalErrors);
-    ports = factory.apply(thread);
-    watcher = new LinkWatcher(info -> thread.execute(() -> ports.seen(info)));
-    thread.repeat(this::tick, TICK_MILLIS);
+    ports = factory.apply(this::change);
+    watcher =
+        new LinkWatcher(
+            info -> change(() -> ports.seen(info)), () -> change(ports::interfacesChanged));
+    thread.repeat(this::tick, IDLE_TICK_MILLIS);
+  }
+
+  /** Runs a task on the link thread, and a tick soon after it. */
+  private void change(Runnable task) {
+    thread.execute(
+        () -> {
+          task.run();
+          scheduleTick();
+        });
+  }
+
+  private void scheduleTick() {
+    if (!tickScheduled.getAndSet(true)) {
+      thread.schedule(
+          () -> {
+            tickScheduled.set(false);
+            tick();
+          },
+          TICK_MILLIS);
+    }
   }
 
   private void tick() {
     ports.tick();
     watcher.watch(ports.names());
     lastTickNanos = System.nanoTime();
+    if (ports.hasPendingWork()) {
+      scheduleTick();
+    }
   }
 
   /** Queues a request. The core sends the next one only after this one is confirmed. */
   public void configure(Effect.ConfigureLinks request) {
-    thread.execute(
+    change(
         () -> {
           ports.configure(request);
           watcher.watch(ports.names());

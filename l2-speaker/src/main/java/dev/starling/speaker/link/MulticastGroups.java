@@ -24,6 +24,7 @@ public final class MulticastGroups implements Ports.GroupKeeper, AutoCloseable {
 
   private final Map<String, Kept> links = new TreeMap<>();
   private final GuardedExecutor thread;
+  private boolean retryScheduled;
 
   /** The groups of one link. */
   private static final class Kept {
@@ -40,7 +41,6 @@ public final class MulticastGroups implements Ports.GroupKeeper, AutoCloseable {
 
   public MulticastGroups(Consumer<Throwable> broken) {
     thread = new GuardedExecutor("groups", broken);
-    thread.repeat(this::retry, RETRY_MILLIS);
   }
 
   @Override
@@ -71,15 +71,21 @@ public final class MulticastGroups implements Ports.GroupKeeper, AutoCloseable {
   }
 
   private void retry() {
-    links.values().stream().filter(kept -> kept.missing).forEach(MulticastGroups::join);
+    retryScheduled = false;
+    links.values().stream().filter(kept -> kept.missing).forEach(this::join);
   }
 
-  private static void join(Kept kept) {
+  private void join(Kept kept) {
+    // A link that cannot be opened is updated when it changes.
     if (!kept.link.canBeOpened()) {
       return;
     }
     SolicitedNodeGroups.Result result = kept.groups.update(kept.link, kept.ips);
     kept.missing = result.missing() > 0;
+    if (kept.missing && !retryScheduled) {
+      retryScheduled = true;
+      thread.schedule(this::retry, RETRY_MILLIS);
+    }
     if (kept.missing && kept.fault == null) {
       kept.fault = String.valueOf(result.fault());
       LOG.warn(

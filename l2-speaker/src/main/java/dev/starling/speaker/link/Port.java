@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -56,6 +57,7 @@ public final class Port {
   private volatile @Nullable Link link;
   private volatile String refusal = "";
   private volatile Deferral deferral = Deferral.NONE;
+  private volatile Set<ServiceIp> proxied = Set.of();
 
   /**
    * A port of which nothing is known yet.
@@ -234,6 +236,16 @@ public final class Port {
     answers.own(ips);
   }
 
+  /** Answers for these in the name of other hosts from now on. */
+  void proxy(Map<ServiceIp, MacAddress> hosts) {
+    proxied = hosts.keySet();
+    answers.proxy(hosts);
+  }
+
+  Set<ServiceIp> proxied() {
+    return proxied;
+  }
+
   /** Answers no more, whatever comes. */
   void silence() {
     answers.silence();
@@ -293,7 +305,7 @@ public final class Port {
     }
   }
 
-  /** Sends one probe of a link check, by broadcast if {@code to} is null. For the loop's thread. */
+  /** Sends one probe, by broadcast if {@code to} is null. Any thread may call it. */
   void probe(InetAddress target, @Nullable MacAddress to) {
     Link open = link;
     LinkInfo now = info;

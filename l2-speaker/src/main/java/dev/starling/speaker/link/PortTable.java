@@ -2,6 +2,7 @@ package dev.starling.speaker.link;
 
 import dev.starling.arpndp.responder.AnnouncementSchedule;
 import dev.starling.arpndp.responder.Deferral;
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.loop.LinkOutput;
@@ -9,13 +10,16 @@ import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +32,11 @@ public final class PortTable implements LinkOutput {
   private final LongSupplier permitUntilNanos;
   private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
   private Deferral deferral = Deferral.NONE;
+  private Map<String, Map<ServiceIp, MacAddress>> proxies = Map.of();
+  private Runnable proxiesChanged = () -> {};
   private volatile boolean silent;
   private boolean unpermitted;
+  private volatile Consumer<ServiceIp> neighbourReplies = _ -> {};
 
   public PortTable(LongSupplier clock, LongSupplier permitUntilNanos) {
     this.clock = clock;
@@ -47,6 +54,7 @@ public final class PortTable implements LinkOutput {
   public synchronized void add(Port port) {
     ports.put(port.name(), port);
     port.defer(deferral);
+    port.proxy(proxies.getOrDefault(port.name(), Map.of()));
     port.own(answers.getOrDefault(port.name(), Collections.emptySortedSet()));
     if (silent) {
       port.silence();
@@ -64,6 +72,18 @@ public final class PortTable implements LinkOutput {
     for (Port port : ports.values()) {
       port.own(answers.getOrDefault(port.name(), Collections.emptySortedSet()));
     }
+  }
+
+  @Override
+  public synchronized void proxy(Effect.PublishProxies next) {
+    proxies = next.answers();
+    ports.values().forEach(port -> port.proxy(proxies.getOrDefault(port.name(), Map.of())));
+    proxiesChanged.run();
+  }
+
+  /** Sets what runs after each {@link #proxy}; it must only hand over. */
+  synchronized void onProxiesChanged(Runnable listener) {
+    proxiesChanged = listener;
   }
 
   /** Answers nothing on any link any more. */
@@ -107,6 +127,33 @@ public final class PortTable implements LinkOutput {
     if (port != null) {
       port.probe(probe.target().address(), probe.mac());
     }
+  }
+
+  /**
+   * Sends one ARP request or neighbour solicitation on each usable link that has {@code neighbour}
+   * in a subnet, and returns whether there is such a link. Any thread may call it.
+   */
+  @Internal
+  public boolean solicit(InetAddress neighbour) {
+    ServiceIp ip = new ServiceIp(neighbour);
+    List<Port> onLink =
+        ports.values().stream()
+            .filter(
+                port -> port.linkAddresses().stream().anyMatch(own -> own.subnet().contains(ip)))
+            .filter(port -> port.state().usable())
+            .toList();
+    onLink.forEach(port -> port.probe(neighbour, null));
+    return !onLink.isEmpty();
+  }
+
+  /** Reports each reply to a probe to {@code listener}, on a capture's thread. */
+  @Internal
+  public void onNeighbourReply(Consumer<ServiceIp> listener) {
+    neighbourReplies = listener;
+  }
+
+  void neighbourAnswered(ServiceIp neighbour) {
+    neighbourReplies.accept(neighbour);
   }
 
   @Override

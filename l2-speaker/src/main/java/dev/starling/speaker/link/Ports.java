@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the ports in line with the plan and the kernel, and posts each change to the core. Not
- * thread-safe: {@link LinkWorker} calls it, and calls {@link #tick} four times a second.
+ * thread-safe: {@link LinkWorker} calls it, and calls {@link #tick} four times a second while work
+ * is pending.
  */
 public final class Ports {
   private static final long ROUTES_NANOS = 5_000_000_000L;
@@ -59,6 +60,7 @@ public final class Ports {
   private long routesNanos;
   private long interfacesNanos;
   private boolean fresh = true;
+  private boolean interfacesChanged;
 
   /** Whether gateways or own addresses may be others than some port was configured with. */
   private boolean neighboursChanged;
@@ -106,6 +108,14 @@ public final class Ports {
     this.permitUntilNanos = permitUntilNanos;
     this.thread = thread;
     solicited = new SolicitedAddresses(host.clock);
+    table.onProxiesChanged(() -> thread.execute(this::joinProxiedGroups));
+  }
+
+  /* A node may hold an IP that it could not own. */
+  private void joinProxiedGroups() {
+    table.all().stream()
+        .filter(port -> !port.addresses().ownable().containsAll(port.proxied()))
+        .forEach(port -> host.groups.keep(port.info(), solicited.of(port), false));
   }
 
   /** The interfaces to watch. */
@@ -128,6 +138,7 @@ public final class Ports {
   /** Selects the general links again, and returns whether they have changed. */
   private boolean selectGeneral(LinkPlan current) {
     interfacesNanos = host.clock.getAsLong();
+    interfacesChanged = false;
     LinkPlan.Selection before = general;
     general = current.selectGeneral(host.interfaces, before, LinkWatcher.LIMIT);
     if (general.isLimited() && !before.isLimited()) {
@@ -219,7 +230,10 @@ public final class Ports {
   private Port create(String name) {
     Responder responder =
         new Responder(
-            host.clock, permitUntilNanos, new LinkRadar(name, queue), Responder.answerLimit());
+            host.clock,
+            permitUntilNanos,
+            new LinkRadar(name, queue, table::neighbourAnswered),
+            Responder.answerLimit());
     return new Port(name, host.opener, responder, this::linkEnded);
   }
 
@@ -293,6 +307,18 @@ public final class Ports {
         });
   }
 
+  /** Some interface or address of the host may have changed, so a tick lists them again. */
+  void interfacesChanged() {
+    interfacesChanged = true;
+  }
+
+  /** Whether a tick has interfaces to list or a capture to open. */
+  boolean hasPendingWork() {
+    return plan != null
+        && (interfacesChanged
+            || table.all().stream().anyMatch(it -> it.link() == null && it.info().canBeOpened()));
+  }
+
   /** Opens what is to be opened again, and looks for new gateways and interfaces. */
   void tick() {
     long now = host.clock.getAsLong();
@@ -300,7 +326,7 @@ public final class Ports {
     if (current == null) {
       return;
     }
-    if (now - interfacesNanos >= INTERFACES_NANOS && selectGeneral(current)) {
+    if (interfacesChanged && now - interfacesNanos >= INTERFACES_NANOS && selectGeneral(current)) {
       apply(current);
     }
     readRoutes(now);

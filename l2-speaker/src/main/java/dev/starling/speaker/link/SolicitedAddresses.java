@@ -24,7 +24,9 @@ final class SolicitedAddresses {
   }
 
   SortedSet<ServiceIp> of(Port port) {
-    return of(port.name(), port.addresses().ownable());
+    SortedSet<ServiceIp> wanted = new TreeSet<>(port.addresses().ownable());
+    wanted.addAll(port.proxied());
+    return of(port.name(), wanted);
   }
 
   /** The IPs to hear of on {@code link}, where {@code ownable} are wanted. */

@@ -3,6 +3,7 @@ package dev.starling.speaker.log;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.restart.Grace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -68,6 +69,9 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
               .with("fault", fault)
               .says("a message of " + from + " cannot be read: " + fault);
       case Note.DrainFinished finished -> drainFinished(finished);
+      case Note.GraceBegan began -> graceBegan(began);
+      case Note.GraceEnded ended -> graceEnded(ended);
+      case Note.GraceUnsupported(List<String> nodes) -> graceUnsupported(nodes);
     };
   }
 
@@ -210,6 +214,45 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
                 + after(finished.tookMillis())
                 + ": "
                 + (rest.isEmpty() ? "every IP has its owner" : String.join("; ", rest)));
+  }
+
+  private static NoteLine graceBegan(Note.GraceBegan began) {
+    return new Draft("grace-began", began.planned() ? Level.INFO : Level.WARN)
+        .with("node", began.node())
+        .with("planned", began.planned())
+        .with("graceMillis", began.graceMillis())
+        .says(
+            "the speaker of "
+                + began.node()
+                + (began.planned() ? " restarts" : " has crashed")
+                + "; the node keeps its IPs for up to "
+                + began.graceMillis()
+                + " ms");
+  }
+
+  private static NoteLine graceEnded(Note.GraceEnded ended) {
+    String why =
+        switch (ended.reason()) {
+          case RETURNED -> "its speaker is back";
+          case DRAINED -> "its new speaker is draining";
+          case EXPIRED -> "its speaker did not return in time";
+          case HOST_SILENT -> "its host has stopped answering";
+          case SPEAKER_ALIVE -> "its speaker still runs, and a firewall rejects the heartbeats";
+          case MERGED -> "two groups have merged";
+        };
+    return new Draft("grace-ended", ended.reason() == Grace.End.RETURNED ? Level.INFO : Level.WARN)
+        .with("node", ended.node())
+        .with("reason", ended.reason())
+        .with("ips", ended.ips())
+        .says("the restart grace of " + ended.node() + " has ended: " + why);
+  }
+
+  private static NoteLine graceUnsupported(List<String> nodes) {
+    return new Draft("grace-unsupported", Level.WARN)
+        .with("nodes", nodes)
+        .says(
+            "handing the IPs over, because restartGrace needs a newer speaker on "
+                + String.join(", ", nodes));
   }
 
   private static String after(long millis) {

@@ -23,6 +23,7 @@ public final class EffectExecutor {
   private final LongSupplier clock;
   private Consumer<Effect.HoldAddresses> holdAddresses = _ -> {};
   private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
+  private Runnable restart;
   private @Nullable Owners last;
   private boolean announced;
   private long announcedNanos;
@@ -47,6 +48,7 @@ public final class EffectExecutor {
     this.membership = membership;
     this.notifications = notifications;
     this.leave = leave;
+    restart = leave;
     this.owners = owners;
     this.clock = clock;
   }
@@ -59,6 +61,13 @@ public final class EffectExecutor {
   /** Sets what hands a request to FRR's thread. Call it before the loop starts. */
   public void setRoutesBy(Consumer<Effect.SetRoutes> handOver) {
     setRoutes = handOver;
+  }
+
+  /**
+   * Sets what {@link Effect.Restart} runs; it must only hand over. Call it before the loop starts.
+   */
+  public void restartBy(Runnable handOver) {
+    restart = handOver;
   }
 
   /** Performs the effects of the step at {@code nowNanos}. */
@@ -77,9 +86,12 @@ public final class EffectExecutor {
         case Effect.Ask ask -> ports.ask(ask.link(), ask.ips());
         case Effect.ProbeLink probe -> ports.probe(probe);
         case Effect.Defer defer -> ports.defer(defer);
+        case Effect.DemandQuorum request -> membership.demandQuorum(request.demand());
         case Effect.Hail _ -> membership.hail();
         case Effect.Tell tell -> notifications.post(tell.note(), nowNanos);
         case Effect.Leave _ -> leave.run();
+        case Effect.Restart _ -> restart.run();
+        case Effect.PublishProxies proxies -> ports.proxy(proxies);
       }
     }
   }

@@ -138,6 +138,7 @@ public final class EventQueue {
       case Event.Suspected _ -> "Suspected";
       case Event.Unsuspected _ -> "Unsuspected";
       case Event.MessageReceived _ -> "MessageReceived";
+      case Event.Dropped _ -> "Dropped";
       case Event.OutsiderHeard _ -> "OutsiderHeard";
       case Event.PermitChanged _ -> "PermitChanged";
       case Event.LinkSeen _ -> "LinkSeen";
@@ -147,6 +148,10 @@ public final class EventQueue {
       case Event.ForeignClaim _ -> "ForeignClaim";
       case Event.Announced _ -> "Announced";
       case Event.DrainRequested _ -> "DrainRequested";
+      case Event.RestartConfigured _ -> "RestartConfigured";
+      case Event.RestartRequested _ -> "RestartRequested";
+      case Event.PortClosed _ -> "PortClosed";
+      case Event.SignOfLife _ -> "SignOfLife";
       case Event.TimePassed _ -> "TimePassed";
     };
   }

@@ -14,6 +14,9 @@ public interface LinkOutput {
   /** Answers for exactly these IPs on each link. */
   void publish(SortedMap<String, SortedSet<ServiceIp>> answers);
 
+  /** Answers for exactly these IPs in the name of other hosts. */
+  void proxy(Effect.PublishProxies proxies);
+
   /** Sends announcements on a link, and returns whether any frame went out. */
   boolean announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items);
 

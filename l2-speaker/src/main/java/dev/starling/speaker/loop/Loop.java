@@ -7,6 +7,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.explain.ElectionSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -129,6 +130,25 @@ public final class Loop {
       }
     }
     return lastStatus.get();
+  }
+
+  /** Returns the election between two steps, or null if the loop does not answer in time. */
+  public @Nullable ElectionSnapshot snapshot(Duration patience) {
+    CompletableFuture<Supplier<ElectionSnapshot>> answer = new CompletableFuture<>();
+    Runnable capture =
+        () -> {
+          if (!answer.isDone()) {
+            answer.complete(core.snapshot(permit.ofGroupNanos(), clock.getAsLong()));
+          }
+        };
+    try {
+      return queue.ask(capture) ? answer.get(patience.toNanos(), TimeUnit.NANOSECONDS).get() : null;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException | ExecutionException _) {
+      answer.cancel(false);
+    }
+    return null;
   }
 
   /** The state as it was asked for last. */

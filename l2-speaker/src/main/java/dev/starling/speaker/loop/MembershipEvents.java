@@ -5,6 +5,8 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.PeerMessage;
+import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
@@ -13,6 +15,8 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 public final class MembershipEvents implements Membership.Listener {
   private final EventQueue queue;
   private final Consumer<View> onView;
+  private BiPredicate<MemberId, byte[]> diverted = (_, _) -> false;
+  private List<Membership.Listener> observers = List.of();
 
   public MembershipEvents(EventQueue queue) {
     this(queue, _ -> {});
@@ -24,25 +28,59 @@ public final class MembershipEvents implements Membership.Listener {
     this.queue = queue;
   }
 
+  /** Offers each message to {@code receiver} first; the core gets those that it declines. */
+  public MembershipEvents divertingTo(BiPredicate<MemberId, byte[]> receiver) {
+    diverted = receiver;
+    return this;
+  }
+
+  /** Also tells {@code observer} of views, suspicions and closed ports. It must only hand over. */
+  public MembershipEvents observedBy(Membership.Listener observer) {
+    observers = List.of(observer);
+    return this;
+  }
+
   @Override
   public void viewInstalled(View view, long nanos) {
     onView.accept(view);
+    observers.forEach(each -> each.viewInstalled(view, nanos));
     queue.post(new Event.ViewInstalled(view));
   }
 
   @Override
   public void messageReceived(MemberId from, byte[] payload, long nanos) {
-    queue.post(new Event.MessageReceived(from, PeerMessage.parse(payload)));
+    if (!diverted.test(from, payload)) {
+      queue.post(new Event.MessageReceived(from, PeerMessage.parse(payload)));
+    }
   }
 
   @Override
   public void suspected(MemberId member, long lastHeardNanos, boolean silent, long nanos) {
     queue.post(new Event.Suspected(member, lastHeardNanos, silent));
+    observers.forEach(each -> each.suspected(member, lastHeardNanos, silent, nanos));
   }
 
   @Override
   public void unsuspected(MemberId member, long nanos) {
     queue.post(new Event.Unsuspected(member));
+    observers.forEach(each -> each.unsuspected(member, nanos));
+  }
+
+  /** A lost report only delays a takeover. */
+  @Override
+  public void dropped(MemberId subject, MemberId observer, long view, long heardNanos) {
+    queue.offer(new Event.Dropped(subject, observer, view, heardNanos));
+  }
+
+  @Override
+  public void portClosed(MemberId member, long nanos) {
+    observers.forEach(each -> each.portClosed(member, nanos));
+    queue.offer(new Event.PortClosed(member));
+  }
+
+  @Override
+  public void signOfLife(MemberId member, long nanos) {
+    queue.offer(new Event.SignOfLife(member));
   }
 
   @Override

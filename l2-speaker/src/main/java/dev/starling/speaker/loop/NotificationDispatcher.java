@@ -17,20 +17,25 @@ public final class NotificationDispatcher implements AutoCloseable {
   private static final int NOTES_MAX = 16_384;
   private static final long LOOK_MILLIS = 250;
 
+  /** The listener's work after a note is over within a second. */
+  private static final int LOOKS_AFTER_NOTE = 8;
+
+  private static final long IDLE_MILLIS = 5_000;
+
   private final BlockingQueue<Entry> queue = new ArrayBlockingQueue<>(NOTES_MAX);
   private final AtomicLong lost = new AtomicLong();
   private final Listener audience;
   private final Thread thread;
   private volatile boolean closed;
 
-  private record Entry(Note note, long nanos) {}
+  private record Entry(@Nullable Note note, long nanos) {}
 
   /** Who listens; called on the teller's thread only. */
   public interface Listener {
     /** A note of the core. */
     void onNote(Note note, long nanos);
 
-    /** Called a few times a second while there are no notes. */
+    /** Called four times a second for two seconds after the last note, and rarely after that. */
     void onIdle(long nanos);
   }
 
@@ -55,6 +60,8 @@ public final class NotificationDispatcher implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    // Wakes the thread. With a full queue it is awake.
+    var _ = queue.offer(new Entry(null, 0));
     try {
       thread.join(2 * LOOK_MILLIS);
     } catch (InterruptedException e) {
@@ -64,13 +71,19 @@ public final class NotificationDispatcher implements AutoCloseable {
 
   private void run() {
     try {
+      int looks = 0;
       while (true) {
-        @Nullable Entry entry = queue.poll(closed ? 0 : LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        long waitMillis = looks < LOOKS_AFTER_NOTE ? LOOK_MILLIS : IDLE_MILLIS;
+        @Nullable Entry entry = queue.poll(closed ? 0 : waitMillis, TimeUnit.MILLISECONDS);
         if (entry != null) {
-          audience.onNote(entry.note, entry.nanos);
+          looks = 0;
+          if (entry.note != null) {
+            audience.onNote(entry.note, entry.nanos);
+          }
         } else if (closed) {
           return;
         } else {
+          looks = Math.min(looks + 1, LOOKS_AFTER_NOTE);
           audience.onIdle(System.nanoTime());
         }
       }

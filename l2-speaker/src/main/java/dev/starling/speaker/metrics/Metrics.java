@@ -11,6 +11,8 @@ public final class Metrics {
           Metric.Type.GAUGE,
           List.of("state"),
           "1 for the state that the speaker is in, 0 for the others.");
+  static final Metric START_TIME =
+      Metric.gauge("starling_start_time_seconds", "When the speaker started, in Unix time.");
   static final Metric STATE_CHANGES =
       new Metric(
           "starling_state_changes_total", Metric.Type.COUNTER, List.of("state"), "Times entered.");
@@ -43,6 +45,12 @@ public final class Metrics {
   static final Metric OWNED_IPS =
       new Metric(
           "starling_owned_ips", Metric.Type.GAUGE, List.of(), "Service IPs owned by this speaker.");
+  static final Metric IP_OWNED =
+      Metric.gauge(
+          "starling_ip_owned",
+          "1 for each IP that this speaker owns; 4096 IPs at most.",
+          "service",
+          "ip");
   static final Metric SERVICE_IPS =
       new Metric("starling_service_ips", Metric.Type.GAUGE, List.of(), "Service IPs configured.");
   static final Metric UNOWNED_IPS =
@@ -266,6 +274,7 @@ public final class Metrics {
       withFeatures(
           STATE,
           STATE_CHANGES,
+          START_TIME,
           PROBLEMS,
           PERMIT_HELD,
           PERMIT_LOST,
@@ -274,6 +283,7 @@ public final class Metrics {
           VIEWS,
           SUSPICIONS,
           OWNED_IPS,
+          IP_OWNED,
           SERVICE_IPS,
           UNOWNED_IPS,
           CLAIMS,
@@ -315,7 +325,13 @@ public final class Metrics {
   private Metrics() {}
 
   private static List<Metric> withFeatures(Metric... others) {
-    return Stream.of(List.of(others), BgpMetrics.ALL, AssignMetrics.ALL)
+    return Stream.of(
+            List.of(others),
+            RestartMetrics.ALL,
+            HostProbeMetrics.ALL,
+            BgpMetrics.ALL,
+            AssignMetrics.ALL,
+            DeadNodeMetrics.ALL)
         .flatMap(List::stream)
         .toList();
   }

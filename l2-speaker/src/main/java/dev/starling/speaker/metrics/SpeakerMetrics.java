@@ -2,6 +2,7 @@ package dev.starling.speaker.metrics;
 
 import dev.starling.election.Subnet;
 import dev.starling.ipam.AllocatorStatus;
+import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.core.FlightRecord;
@@ -10,10 +11,12 @@ import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.health.Verdict;
+import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.health.CheckState;
 import dev.starling.speaker.health.CheckStatus;
 import dev.starling.speaker.hooks.ApplicationStatus;
 import dev.starling.speaker.hooks.HookStatus;
+import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,10 +43,14 @@ public final class SpeakerMetrics {
   private final EventCounters counters = new EventCounters();
   private final LinkHistory links = new LinkHistory();
   private final FlightQueue flights = new FlightQueue();
+  private final long startMillis = System.currentTimeMillis();
   private @Nullable Exposition exposition;
   private volatile LongSupplier addressErrors = () -> 0;
+  private volatile Supplier<List<Grace>> graces = List::of;
+  private volatile Supplier<HostProbeStatus<String>> hostProbe = HostProbeStatus::off;
   private volatile Supplier<BgpReport> bgp = () -> BgpReport.NONE;
   private volatile Supplier<@Nullable AllocatorStatus> allocator = () -> null;
+  private volatile Supplier<@Nullable MarkerStatus> deadNodes = () -> null;
 
   /** Reads from {@code sources} at each scrape. */
   public SpeakerMetrics(MetricSources sources) {
@@ -83,6 +90,18 @@ public final class SpeakerMetrics {
     addressErrors = source;
   }
 
+  /** Reads the peers' restart graces from {@code source} at each scrape. */
+  @Internal
+  public void readGraces(Supplier<List<Grace>> source) {
+    graces = source;
+  }
+
+  /** Reads the state of the host probe from {@code source} at each scrape. */
+  @Internal
+  public void readHostProbe(Supplier<HostProbeStatus<String>> source) {
+    hostProbe = source;
+  }
+
   /** Reads the state of BGP and BFD from {@code source} at each scrape. */
   @Internal
   public void readBgp(Supplier<BgpReport> source) {
@@ -93,6 +112,12 @@ public final class SpeakerMetrics {
   @Internal
   public void readAllocator(Supplier<@Nullable AllocatorStatus> source) {
     allocator = source;
+  }
+
+  /** Reads the marks on dead nodes' Pods from {@code source} at each scrape; null means none. */
+  @Internal
+  public void readDeadNodes(Supplier<@Nullable MarkerStatus> source) {
+    deadNodes = source;
   }
 
   /** Counts a note. */
@@ -113,6 +138,8 @@ public final class SpeakerMetrics {
       case Note.UnknownMember unknown -> {}
       case Note.AnsweredElsewhere answered -> {}
       case Note.DrainFinished finished -> {}
+      case Note.GraceEnded ended -> counters.add(RestartMetrics.ENDED, 1, word(ended.reason()));
+      case Note.GraceBegan _, Note.GraceUnsupported _ -> {}
     }
   }
 
@@ -135,8 +162,11 @@ public final class SpeakerMetrics {
     ips(sample, status, needed);
     links(sample, status, needed);
     frames(sample);
+    RestartMetrics.sample(graces.get(), sample);
+    HostProbeMetrics.sample(hostProbe.get(), sample);
     BgpMetrics.sample(bgp.get(), sample);
     AssignMetrics.sample(allocator.get(), sample);
+    DeadNodeMetrics.sample(deadNodes.get(), sample);
     applications(sample, applications.get());
     sources
         .datagramsDropped()
@@ -194,6 +224,7 @@ public final class SpeakerMetrics {
     for (SpeakerState state : SpeakerState.values()) {
       sample.set(Metrics.STATE, status.state() == state ? 1 : 0, word(state));
     }
+    sample.set(Metrics.START_TIME, startMillis / 1e3);
     sample.set(Metrics.PERMIT_HELD, status.permit().held() ? 1 : 0);
     SpeakerStatus.ViewStatus view = status.view();
     sample.set(Metrics.VIEW_MEMBERS, view == null ? 0 : view.members().size());
@@ -217,7 +248,10 @@ public final class SpeakerMetrics {
     // Once only: each IP is ranked when it is read.
     for (SpeakerStatus.IpStatus ip : status.ips()) {
       needed.add(ip);
-      owned += ip.owned() ? 1 : 0;
+      if (ip.owned()) {
+        owned++;
+        sample.set(Metrics.IP_OWNED, 1, ip.service(), ip.ip());
+      }
       // An owner may be silent, too: somebody else on its link answers for the IP.
       if (ip.owner() == null && ip.silence() != null) {
         unowned.merge(ip.silence(), 1L, Long::sum);

@@ -4,7 +4,9 @@ import dev.starling.membership.Problem;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
+import dev.starling.speaker.deadnode.DeadNodes;
 import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.ApiRequests;
 import dev.starling.speaker.kube.BgpCheck;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.KubeSettings;
@@ -13,10 +15,13 @@ import dev.starling.speaker.kube.KubeStatus;
 import dev.starling.speaker.kube.KubeTimes;
 import dev.starling.speaker.kube.KubeWrites;
 import dev.starling.speaker.kube.SecretWatch;
+import dev.starling.speaker.kube.deadnode.rules.Scope;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
+import dev.starling.speaker.kube.termination.Termination;
+import dev.starling.speaker.kube.termination.TerminationQuery;
 import dev.starling.speaker.kube.writer.WriterPlace;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.Members;
@@ -66,6 +71,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private @Nullable BgpFeed bgp;
   private @Nullable RouteRecorder routes;
   private @Nullable AssignFeed assign;
+  private @Nullable DeadNodes deadNodes;
   private final Object life = new Object();
   private boolean generatesKey;
   private boolean told;
@@ -165,9 +171,29 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
         || (running.bgpCheck != null && !running.bgpCheck.findsNone(System.nanoTime()));
   }
 
+  /** Asks the API server whether another speaker will follow this one on its node. */
+  Termination termination() throws InterruptedException {
+    Parts running = parts;
+    if (pod == null) {
+      return Termination.stop("STARLING_POD and STARLING_POD_UID name no Pod");
+    }
+    if (running == null) {
+      return Termination.stop("the speaker has no connection to the API server");
+    }
+    var requests = new ApiRequests(running.api, KubeTimes.DEFAULTS);
+    return new TerminationQuery(requests, config.namespace(), pod, node)
+        .ask(TerminationQuery.LIMIT);
+  }
+
   /** Also assigns IPs. Call it before {@link #start}. */
   void enableAssign(AssignFeed feed) {
     assign = feed;
+  }
+
+  /** Also serves the marking of dead nodes' Pods. Call it before {@link #start}. */
+  void enableDeadNodes(DeadNodes receiver) {
+    annotations.add(Scope.ANNOTATION);
+    deadNodes = receiver;
   }
 
   /** Records which Services this node announces by BGP. Does not block. */
@@ -180,6 +206,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private void acceptLive(Snapshot snapshot) {
     if (assign != null) {
       assign.snapshot(snapshot);
+    }
+    if (deadNodes != null) {
+      deadNodes.snapshot(snapshot);
     }
     known.accept(snapshot);
   }
@@ -237,6 +266,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     if (assign != null) {
       source.allowBursts();
       assign.connect(api, config, source);
+    }
+    if (deadNodes != null) {
+      deadNodes.connect(access, api);
     }
     SecretWatch secret = config.secret().isEmpty() ? null : secretWatch(api);
     KubeWrites writes = isWriting() ? writes(api, Protocol.LAYER2) : null;

@@ -45,6 +45,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,7 @@ final class ClusterPlanner {
   private boolean doubting;
   private final UnplannedLog log;
   private volatile List<Unplanned> unplanned = List.of();
+  private volatile Supplier<List<ClusterService>> services = List::of;
   private volatile String problem = "";
   private String countingPools = "";
 
@@ -223,6 +225,11 @@ final class ClusterPlanner {
     return unplanned;
   }
 
+  /** Lists the Services of the last plan, on the caller's thread. */
+  List<ClusterService> services() {
+    return services.get();
+  }
+
   /** Why this speaker takes no part; empty if it does. */
   String problem() {
     return problem;
@@ -246,8 +253,10 @@ final class ClusterPlanner {
         Stream.concat(next.unplanned().stream(), placement.faults().stream()).sorted().toList();
     log.update(unplanned);
     reportAbsence(next.absence(), resolved.peers().size());
+    Planned shared = last == null ? next : next.after(last);
+    services = () -> ClusterService.all(known, shared);
     if (begun || next.absence() == null) {
-      apply(last == null ? next : next.after(last), placement.rules(), result.bgp(), kubernetes);
+      apply(shared, placement.rules(), result.bgp(), kubernetes);
     }
   }
 

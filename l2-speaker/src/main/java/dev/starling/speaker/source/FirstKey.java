@@ -5,6 +5,7 @@ import dev.starling.membership.KeyText;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KubeAccess;
@@ -56,7 +57,8 @@ public final class FirstKey {
   /** Returns the key; an empty list if {@code stopped} became true first. */
   public List<KeyText> await(BooleanSupplier stopped) throws InterruptedException {
     LOG.info("the key file is empty; reading Secret {}/{}", config.namespace(), config.secret());
-    try (var _ = HttpEndpoint.startWaiting(source.inForce().base().http(), () -> problem)) {
+    HostGuard guard = HostGuard.of(source.inForce());
+    try (var _ = HttpEndpoint.startWaiting(source.inForce().base().http(), () -> problem, guard)) {
       while (!stopped.getAsBoolean()) {
         connect();
         var _ = arrivals.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);

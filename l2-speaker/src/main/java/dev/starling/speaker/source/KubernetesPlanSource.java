@@ -11,11 +11,13 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.l2.ReservedAddresses;
+import dev.starling.speaker.deadnode.DeadNodes;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.speaker.kube.termination.Termination;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.Ownership;
@@ -49,6 +51,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private final ClusterPlanner planner;
   private final @Nullable AssignFeed assign;
   private volatile @Nullable ClusterConnection connection;
+  private @Nullable DeadNodes deadNodes;
 
   KubernetesPlanSource(
       ExtendedConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
@@ -97,8 +100,17 @@ public final class KubernetesPlanSource implements PlanSource {
     if (assign != null) {
       opened.enableAssign(assign);
     }
+    if (deadNodes != null) {
+      opened.enableDeadNodes(deadNodes);
+    }
     connection = opened;
     opened.start();
+  }
+
+  @Internal
+  @Override
+  public void supply(DeadNodes receiver) {
+    deadNodes = receiver;
   }
 
   @Override
@@ -166,8 +178,30 @@ public final class KubernetesPlanSource implements PlanSource {
 
   @Internal
   @Override
+  public List<ClusterService> clusterServices() {
+    return planner.services();
+  }
+
+  @Internal
+  @Override
   public String allocatorLeader() {
     return assign == null ? "" : assign.leaderNode();
+  }
+
+  @Internal
+  @Override
+  public boolean isRestarting() throws InterruptedException {
+    ClusterConnection open = connection;
+    Termination termination =
+        open == null ? Termination.stop("the speaker has not started") : open.termination();
+    LOG.atInfo()
+        .addKeyValue("event", "termination")
+        .addKeyValue("restart", termination.restart())
+        .log(
+            "SIGTERM is a {}: {}",
+            termination.restart() ? "restart" : "stop",
+            termination.reason());
+    return termination.restart();
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the state of the Kubernetes connection to status fields and metric values. */
@@ -94,6 +95,19 @@ public final class KubernetesReport {
             .findFirst()
             .orElse("");
     return "the API server has not told yet who else there is" + error;
+  }
+
+  /** Like {@link #problem}, and also reports a connection that was lost later. */
+  @Internal
+  public String trouble() {
+    boolean lost = status != null && status.synced() && !status.connected();
+    return lost && absence.isEmpty() ? "the connection to the API server is lost" : problem();
+  }
+
+  /** Returns what is not announced as it asks. */
+  @Internal
+  public List<Unplanned> unplanned() {
+    return unplanned;
   }
 
   private List<KindStatus> kinds() {

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.l2.ReservedAddresses;
+import dev.starling.speaker.deadnode.DeadNodes;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -60,6 +61,10 @@ public interface PlanSource extends AutoCloseable {
     return List.of();
   }
 
+  /** Gives {@code deadNodes} the API server and its snapshots. Call it before {@link #watch}. */
+  @Internal
+  default void supply(DeadNodes deadNodes) {}
+
   /** Applies a changed settings file. */
   void reconfigure(ExtendedConfig changed);
 
@@ -82,6 +87,12 @@ public interface PlanSource extends AutoCloseable {
     return List.of();
   }
 
+  /** Returns all Services of a Kubernetes cluster. It must not block. */
+  @Internal
+  default List<ClusterService> clusterServices() {
+    return List.of();
+  }
+
   /** Returns the node whose allocator leads; empty if that is not known, or none assigns. */
   @Internal
   default String allocatorLeader() {
@@ -91,6 +102,12 @@ public interface PlanSource extends AutoCloseable {
   /** Receives each report of BGP, on FRR's thread. It must not block. */
   @Internal
   default void routesChanged(BgpReport report) {}
+
+  /** Returns whether SIGTERM is part of a restart. It may ask a server, for at most 2 s. */
+  @Internal
+  default boolean isRestarting() throws InterruptedException {
+    return false;
+  }
 
   /** Receives each note of the core. */
   default void onNote(Note note) {}

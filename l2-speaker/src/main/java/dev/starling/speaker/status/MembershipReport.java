@@ -1,5 +1,6 @@
 package dev.starling.speaker.status;
 
+import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.Capability;
 import java.util.LinkedHashMap;
@@ -16,7 +17,9 @@ final class MembershipReport {
 
   /** As text, numbers, flags, lists and maps of such. */
   static SortedMap<String, Object> fields(
-      MembershipStatus status, List<Capability.Support> capabilities) {
+      MembershipStatus status,
+      HostProbeStatus<String> hostProbe,
+      List<Capability.Support> capabilities) {
     SortedMap<String, Object> fields = new TreeMap<>();
     fields.put("cluster", status.cluster());
     fields.put("problem", status.problem());
@@ -24,6 +27,7 @@ final class MembershipReport {
     fields.put("keys", status.keys().stream().map(MembershipReport::key).toList());
     fields.put("peers", status.peers().stream().map(MembershipReport::peer).toList());
     fields.put("capabilities", capabilities.stream().map(MembershipReport::capability).toList());
+    fields.put("hostProbe", hostProbe(hostProbe));
     fields.put("counts", counts(status.counts()));
     fields.put("drops", drops(status));
     return fields;
@@ -53,6 +57,20 @@ final class MembershipReport {
     fields.put("name", support.capability().word());
     fields.put("active", support.isActive());
     fields.put("waitingFor", support.waitingFor());
+    return fields;
+  }
+
+  private static Map<String, Object> hostProbe(HostProbeStatus<String> status) {
+    SortedMap<String, Object> hosts = new TreeMap<>();
+    status.hosts().forEach((node, kernel) -> hosts.put(node, kernel.word()));
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("state", status.state().word());
+    fields.put("waitingFor", status.waitingFor().stream().sorted().toList());
+    fields.put("hosts", hosts);
+    fields.put("probes", status.counts().probes());
+    fields.put("checks", status.counts().checks());
+    fields.put("reports", status.counts().reports());
+    fields.put("suspicions", status.counts().suspicions());
     return fields;
   }
 

@@ -131,7 +131,8 @@ public final class StatusProvider {
         NoteReporter.millisSince(executed),
         Instant.now(),
         status(),
-        MembershipReport.fields(parts.membership.status(), parts.loop.capabilities()),
+        MembershipReport.fields(
+            parts.membership.status(), parts.membership.hostProbe(), parts.loop.capabilities()),
         kubernetesFields(),
         parts.config.get(),
         parts.scheduling.get());

@@ -31,6 +31,8 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: spec.nodeName
+        # For `starling drain` inside the container.
+        - {name: STARLING_CONTROL_DIR, value: /tmp/control}
       ports:
         - {name: gossip, containerPort: @PORT@, hostPort: @PORT@, protocol: UDP}
         # The setting http.port. The probes use the name.

@@ -75,6 +75,35 @@ class AddressKeeperTest {
   }
 
   @Test
+  void aRestartLeavesTheAddressUntilTheNextSpeakerAdoptsIt() {
+    request(Wish.WANTED);
+    keeper.closeKeeping(Set.of(ip), /* leftovers= */ true);
+    assertThat(host.addresses).hasSize(1);
+
+    assertThat(request(Wish.STANDBY)).containsExactly("confirm");
+    keeper.adoptLeftovers();
+    assertThat(request(Wish.STANDBY)).containsExactly("confirm", "remove " + IP);
+  }
+
+  @Test
+  void aRestartRemovesAnAddressThatDoesNotSurviveIt() {
+    request(Wish.WANTED);
+    keeper.closeKeeping(Set.of(), /* leftovers= */ false);
+    assertThat(host.addresses).isEmpty();
+  }
+
+  @Test
+  void aStopBeforeTheFirstClaimRemovesThePreviousSpeakersAddress() {
+    request(Wish.WANTED);
+    keeper.closeKeeping(Set.of(ip), /* leftovers= */ true);
+    request(Wish.STANDBY);
+
+    keeper.closeKeeping(Set.of(), /* leftovers= */ true);
+
+    assertThat(host.addresses).isEmpty();
+  }
+
+  @Test
   void aDeletedAddressReturnsOnlyWhileTheLoopRuns() {
     request(Wish.WANTED);
     host.addresses.clear();

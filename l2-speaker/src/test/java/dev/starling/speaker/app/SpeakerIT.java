@@ -56,7 +56,7 @@ class SpeakerIT {
   @AfterEach
   void end() throws InterruptedException {
     for (RunningSpeaker speaker : running.values()) {
-      speaker.end();
+      speaker.end(/* restart= */ false);
     }
     client.close();
     assertThat(broken).isEmpty();
@@ -80,7 +80,7 @@ class SpeakerIT {
     assertThat(get(1, "/status")).contains("\"DRAINING\"");
 
     Instant begun = Instant.now();
-    speaker(2).end();
+    speaker(2).end(/* restart= */ false);
     running.remove(2);
     assertThat(Duration.between(begun, Instant.now())).isLessThan(Duration.ofSeconds(5));
     await().atMost(LIMIT).until(() -> membersSeenBy(3) == 2);

@@ -39,6 +39,15 @@ class CheckAssignTest {
   }
 
   @Test
+  void saysWhetherThePodsOfADeadNodeAreMarked() throws IOException {
+    check("deadNodes: log");
+    assertThat(out.toString()).contains("dead nodes: their Pods are only logged");
+
+    check("deadNodes: mark");
+    assertThat(out.toString()).contains("dead nodes: their Pods are marked as not ready");
+  }
+
+  @Test
   void assignWithoutAPoolIsNoMistake() throws IOException {
     check("assign: true, loadBalancerClass: a.b/c");
 

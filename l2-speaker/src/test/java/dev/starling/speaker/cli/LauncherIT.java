@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** bin/starling, on the jars of this build. */
@@ -91,6 +92,26 @@ class LauncherIT {
     Files.writeString(folder.resolve("starling.aot"), "not a cache");
     assertThat(run(copy, "owners", "--nodes", "n1", "--ip", "10.0.0.1"))
         .isEqualTo(new Ran(0, "n1\n", ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'kubernetes: {}', starling-kubernetes.aot",
+    "'# kubernetes: {}', starling.aot",
+  })
+  void onlyASpeakerInKubernetesModeGetsTheCacheOfItsClasses(String line, String cache)
+      throws IOException, InterruptedException {
+    Files.createSymbolicLink(
+        folder.resolve("lib"), Path.of("target/starling/lib").toAbsolutePath());
+    Path copy = Files.createDirectories(folder.resolve("bin")).resolve("starling");
+    Files.copy(LAUNCHER, copy);
+    assertThat(copy.toFile().setExecutable(true)).isTrue();
+    Files.writeString(folder.resolve("starling.aot"), "not a cache");
+    Files.writeString(folder.resolve("starling-kubernetes.aot"), "not a cache");
+    Path config = Files.writeString(folder.resolve("s.yaml"), "node: n1\n" + line + "\n");
+    environment.put("STARLING_JAVA_OPTS", "-XX:+PrintCommandLineFlags -version");
+
+    assertThat(run(copy, "speaker", "--config", config.toString()).out()).contains("/" + cache);
   }
 
   /** Or the AOT cache, made for one class path, would be of no use there. */

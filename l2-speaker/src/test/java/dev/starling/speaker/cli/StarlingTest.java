@@ -84,7 +84,7 @@ class StarlingTest {
           status --output xml                      | starling status: --output: xml is neither table nor json
           status --address localhost               | starling status: --address: 'localhost' is not HOST:PORT ([HOST]:PORT for IPv6)
           keygen extra                             | starling keygen: unexpected argument 'extra'; did you mean '> extra'?
-          bogus                                    | starling: unknown command 'bogus'; the commands are speaker, check, import, keygen, manifest, owners, status, version, help
+          bogus                                    | starling: unknown command 'bogus'; the commands are speaker, check, import, keygen, manifest, owners, status, why, simulate, drain, undrain, doctor, version, help
           stauts                                   | starling: unknown command 'stauts'; did you mean 'status'?
           own --nodes n1                           | starling: unknown command 'own'; did you mean 'owners'?
           help chek                                | starling: unknown command 'chek'; did you mean 'check'?
@@ -95,6 +95,9 @@ class StarlingTest {
           owners --node n1 --ip 10.0.0.1           | starling owners: unknown option '--node'; did you mean '--nodes'?
           status --colour                          | starling status: unknown option '--colour'
           status help                              | starling status: unexpected argument 'help'; did you mean '--help'?
+          simulate --drain n1                      | starling simulate: unexpected argument 'n1'; use --drain --down n1
+          simulate n1                              | starling simulate: unexpected argument 'n1'; use --down n1
+          drain n2                                 | starling drain: unexpected argument 'n2'; run it on n2, or kubectl starling drain n2
           check a -c b                             | starling check: give either FILE or --config FILE
           owners --nodes “n1” --ip 10.0.0.1        | starling owners: --nodes: "“n1”" has typographic quotes; write straight quotes ("), or none
           """)

@@ -3,8 +3,8 @@ package dev.starling.speaker.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.cli.table.JsonTree;
 import dev.starling.speaker.cli.table.StatusTable;
+import dev.starling.speaker.json.JsonTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.address.AddressReport;
-import dev.starling.speaker.cli.table.JsonTree;
 import dev.starling.speaker.cli.table.StatusTable;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
@@ -16,6 +15,7 @@ import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.StatusJson;
 import dev.starling.speaker.http.StatusReport;
+import dev.starling.speaker.json.JsonTree;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -184,6 +184,24 @@ class StatusTableTest {
         .contains("upgrade    two is off until supported by n2 n3\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "active, host probe active; 1 of 2 hosts answer",
+    "waiting, host probe not in use until set on n3",
+    "too-few-peers, host probe not in use: it needs three members and two observers",
+    "off, ''"
+  })
+  void theHostProbeIsShownWhereItIsSet(String state, String line) throws IOException {
+    String json =
+        """
+        {"membership":{"hostProbe":{"state":"%s","waitingFor":["n3"],
+        "hosts":{"n2":"answers","n3":"testing"}}}}
+        """
+            .formatted(state);
+    assertThat(table(json.getBytes(UTF_8)).lines().filter(each -> each.startsWith("host probe")))
+        .isEqualTo(line.lines().toList());
+  }
+
   @Test
   void whatAnOtherSpeakerDoesNotTellIsLeftOut() throws IOException {
     assertThat(table("{}".getBytes(UTF_8)))
@@ -272,5 +290,14 @@ class StatusTableTest {
     new StatusTable(printer).print(JsonTree.read(json));
     printer.flush();
     return out.toString().replace(System.lineSeparator(), "\n");
+  }
+
+  @Test
+  void aRestartGraceIsShownWithItsRemainingTime() throws IOException {
+    ByteArrayOutputStream json = new ByteArrayOutputStream();
+    StatusJson.write(report(), Samples.restarting("10.0.0.80"), json);
+    assertThat(json.toString(UTF_8)).contains("\"restarts\":[{\"node\":\"n2\",\"planned\":true,");
+    assertThat(table(json.toByteArray()))
+        .contains("n2 is restarting its speaker, and keeps 1 IP(s) for at most 20.0 s; this node");
   }
 }

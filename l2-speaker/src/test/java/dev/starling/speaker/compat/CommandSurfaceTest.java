@@ -6,6 +6,7 @@ import dev.starling.membership.KeyFile;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.SpeakerOptions;
 import dev.starling.speaker.cli.Starling;
+import dev.starling.speaker.why.WhySamples;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +27,7 @@ class CommandSurfaceTest {
     Files.writeString(folder.resolve("bad.yaml"), "noSuchSetting: 1\n");
     List<String> broken = new ArrayList<>();
     try (LoopbackPages pages = new LoopbackPages(true);
+        LoopbackPages why = new LoopbackPages(true, Map.of("/api/why", WhySamples.route()));
         MockApiServer other = new MockApiServer()) {
       for (String line : Baseline.lines("commands.txt")) {
         String[] columns = line.split(" *\\| *", -1);
@@ -33,6 +36,7 @@ class CommandSurfaceTest {
                 columns[1]
                     .replace("DIR", folder.toString())
                     .replace("SPEAKER", pages.address())
+                    .replace("EXPLAINER", why.address())
                     .replace("OTHER", other.address()));
         if (result.code != Integer.parseInt(columns[0]) || !result.out.contains(columns[2])) {
           broken.add(line + "\n    now: " + result);

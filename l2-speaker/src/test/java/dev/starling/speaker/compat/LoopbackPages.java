@@ -1,8 +1,10 @@
 package dev.starling.speaker.compat;
 
+import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.Health;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.http.HttpSources;
+import dev.starling.speaker.http.Route;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -12,6 +14,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 
 /** The speaker's HTTP endpoint on a free loopback port, serving {@link Examples}. */
 final class LoopbackPages implements AutoCloseable {
@@ -22,11 +25,17 @@ final class LoopbackPages implements AutoCloseable {
   record Page(int code, String type, String body) {}
 
   LoopbackPages(boolean healthy) {
+    this(healthy, Map.of());
+  }
+
+  LoopbackPages(boolean healthy, Map<String, Route> routes) {
     Health health = Health.of(healthy ? List.of() : List.of("a reason"));
     endpoint =
         HttpEndpoint.start(
             new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
-            new HttpSources(() -> health, () -> health, Examples::report, () -> "up 1\n"));
+            new HttpSources(() -> health, () -> health, Examples::report, () -> "up 1\n"),
+            () -> new Findings(List.of(), Map.of()),
+            routes);
   }
 
   String address() {

@@ -88,6 +88,16 @@ class AssignConfigTest {
     assertThat(good(file, ALL_SET)).isEqualTo(good("keyFile: key\nkubernetes: {}", Map.of()));
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', 30", "'restartGrace: 1m', 60", "'restartGrace: 0', 0", "'restartGrace: off', 0"})
+  void theRestartGraceComesFromTheFileOrItsVariable(String line, int seconds) {
+    String file = "keyFile: key\nkubernetes: {}\n";
+
+    assertThat(good(file, Map.of()).restartGrace()).isZero();
+    assertThat(good(file + line, Map.of("STARLING_RESTART_GRACE", "30s")).restartGrace())
+        .hasSeconds(seconds);
+  }
+
   @Test
   void anEmptyVariableIsUnset() {
     assertThat(good("keyFile: key\nkubernetes: {}", Map.of("STARLING_ASSIGN", "")).assignment())
@@ -103,6 +113,10 @@ class AssignConfigTest {
           STARLING_GENERATE_KEY | 2 | kubernetes.generateKey | "2" is no boolean
           STARLING_AUTO_ROTATE | 24 | kubernetes.autoRotate | "24" has no unit
           STARLING_AUTO_ROTATE | 1m | kubernetes.autoRotate | 1m is out of range
+          STARLING_RESTART_GRACE | 30 | restartGrace | "30" has no unit
+          STARLING_RESTART_GRACE | 30ms | restartGrace | "30ms" is shorter than any restart
+          STARLING_RESTART_GRACE | 5m | restartGrace | 5m is out of range
+          STARLING_RESTART_GRACE | true | restartGrace | "true" is no duration
           STARLING_HTTP_ADDRESS | 0.0.0.0:7473 | http.address | "0.0.0.0:7473"
           """)
   void aBadVariableIsNamed(String name, String value, String key, String problem) {
@@ -187,7 +201,7 @@ class AssignConfigTest {
         .containsExactly("kubernetes.loadBalancerClass");
   }
 
-  private static List<String> faults(String yaml, Map<String, String> environment) {
+  static List<String> faults(String yaml, Map<String, String> environment) {
     return read(yaml, environment).result() instanceof ConfigResult.Bad(List<Fault> faults)
         ? faults.stream().map(fault -> fault.text("f")).toList()
         : List.of();
@@ -198,7 +212,7 @@ class AssignConfigTest {
     return ConfigFile.read(yaml.getBytes(UTF_8), host, null, new Variables(environment));
   }
 
-  private static ExtendedConfig good(String yaml, Map<String, String> environment) {
+  static ExtendedConfig good(String yaml, Map<String, String> environment) {
     ConfigFile.Reading reading = read(yaml, environment);
     assertThat(reading.result()).isInstanceOf(ConfigResult.Good.class);
     return requireNonNull(reading.config());

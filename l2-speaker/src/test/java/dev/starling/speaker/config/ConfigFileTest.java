@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class ConfigFileTest {
   static final String FULL =
@@ -44,10 +45,11 @@ class ConfigFileTest {
         interfaces: *links
       witness: [10.0.0.254, 2001:db8::1]
       drain: true
-      detection: {interval: 25ms, timeout: 1s, observers: 6}
+      detection: {interval: 25ms, timeout: 1s, observers: 6, hostProbe: true}
       settle: 1m
       realtime: true
-      http: {address: "::", port: 80}
+      restartGrace: 45s
+      http: {address: "::", port: 80, hosts: [lb.example.org]}
       """;
 
   private static final String LEAST =
@@ -233,7 +235,8 @@ class ConfigFileTest {
   }
 
   @Test
-  @Timeout(20)
+  @ExtendWith(CpuTimeLimit.class)
+  @Timeout(300)
   void noFileOfTheLargestSizeTakesLong() {
     for (String part :
         List.of("a", "[", "{a: ", "&a ", "? ", "- ", "x: 1\n", "\"", "a: |\n x", "#")) {
@@ -243,7 +246,8 @@ class ConfigFileTest {
   }
 
   @Test
-  @Timeout(20)
+  @ExtendWith(CpuTimeLimit.class)
+  @Timeout(300)
   void noValueOfTheLargestSizeTakesLong() {
     for (String part : List.of("1", "1,", "a ", "1s", "$")) {
       String value = "'" + part.repeat(Settings.MAX_FILE_BYTES / 4) + "'";
@@ -253,7 +257,8 @@ class ConfigFileTest {
   }
 
   @Test
-  @Timeout(20)
+  @ExtendWith(CpuTimeLimit.class)
+  @Timeout(300)
   void aLongValueCannotBeMultipliedByAliases() {
     String ips = "10.0.0.9,".repeat(100_000);
     String services = "- {name: s, ips: *v}\n".repeat(10_000);

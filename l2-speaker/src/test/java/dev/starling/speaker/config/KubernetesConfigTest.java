@@ -78,7 +78,7 @@ class KubernetesConfigTest {
   }
 
   @Test
-  void inAClusterThatGrowsByItselfAllWatchAllAsFarAsThatGoes() {
+  void theDefaultObserversAreThoseOfOlderSpeakers() {
     assertThat(good(LEAST, POD).detection().observers()).isEqualTo(16);
     assertThat(good(LEAST + "detection: {observers: 4}\n", POD).detection().observers())
         .isEqualTo(4);

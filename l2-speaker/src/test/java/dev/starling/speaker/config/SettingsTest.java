@@ -50,7 +50,10 @@ class SettingsTest {
       if (!name.equals("oneNodeCluster")) {
         String full =
             setting.key().startsWith(Settings.KUBERNETES)
-                ? KubernetesConfigTest.FULL + ClusterBgpConfigTest.FULL + AssignConfigTest.FULL
+                ? KubernetesConfigTest.FULL
+                    + ClusterBgpConfigTest.FULL
+                    + AssignConfigTest.FULL
+                    + DeadNodeModeTest.FULL
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
                     + PlacementConfigTest.FULL

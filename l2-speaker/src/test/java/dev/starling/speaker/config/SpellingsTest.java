@@ -70,6 +70,7 @@ class SpellingsTest {
           witness:¶detection:¶http: ~                |
           detection: {}                              |
           http: {address: localhost}                 |
+          http.hosts: LB.example.org.                | http: {hosts: [lb.example.org]}
           http.address: 0.0.0.0¶http.port: 81        | http: {address: 0.0.0.0, port: 81}
           http.port: 81¶http: {address: 0.0.0.0}     | http: {address: 0.0.0.0, port: 81}
           detection:¶detection.timeout: 1s           | detection: {timeout: 1s}

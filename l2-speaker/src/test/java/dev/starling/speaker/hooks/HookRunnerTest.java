@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.ServiceFiles;
+import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.exec.Exit;
+import dev.starling.speaker.loop.Configs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +108,51 @@ class HookRunnerTest {
     assertThat(started).containsExactly("killed", "web release STOP stop", "killed");
   }
 
+  @Test
+  void aRestartReleasesNothing() throws InterruptedException {
+    finish.release(100);
+    runner.configure(config(web(BOTH)));
+    own("n1");
+    assertThat(next()).isEqualTo("web claim MASTER start");
+
+    runner.expectRestart();
+    runner.stop(Duration.ofSeconds(10));
+
+    assertThat(started).isEmpty();
+  }
+
+  @Test
+  void aRestartReleasesAServiceWhoseRouteHasOneOwner() throws InterruptedException {
+    finish.release(100);
+    String routed = web(BOTH + ", announce: [bgp], bgp: {ownerOnly: true}");
+    runner.configure(
+        with("bgp: {localAs: 65001, peers: [{address: 10.0.0.254, as: 65000}]}", routed));
+    own("n1");
+    assertThat(next()).isEqualTo("web claim MASTER start");
+
+    runner.expectRestart();
+    runner.stop(Duration.ofSeconds(10));
+
+    assertThat(started).containsExactly("web release STOP stop");
+  }
+
+  @Test
+  void withAGraceAStartReleasesNothingBeforeItHasSettled() throws InterruptedException {
+    finish.release(100);
+    permit = false;
+    runner.configure(with("restartGrace: 30s", web(BOTH)));
+    own("n2", false);
+    assertThat(started.poll(HookRunner.PERMIT_GRACE_NANOS * 3 / 2, TimeUnit.NANOSECONDS)).isNull();
+
+    permit = true;
+    own("n1");
+    assertThat(next()).isEqualTo("web claim MASTER start");
+  }
+
+  private static ExtendedConfig with(String setting, String service) {
+    return Configs.extended(ServiceFiles.text(service) + "\n" + setting + "\n");
+  }
+
   private Exit execute(Invocation invocation) {
     Map<String, String> environment = invocation.environment();
     started.add(
@@ -121,10 +169,14 @@ class HookRunnerTest {
   }
 
   private void own(String node) {
+    own(node, true);
+  }
+
+  private void own(String node, boolean settled) {
     var nodes = new TreeSet<>(List.of("n1", "n2"));
     var owners = new TreeMap<>(Map.of(ServiceIp.of("10.0.0.80"), node));
     Plan plan = new Plan(nodes, List.of(), "");
-    runner.ownersChanged(new Owners(owners, new TreeSet<>(), plan, nodes, false), true);
+    runner.ownersChanged(new Owners(owners, new TreeSet<>(), plan, nodes, false), settled);
   }
 
   private @Nullable String next() throws InterruptedException {

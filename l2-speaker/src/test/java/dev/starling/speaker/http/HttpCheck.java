@@ -3,6 +3,7 @@ package dev.starling.speaker.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.starling.speaker.Samples;
+import dev.starling.speaker.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +14,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,7 +31,7 @@ final class HttpCheck {
       Pattern.compile("^HTTP/1\\.1 ([0-9]{3}) [ -~]*\r\n", Pattern.MULTILINE);
   private static final List<String> CODES =
       List.of(
-          "100", "200", "400", "404", "405", "411", "413", "414", "417", "431", "501", "503",
+          "100", "200", "400", "403", "404", "405", "411", "413", "414", "417", "431", "501", "503",
           "505");
 
   private final InetSocketAddress address;
@@ -43,7 +45,9 @@ final class HttpCheck {
                     Health::good,
                     () -> new Health(false, List.of("SETTLING for 300 ms")),
                     () -> StatusJsonTest.report(Samples.status()),
-                    () -> "starling_up 1\n"))
+                    () -> "starling_up 1\n"),
+                () -> Findings.NONE,
+                Map.of("/api/ips", HttpCheck::echo))
             .address();
   }
 
@@ -68,6 +72,14 @@ final class HttpCheck {
     }
     require(health.startsWith("HTTP/1.1 200 ") && health.endsWith("\r\n\r\nok\n"), request, health);
     return answer;
+  }
+
+  private static Reply echo(Query query) {
+    return Reply.json(
+        new JsonObject()
+            .with("q", query.get("q"))
+            .with("problem", query.flag("problem"))
+            .with("limit", query.number("limit", 50, 500)));
   }
 
   private String answers(byte[] request) {

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,18 @@ class LargeStatusIT {
 
       for (var page : pages) {
         assertThat(page.join().body().split("\"ip\":", -1).length - 1).isEqualTo(Settings.MAX_IPS);
+      }
+      for (String route :
+          List.of("cluster", "ips?q=10.1.&limit=500", "simulate?down=a&limit=5000")) {
+        var request =
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/" + route))
+                .build();
+        var answers =
+            Stream.generate(() -> client.sendAsync(request, BodyHandlers.ofString()))
+                .limit(10)
+                .toList();
+        assertThat(answers)
+            .allSatisfy(each -> assertThat(each.join().body()).contains(":" + Settings.MAX_IPS));
       }
     } finally {
       speaker.destroyForcibly().waitFor();

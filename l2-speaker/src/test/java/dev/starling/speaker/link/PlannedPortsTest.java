@@ -43,6 +43,13 @@ class PlannedPortsTest extends PortsCase {
     interfaces.all.remove("eth1");
     interfaces.all.add("eth2");
     now += 1_000_000_000L;
+    int listings = interfaces.listings;
+    ports.tick();
+    assertThat(interfaces.listings).as("listings without an event").isEqualTo(listings);
+    assertThat(ports.hasPendingWork()).isFalse();
+
+    ports.interfacesChanged();
+    assertThat(ports.hasPendingWork()).isTrue();
     ports.tick();
 
     assertThat(ports.names()).containsExactly("eth0", "eth2");
@@ -65,6 +72,7 @@ class PlannedPortsTest extends PortsCase {
     assertThat(links()).singleElement().satisfies(link -> assertThat(link.general()).isTrue());
 
     interfaces.all.add("pod7");
+    ports.interfacesChanged();
     now += 1_000_000_000L;
     ports.tick();
     assertThat(events()).as("no service uses it").isEmpty();

@@ -118,6 +118,7 @@ class PortsTest extends PortsCase {
     assertThat(ports.names()).isEmpty();
 
     interfaces.bindLink = "bond0";
+    ports.interfacesChanged();
     now += 1_000_000_000L;
     ports.tick();
 
@@ -125,6 +126,7 @@ class PortsTest extends PortsCase {
     assertThat(events()).isEmpty();
 
     interfaces.bindLink = null;
+    ports.interfacesChanged();
     now += 1_000_000_000L;
     ports.tick();
     assertThat(ports.names()).as("an address that is away for a while").containsExactly("bond0");

@@ -39,6 +39,9 @@ class NoteLineTest {
       INFO answered-elsewhere: nobody outside of the group answers for our IPs any more
       INFO configuration-applied: configuration applied: 2 services, 3 IPs, 2 expected speakers
       WARN bad-message: a message of n2 cannot be read: TOO_SHORT
+      WARN grace-began: the speaker of n2 has crashed; the node keeps its IPs for up to 30000 ms
+      WARN grace-ended: the restart grace of n2 has ended: its host has stopped answering
+      WARN grace-unsupported: handing the IPs over, because restartGrace needs a newer speaker on n3
       INFO drain-finished: drained after 180 ms: every IP has its owner
       WARN drain-finished: drained after 1000 ms: nobody owns 3 of the IPs; not confirmed by 2 of the other speakers
       """;

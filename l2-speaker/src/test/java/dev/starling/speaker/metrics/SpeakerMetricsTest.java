@@ -3,6 +3,7 @@ package dev.starling.speaker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.ipam.Role;
+import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.PageTable;
 import dev.starling.speaker.Samples;
@@ -11,14 +12,19 @@ import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.bgp.observe.BgpSamples;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.hooks.ApplicationSamples;
 import dev.starling.speaker.hooks.ApplicationStatus;
+import dev.starling.speaker.kube.deadnode.rules.Guard;
+import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
+import dev.starling.speaker.kube.deadnode.rules.WriteResult;
 import dev.starling.speaker.metrics.MetricSources.Count;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,6 +36,16 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SpeakerMetricsTest {
+  private static final MarkerStatus MARKING =
+      new MarkerStatus(
+          Map.of(WriteResult.MARKED, 6L),
+          Map.of(Guard.HOST_ANSWERS, 2L),
+          1,
+          Map.of("n2", 2, "n3", 3),
+          Set.of("n3"),
+          List.of(),
+          List.of(),
+          "");
   private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
   private static final Pattern SAMPLE = Pattern.compile("(\\w+?)(?:\\{(.*)})? [^ ]+");
 
@@ -81,6 +97,32 @@ class SpeakerMetricsTest {
   }
 
   @Test
+  void onlyASpeakerWithTheHostProbeHasItsSeries() {
+    assertThat(metrics.scrape()).doesNotContain("starling_host_probe");
+
+    metrics.readHostProbe(SpeakerMetricsTest::hostProbe);
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_host_probe_active 1.0",
+            "starling_host_probe_hosts{state=\"answers\"} 1.0",
+            "starling_host_probe_hosts{state=\"testing\"} 0.0",
+            "starling_host_probe_hosts{state=\"unanswered\"} 1.0",
+            "starling_host_probes_total 40.0",
+            "starling_host_probe_checks_total 3.0",
+            "starling_host_probe_reports_total 2.0",
+            "starling_host_probe_suspicions_total 1.0");
+  }
+
+  private static HostProbeStatus<String> hostProbe() {
+    return new HostProbeStatus<>(
+        HostProbeStatus.State.ACTIVE,
+        List.of(),
+        Map.of("n2", HostProbeStatus.Kernel.ANSWERS, "n3", HostProbeStatus.Kernel.UNANSWERED),
+        List.of(),
+        new HostProbeStatus.Counts(40, 3, 2, 1));
+  }
+
+  @Test
   void onlyTheActiveLeaderHasTheSeriesOfPoolsAndServices() {
     assertThat(metrics.scrape()).doesNotContain("starling_allocator", "starling_pool");
 
@@ -106,6 +148,22 @@ class SpeakerMetricsTest {
   }
 
   @Test
+  void marksCountAsOutlivingOnlyOnceTheirNodeIsBack() {
+    assertThat(metrics.scrape()).doesNotContain("starling_dead_node");
+
+    metrics.readDeadNodes(() -> MARKING);
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_dead_node_writes_total{result=\"marked\"} 6.0",
+            "starling_dead_node_writes_total{result=\"refused\"} 0.0",
+            "starling_dead_node_skips_total{reason=\"host_answers\"} 2.0",
+            "starling_dead_node_marks_taken_back_total 1.0",
+            "starling_dead_node_marks{peer=\"n2\"} 2.0",
+            "starling_dead_node_marks_after_return{peer=\"n2\"} 0.0",
+            "starling_dead_node_marks_after_return{peer=\"n3\"} 3.0");
+  }
+
+  @Test
   void checksAndCommandsHaveTheirSeries() {
     applications = ApplicationSamples.failing();
     assertThat(metrics.scrape())
@@ -120,6 +178,8 @@ class SpeakerMetricsTest {
     applications = ApplicationSamples.failing();
     metrics.readBgp(BgpSamples::full);
     metrics.readAllocator(AllocatorSamples::troubled);
+    metrics.readDeadNodes(() -> MARKING);
+    metrics.readHostProbe(SpeakerMetricsTest::hostProbe);
     Samples.NOTES.forEach(metrics::note);
     String scraped = metrics.scrape();
     SortedMap<String, String> types = new TreeMap<>();
@@ -182,6 +242,12 @@ class SpeakerMetricsTest {
             "starling_queue_depth 4.0",
             "starling_strained 1.0",
             "starling_loop_lag_seconds 0.0015");
+  }
+
+  @Test
+  void onlyTheOwnerHasTheSeriesOfAnIp() {
+    assertThat(metrics.scrape().lines().filter(line -> line.startsWith("starling_ip_owned")))
+        .containsExactly("starling_ip_owned{ip=\"10.0.0.80\",service=\"web\"} 1.0");
   }
 
   /** Or the sum of all speakers' owned IPs would tell of two owners. */
@@ -341,5 +407,16 @@ class SpeakerMetricsTest {
             });
     labels.remove("le");
     return labels;
+  }
+
+  @Test
+  void aRestartGraceIsCountedWhileItRunsAndWhenItEnds() {
+    metrics.readGraces(() -> List.of(Samples.grace("10.0.0.80")));
+    metrics.note(new Note.GraceEnded("n3", Grace.End.EXPIRED, 2));
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_restarting_nodes 1.0",
+            "starling_proxied_ips 1.0",
+            "starling_restart_graces_total{result=\"expired\"} 1.0");
   }
 }

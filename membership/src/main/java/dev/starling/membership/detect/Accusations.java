@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -48,6 +49,9 @@ final class Accusations {
 
   /** The members that somebody reports, after reports that are too old were dropped. */
   SortedSet<MemberId> accused(long nowNanos) {
+    if (reports.isEmpty()) {
+      return Collections.emptySortedSet();
+    }
     for (NavigableMap<MemberId, Long> ofSubject : reports.values()) {
       ofSubject.values().removeIf(heardNanos -> isOld(heardNanos, nowNanos));
     }

@@ -1,12 +1,18 @@
 package dev.starling.membership.detect;
 
+import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.ObserverRings;
+import dev.starling.membership.Observers;
+import dev.starling.membership.QuorumDemand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * Finds dead members by asking a few of them for a sign of life, and tells this member until when
@@ -16,7 +22,8 @@ import java.util.TreeSet;
  * reported to the first members of the view; with more than half of its observers reporting it is
  * suspected. A broken path between two members therefore changes nothing, and the cost for each
  * member does not grow with the view. A hint that a process has crashed shortens this: the member
- * is asked three times within milliseconds, and that decides.
+ * is asked three times within milliseconds, and that decides. So does a host whose kernel is
+ * silent, if the members use {@link HostProbes}.
  *
  * <p>Reads no clock: the caller passes the time, calls {@link #tick} when {@link
  * #nextDeadlineNanos} has come, and carries out the effects in order. Not thread-safe.
@@ -34,6 +41,7 @@ public final class Detector {
   private final MemberId self;
   private final DetectorSettings settings;
   private final Lease lease;
+  private final QuorumLease quorum;
   private final Accusations accusations;
   private List<MemberId> members;
   private SortedMap<MemberId, SortedSet<MemberId>> observers = new TreeMap<>();
@@ -41,6 +49,7 @@ public final class Detector {
   private final Probing probing;
   private final RefutedHints refutedHints;
   private final Suspicions suspicions;
+  private final HostProbes hostProbes;
   private long nextRoundNanos;
   private long answersLateNanos;
   private boolean answersAwaited;
@@ -48,26 +57,44 @@ public final class Detector {
 
   /** A detector in a view of itself alone. */
   public Detector(MemberId self, DetectorSettings settings) {
+    this(self, settings, false);
+  }
+
+  /** The same; with {@code hostProbe} the caller must also call {@link #hostRepliesRead}. */
+  @Internal
+  public Detector(MemberId self, DetectorSettings settings, boolean hostProbe) {
     this.self = self;
     this.settings = settings;
     subjects = new Subjects(settings);
     lease = new Lease(settings);
+    quorum = new QuorumLease(self, settings);
     probing = new Probing(self, settings, subjects, lease);
     accusations = new Accusations(settings);
     refutedHints = new RefutedHints(settings);
     suspicions = new Suspicions(settings);
+    hostProbes = new HostProbes(self, hostProbe, subjects, probing, this::observersOf);
     members = List.of(self);
   }
 
   /** The view now has these members, oldest first; self is among them. */
   public List<Effect> viewInstalled(List<MemberId> view, long nowNanos) {
+    return viewInstalled(view, 0, nowNanos);
+  }
+
+  /** The same with the view's sequence number, which quorum leases need. */
+  @Internal
+  public List<Effect> viewInstalled(List<MemberId> view, long sequence, long nowNanos) {
     if (!view.contains(self)) {
       throw new IllegalStateException("a view without " + self + ": " + view);
     }
     boolean wasAlone = members.size() == 1;
     permit.cap();
     members = List.copyOf(view);
-    observers = ObserverRings.of(members, settings.observers());
+    boolean wasRelayed = quorum.isRelayed();
+    int limit = new Observers(settings.observers()).limit(members);
+    quorum.viewInstalled(members, sequence, limit, permitUntilNanos(), nowNanos);
+    List<Effect> dropped = wasRelayed ? reportDropped(sequence, nowNanos) : List.of();
+    observers = ObserverRings.of(members, limit);
     SortedSet<MemberId> ours = new TreeSet<>();
     observers.forEach(
         (subject, watching) -> {
@@ -76,6 +103,7 @@ public final class Detector {
           }
         });
     subjects.observe(ours, members, nowNanos);
+    hostProbes.viewInstalled(members, nowNanos);
     accusations.retain(members);
     refutedHints.retain(members);
     suspicions.retain(members);
@@ -84,7 +112,32 @@ public final class Detector {
       nextRoundNanos = nowNanos;
     }
     renewPermit(nowNanos);
-    return tick(nowNanos);
+    List<Effect> effects = new ArrayList<>(tick(nowNanos));
+    effects.addAll(dropped);
+    return effects;
+  }
+
+  /* Any member may be next in line for a unique IP, and waits for the lease that we confirmed. */
+  private List<Effect> reportDropped(long sequence, long nowNanos) {
+    List<Effect> effects = new ArrayList<>();
+    for (MemberId subject : subjects.observed()) {
+      if (!members.contains(subject)) {
+        long heardNanos = subjects.lastHeardNanos(subject);
+        effects.add(new Effect.Dropped(subject, self, sequence, heardNanos));
+        var signal = new Signal.Dropped(subject, sequence, nowNanos - heardNanos);
+        members.stream()
+            .filter(member -> !member.equals(self) && Observers.relays(member))
+            .forEach(member -> effects.add(new Effect.Send(member, signal)));
+      }
+    }
+    return effects;
+  }
+
+  /** From now on the permit also needs the quorum lease that {@code demand} describes. */
+  @Internal
+  public void demandQuorum(QuorumDemand demand, long nowNanos) {
+    long untilNanos = permitUntilNanos();
+    quorum.demand(demand, untilNanos == Long.MAX_VALUE || untilNanos - nowNanos > 0, nowNanos);
   }
 
   /**
@@ -115,6 +168,12 @@ public final class Detector {
         }
       }
       case Signal.Ack(long number) -> acknowledged(from, number, nowNanos, effects);
+      case Signal.Relay(Signal heartbeat, Sightings sightings) -> {
+        quorum.heard(from, sightings, nowNanos);
+        return received(from, heartbeat, nowNanos);
+      }
+      case Signal.Dropped(MemberId subject, long view, long silentNanos) ->
+          effects.add(new Effect.Dropped(subject, from, view, nowNanos - silentNanos));
       case Signal.Alert(MemberId subject) -> {
         if (!subject.equals(self) && members.containsAll(List.of(from, subject))) {
           accusations.add(subject, from, nowNanos);
@@ -126,19 +185,82 @@ public final class Detector {
         reconsider(subject, nowNanos, effects);
       }
       case Signal.Hint(MemberId subject) -> {
-        if (members.containsAll(List.of(from, subject))) {
+        if (members.containsAll(List.of(from, subject)) && mayHaveToAct(subject)) {
           verify(subject, nowNanos, effects);
         }
       }
+      case Signal.HostOffer offer -> hostProbes.offered(from, offer, effects);
+      case Signal.HostCall(MemberId subject) -> hostProbes.called(subject, nowNanos, effects);
+      case Signal.HostReport(MemberId subject) -> hostReported(subject, from, nowNanos, effects);
+    }
+    return quorum.attach(effects, nowNanos);
+  }
+
+  /** This host's kernel has taken the {@link Effect.ProbeHost} with this number. */
+  @Internal
+  public void hostProbeLeft(long number, long nowNanos) {
+    hostProbes.left(number, nowNanos);
+  }
+
+  /** A kernel has replied to the {@link Effect.ProbeHost} with this number. */
+  @Internal
+  public void hostReplied(long number, long nowNanos) {
+    hostProbes.replied(number, nowNanos);
+  }
+
+  /** Whether the replies are to be read, and {@link #hostRepliesRead} is to be called. */
+  @Internal
+  public boolean awaitsHostReplies(long nowNanos) {
+    return hostProbes.isDue(nowNanos);
+  }
+
+  /**
+   * Goes on with the host probes. No other call takes a kernel for silent, so a caller that is late
+   * misses no reply.
+   *
+   * @param all whether {@link #hostReplied} has had each reply that came before {@code nowNanos}
+   */
+  @Internal
+  public List<Effect> hostRepliesRead(boolean all, long nowNanos) {
+    List<Effect> effects = new ArrayList<>();
+    for (MemberId silent : hostProbes.step(all, nowNanos, effects)) {
+      tell(silent, new Signal.HostReport(silent), TOLD, effects);
+      hostReported(silent, self, nowNanos, effects);
     }
     return effects;
+  }
+
+  /** Returns the state of the host probe. */
+  @Internal
+  public HostProbeStatus<MemberId> hostProbeStatus() {
+    return hostProbes.status();
+  }
+
+  private void hostReported(
+      MemberId subject, MemberId observer, long nowNanos, List<Effect> effects) {
+    if (hostProbes.reported(subject, observer, nowNanos) && !suspicions.contains(subject)) {
+      hostProbes.suspected(subject, nowNanos);
+      suspect(subject, Suspicions.Ground.HOST, nowNanos, effects);
+      // An answer ends the suspicion, also where this member is no observer.
+      borrow(subject, nowNanos);
+    }
+  }
+
+  private Set<MemberId> observersOf(MemberId member) {
+    return observers.getOrDefault(member, new TreeSet<>());
+  }
+
+  private void knock(MemberId member, long nowNanos, List<Effect> effects) {
+    effects.add(new Effect.Knock(member));
+    hostProbes.late(member, nowNanos, effects);
   }
 
   /** The kernel of {@code subject}'s host says that nobody listens at its address any more. */
   public List<Effect> portUnreachable(MemberId subject, long nowNanos) {
     List<Effect> effects = new ArrayList<>();
     if (members.contains(subject) && verify(subject, nowNanos, effects)) {
-      tell(subject, new Signal.Hint(subject), TOLD, effects);
+      // Any member may be next in line for an IP, and treats a crash unlike a dead host.
+      tell(subject, new Signal.Hint(subject), Integer.MAX_VALUE, effects);
     }
     return effects;
   }
@@ -161,14 +283,14 @@ public final class Detector {
       answersAwaited = subjects.isAnyUnanswered();
     } else if (answersAwaited && nowNanos - answersLateNanos >= 0) {
       answersAwaited = false;
-      subjects.unanswered().forEach(id -> effects.add(new Effect.Knock(id)));
+      subjects.unanswered().forEach(id -> knock(id, nowNanos, effects));
     }
     for (MemberId accused : accusations.accused(nowNanos)) {
       evaluate(accused, nowNanos, effects);
     }
     reviewSuspicions(nowNanos, effects);
     doubtWhoHasToAct(nowNanos, effects);
-    return effects;
+    return quorum.attach(effects, nowNanos);
   }
 
   /** When {@link #tick} is due; {@link Long#MAX_VALUE} while there is nobody to watch. */
@@ -177,7 +299,7 @@ public final class Detector {
       return Long.MAX_VALUE;
     }
     long next = subjects.nextVerificationNanos(subjects.nextTimeoutNanos(nextRoundNanos));
-    next = subjects.nextOverdueNanos(next);
+    next = hostProbes.nextNanos(subjects.nextOverdueNanos(next));
     return answersAwaited && answersLateNanos - next < 0 ? answersLateNanos : next;
   }
 
@@ -187,7 +309,7 @@ public final class Detector {
    * by its difference from now: a permit that is not held lies in the past.
    */
   public long permitUntilNanos() {
-    return permit.nanos();
+    return quorum.limit(permit.nanos());
   }
 
   /** Whom this member observes: for the crash hint's sockets. */
@@ -223,7 +345,7 @@ public final class Detector {
       alert = subject.roundsSilent % ALERT_ROUNDS == 0;
     }
     if (subject.isOverdue(nowNanos)) {
-      effects.add(new Effect.Knock(id));
+      knock(id, nowNanos, effects);
       probing.ask(id, subject, nowNanos, effects);
     } else if (round && subject.isDue(nowNanos, settings)) {
       probing.ask(id, subject, nowNanos, effects);
@@ -244,6 +366,7 @@ public final class Detector {
       return;
     }
     subjects.answered(subject, number, nowNanos);
+    hostProbes.speakerAnswered(from, number);
     Verification running = subject.verification;
     if (running != null && running.isAnsweredBy(number)) {
       subject.verification = null;
@@ -277,6 +400,13 @@ public final class Detector {
         return;
       }
     }
+  }
+
+  private boolean mayHaveToAct(MemberId subject) {
+    return members.stream()
+        .filter(member -> !member.equals(subject) && !isUnreachable(member))
+        .limit(TOLD)
+        .anyMatch(self::equals);
   }
 
   private boolean isUnreachable(MemberId member) {

@@ -1,6 +1,7 @@
 package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** What a detector wants done. */
 public sealed interface Effect {
@@ -24,4 +25,15 @@ public sealed interface Effect {
 
   /** Ask the kernel of {@code member}'s host whether the process is there: an answer is late. */
   record Knock(MemberId member) implements Effect {}
+
+  /**
+   * Probe the kernel of {@code member}'s host, and call {@link Detector#hostProbeLeft} if it left.
+   */
+  @Internal
+  record ProbeHost(MemberId member, long number) implements Effect {}
+
+  /** Tell the speaker of a {@link Signal.Dropped}, with the time on this member's clock. */
+  @Internal
+  record Dropped(MemberId subject, MemberId observer, long view, long heardNanos)
+      implements Effect {}
 }

@@ -1,9 +1,8 @@
 package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import dev.starling.membership.ObserverRings;
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -66,18 +65,19 @@ final class Lease {
       return Long.MAX_VALUE;
     }
     int needed = observers.size() - ObserverRings.quorum(observers.size()) + 1;
-    List<Long> confirmed = new ArrayList<>();
+    // By age: the clock may be negative and may wrap.
+    long[] ages = new long[observers.size()];
+    int confirming = 0;
     for (Observer observer : observers.values()) {
       if (!observer.accusing) {
-        confirmed.add(observer.confirmedNanos);
+        ages[confirming++] = nowNanos - observer.confirmedNanos;
       }
     }
-    if (confirmed.size() < needed) {
+    if (confirming < needed) {
       return nowNanos - 1;
     }
-    // Newest first, by age: the clock may be negative and may wrap.
-    confirmed.sort(Comparator.comparingLong(sentNanos -> nowNanos - sentNanos));
-    return confirmed.get(needed - 1) + validNanos();
+    Arrays.sort(ages, 0, confirming);
+    return nowNanos - ages[needed - 1] + validNanos();
   }
 
   private long validNanos() {

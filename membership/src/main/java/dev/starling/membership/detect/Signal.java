@@ -1,6 +1,7 @@
 package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** What detectors say to one another. Lost, late and doubled signals do no harm. */
 public sealed interface Signal {
@@ -31,4 +32,35 @@ public sealed interface Signal {
 
   /** The kernel of {@code subject}'s host says that nobody listens there any more. */
   record Hint(MemberId subject) implements Signal {}
+
+  /**
+   * The sender has the host probe switched on. Speakers that do not know this signal ignore it.
+   *
+   * @param reply whether this answers an offer, and needs no answer itself
+   */
+  @Internal
+  record HostOffer(boolean reply) implements Signal {}
+
+  /**
+   * An observer has had no reply from the kernel of {@code subject}: the others are to probe it.
+   */
+  @Internal
+  record HostCall(MemberId subject) implements Signal {}
+
+  /** The kernel of {@code subject} has left several probes of an observer unanswered. */
+  @Internal
+  record HostReport(MemberId subject) implements Signal {}
+
+  /** A {@link Probe} or an {@link Ack} that carries the evidence for quorum leases. */
+  @Internal
+  record Relay(Signal heartbeat, Sightings sightings) implements Signal {}
+
+  /**
+   * An observer has installed a view without {@code subject}, and never confirms its lease again.
+   *
+   * @param view the sequence number of that view
+   * @param silentNanos how long ago it last heard the subject
+   */
+  @Internal
+  record Dropped(MemberId subject, long view, long silentNanos) implements Signal {}
 }

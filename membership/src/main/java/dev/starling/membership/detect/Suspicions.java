@@ -19,6 +19,8 @@ final class Suspicions {
     REPORTS(Integer.MAX_VALUE),
     /** After a crash hint it did not answer. */
     CRASH(5),
+    /** Enough observers find its kernel silent. Its lease may still run. */
+    HOST(5),
     /** It ought to have made a view, and neither it nor its observers answer. */
     NO_VIEW(300);
 
@@ -61,11 +63,14 @@ final class Suspicions {
   }
 
   List<MemberId> members() {
-    return List.copyOf(inForce.keySet());
+    return inForce.isEmpty() ? List.of() : List.copyOf(inForce.keySet());
   }
 
   /** For how many timeouts a view without one of them ought to have been there. */
   long overdueTimeouts(long nowNanos) {
+    if (inForce.isEmpty()) {
+      return 0;
+    }
     return inForce.values().stream()
         .mapToLong(suspicion -> (nowNanos - suspicion.sinceNanos()) / settings.timeoutNanos())
         .max()

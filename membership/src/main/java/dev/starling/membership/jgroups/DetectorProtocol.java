@@ -1,7 +1,10 @@
 package dev.starling.membership.jgroups;
 
+import dev.starling.membership.HostProbeStatus;
+import dev.starling.membership.HostProber;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
+import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.detect.Effect;
 import dev.starling.membership.detect.Signal;
@@ -21,7 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jgroups.Address;
-import org.jgroups.EmptyMessage;
 import org.jgroups.Event;
 import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
@@ -41,6 +43,7 @@ final class DetectorProtocol extends Protocol {
   private final Detector detector;
   private final Membership.Listener listener;
   private final Consumer<MemberId> goodbyes;
+  private final @Nullable HostProber prober;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Permit permit;
@@ -49,12 +52,17 @@ final class DetectorProtocol extends Protocol {
   private final LongAdder portsUnreachable = new LongAdder();
   private final LongAdder suspicions = new LongAdder();
   private final LongAdder takenBack = new LongAdder();
-  private List<MemberId> members = List.of();
+  private volatile List<MemberId> members = List.of();
   private long awaitedNanos = Long.MAX_VALUE;
   private boolean running;
   private volatile @Nullable CrashHint crashHint;
 
-  DetectorProtocol(Detector detector, Membership.Listener listener, Consumer<MemberId> goodbyes) {
+  DetectorProtocol(
+      Detector detector,
+      Membership.Listener listener,
+      Consumer<MemberId> goodbyes,
+      @Nullable HostProber prober) {
+    this.prober = prober;
     this.goodbyes = goodbyes;
     this.detector = detector;
     this.listener = listener;
@@ -126,6 +134,12 @@ final class DetectorProtocol extends Protocol {
   /** Called and left with the lock held. */
   private void tick(long now) {
     List<Effect> effects = detector.tick(now);
+    if (prober != null && detector.awaitsHostReplies(now)) {
+      // The socket is read after the clock, and on this thread: no reply can be overlooked.
+      boolean all = prober.read(number -> detector.hostReplied(number, now));
+      effects = new ArrayList<>(effects);
+      effects.addAll(detector.hostRepliesRead(all, now));
+    }
     settle(effects, now);
     lock.unlock();
     try {
@@ -189,6 +203,9 @@ final class DetectorProtocol extends Protocol {
         case Effect.Unsuspect(MemberId member) ->
             up_prot.up(new Event(Event.UNSUSPECT, Addresses.address(member)));
         case Effect.Knock(MemberId member) -> knock(member);
+        case Effect.ProbeHost(MemberId member, long number) -> probeHost(member, number);
+        case Effect.Dropped(MemberId subject, MemberId observer, long view, long heardNanos) ->
+            listener.dropped(subject, observer, view, heardNanos);
       }
     }
     if (!suspects.isEmpty()) {
@@ -202,6 +219,24 @@ final class DetectorProtocol extends Protocol {
     if (hint != null) {
       hint.knock(member);
     }
+  }
+
+  private void probeHost(MemberId member, long number) {
+    if (prober != null
+        && physical(member) instanceof IpAddress host
+        && prober.send(host.getIpAddress(), number)) {
+      lock.lock();
+      try {
+        detector.hostProbeLeft(number, System.nanoTime());
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /** See {@link Detector#hostProbeStatus}. */
+  HostProbeStatus<MemberId> hostProbeStatus() {
+    return locked(() -> detector.hostProbeStatus());
   }
 
   private boolean isSuspected(Address address) {
@@ -228,15 +263,14 @@ final class DetectorProtocol extends Protocol {
   }
 
   private void send(MemberId to, SignalHeader header) {
-    down_prot.down(
-        new EmptyMessage(Addresses.address(to))
-            .putHeader(id, header)
-            .setFlag(Message.Flag.OOB, Message.Flag.DONT_BUNDLE)
-            .setFlag(Message.TransientFlag.DONT_LOOPBACK, Message.TransientFlag.DONT_BLOCK));
+    if (!(down_prot instanceof SealedTransport transport && transport.sendSignal(to, header))) {
+      down_prot.down(SignalEnvelope.message(to, header));
+    }
   }
 
   private void portUnreachable(MemberId member) {
     portsUnreachable.increment();
+    listener.portClosed(member, System.nanoTime());
     step(now -> detector.portUnreachable(member, now));
   }
 
@@ -259,7 +293,7 @@ final class DetectorProtocol extends Protocol {
           members = next;
           suspected.retainAll(next);
           leaving.retainAll(next);
-          return detector.viewInstalled(next, now);
+          return detector.viewInstalled(next, view.getViewId().getId(), now);
         });
     watch();
   }
@@ -269,6 +303,15 @@ final class DetectorProtocol extends Protocol {
     step(
         now -> {
           detector.viewTaken(view, now);
+          return List.of();
+        });
+  }
+
+  /** See {@link Detector#demandQuorum}. */
+  void demandQuorum(QuorumDemand demand) {
+    step(
+        now -> {
+          detector.demandQuorum(demand, now);
           return List.of();
         });
   }
@@ -336,7 +379,7 @@ final class DetectorProtocol extends Protocol {
     }
   }
 
-  private void received(MemberId from, SignalHeader header) {
+  void received(MemberId from, SignalHeader header) {
     if (header.isGoodbye()) {
       goodbyes.accept(from);
       lock.lock();
@@ -348,8 +391,22 @@ final class DetectorProtocol extends Protocol {
       }
       watch();
     } else {
-      header.signal().ifPresent(signal -> step(now -> detector.received(from, signal, now)));
+      header.signal().ifPresent(signal -> received(from, signal));
     }
+  }
+
+  private void received(MemberId from, Signal signal) {
+    if (signal instanceof Signal.Hint(MemberId subject)) {
+      listener.portClosed(subject, System.nanoTime());
+    } else if (isProbe(signal) && !members.contains(from)) {
+      listener.signOfLife(from, System.nanoTime());
+    }
+    step(now -> detector.received(from, signal, now));
+  }
+
+  private static boolean isProbe(Signal signal) {
+    return (signal instanceof Signal.Relay relay ? relay.heartbeat() : signal)
+        instanceof Signal.Probe;
   }
 
   /** Where {@code member} listens, if known. */

@@ -87,6 +87,9 @@ final class Gate {
     long seconds = System.currentTimeMillis() / 1000;
     Route route = route(from, destination);
     sealed.add(keys.size());
+    if (keys.size() == 1) {
+      return List.of(sealer.seal(keys.get(0), newest, seconds, route, data, offset, length));
+    }
     return keys.stream()
         .map(key -> sealer.seal(key, newest, seconds, route, data, offset, length))
         .toList();

@@ -1,11 +1,15 @@
 package dev.starling.membership.jgroups;
 
+import dev.starling.membership.HostProbeStatus;
+import dev.starling.membership.HostProber;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.MembershipStatus;
+import dev.starling.membership.Observers;
 import dev.starling.membership.Peer;
 import dev.starling.membership.Problem;
+import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.diagnose.Diagnoser;
 import dev.starling.membership.jgroups.peers.Addresses;
@@ -21,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
@@ -68,6 +73,7 @@ public final class JGroupsMembership implements Membership {
   private @Nullable JChannel channel;
   private boolean closed;
   private volatile @Nullable ProtocolStack stack;
+  private volatile @Nullable HostProbeSocket prober;
   private volatile Seeker seeker = peer -> {};
   private volatile String problem = "";
   private volatile Activity activity = Activity.NONE;
@@ -76,16 +82,27 @@ public final class JGroupsMembership implements Membership {
 
   /** A membership that has not begun: {@link #start} begins it. */
   public JGroupsMembership(Config config, Listener listener) {
-    this(config, listener, SealedTransport::new);
+    this(config, listener, false);
+  }
+
+  /** The same; with {@code fewerObservers} it allows the reduction of {@link Observers}. */
+  @Internal
+  public JGroupsMembership(Config config, Listener listener, boolean fewerObservers) {
+    this(config, listener, fewerObservers, SealedTransport::new);
   }
 
   /** With a transport that a test can disturb. */
   JGroupsMembership(
-      Config config, Listener listener, BiFunction<Gate, Hosts, SealedTransport> transports) {
+      Config config,
+      Listener listener,
+      boolean fewerObservers,
+      BiFunction<Gate, Hosts, SealedTransport> transports) {
     this.config = config;
     this.listener = new SerialListener(listener);
     this.transports = transports;
-    self = MemberId.of(config.node(), config.random().nextLong());
+    self =
+        MemberId.of(
+            config.node(), Observers.incarnation(config.random().nextLong(), fewerObservers));
     hosts = new Hosts(self.node());
     hosts.expect(config.peers(), System.nanoTime());
     gate = new Gate(config, hosts, config.random().nextLong());
@@ -93,6 +110,12 @@ public final class JGroupsMembership implements Membership {
     keeper =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("membership-keeper").factory());
+  }
+
+  /** Switches the host probe on. Call it before {@link #start}. */
+  @Internal
+  public void probeHostsBy(HostProber.Opener opener) {
+    prober = new HostProbeSocket(opener);
   }
 
   @Override
@@ -189,9 +212,16 @@ public final class JGroupsMembership implements Membership {
   private JChannel open() throws Exception {
     WireIds.register();
     SealedTransport transport = transports.apply(gate, hosts);
+    HostProbeSocket probing = prober;
+    if (probing != null) {
+      probing.open();
+    }
     var detector =
         new DetectorProtocol(
-            new Detector(self, config.detector()), listener, transport::goodbyeHeard);
+            new Detector(self, config.detector(), probing != null),
+            listener,
+            transport::goodbyeHeard,
+            probing);
     ProtocolStack fresh =
         new ProtocolStack(
             transport,
@@ -277,6 +307,14 @@ public final class JGroupsMembership implements Membership {
   }
 
   @Override
+  public void demandQuorum(QuorumDemand demand) {
+    ProtocolStack current = stack;
+    if (current != null) {
+      current.detector().demandQuorum(demand);
+    }
+  }
+
+  @Override
   public void hail() {
     ProtocolStack current = stack;
     if (current != null) {
@@ -327,6 +365,18 @@ public final class JGroupsMembership implements Membership {
             "This speaker " + failure + ".",
             "Check that `bind` is an address of this host and that no other program has the port"
                 + " (`ss -ulpn`). The speaker tries again every second."));
+  }
+
+  @Override
+  public HostProbeStatus<String> hostProbe() {
+    ProtocolStack current = stack;
+    if (current == null || prober == null) {
+      return HostProbeStatus.off();
+    }
+    return current
+        .detector()
+        .hostProbeStatus()
+        .named(member -> hosts.of(member.node()).map(Hosts.Host::name).orElse(member.toString()));
   }
 
   @Override
@@ -385,6 +435,7 @@ public final class JGroupsMembership implements Membership {
       }
       dropWatch.look(gate.drops(), System.nanoTime());
       tellOfStrain();
+      Optional.ofNullable(prober).ifPresent(HostProbeSocket::open);
       Optional.ofNullable(stack).ifPresent(ProtocolStack::correctAddresses);
     } catch (RuntimeException e) {
       LOG.error("keeping the membership in order has failed", e);
@@ -428,6 +479,7 @@ public final class JGroupsMembership implements Membership {
       leaving.close();
     }
     listener.mute();
+    Optional.ofNullable(prober).ifPresent(HostProbeSocket::close);
   }
 
   private static boolean ended(Thread joining) {

@@ -17,6 +17,10 @@ record ProtocolStack(
     PartitionMerger merger) {
   private static final int SOCKET_BUFFER_BYTES = 200_000;
   private static final int THREADS_MAX = 100;
+
+  /** The step of JGroups' coarse clock, which only ages idle connections, over minutes. */
+  private static final long CLOCK_STEP_MILLIS = 10_000;
+
   private static final int STABLE_GOSSIP_MILLIS = 5000;
   private static final int STABLE_BYTES_MAX = 1_000_000;
   private static final int FRAGMENT_BYTES = 1200;
@@ -56,6 +60,7 @@ record ProtocolStack(
     transport.setUcastRecvBufSize(SOCKET_BUFFER_BYTES);
     transport.setUcastSendBufSize(SOCKET_BUFFER_BYTES);
     transport.setBundlerType("no-bundler");
+    transport.setValue("time_service_interval", CLOCK_STEP_MILLIS);
     transport.useVirtualThreads(false);
     transport.getThreadPool().setMinThreads(0).setMaxThreads(THREADS_MAX);
     transport.logDiscardMsgs(false);

@@ -1,9 +1,11 @@
 package dev.starling.membership.jgroups;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jgroups.Address;
+import org.jgroups.Event;
 import org.jgroups.Message;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.UNICAST3;
@@ -11,22 +13,34 @@ import org.jgroups.protocols.UnicastHeader3;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.pbcast.NakAckHeader2;
 import org.jgroups.stack.Protocol;
+import org.jgroups.util.MessageBatch;
 import org.jgroups.util.SeqnoList;
 
 /**
  * JGroups' reliable multicasts and unicasts, on one timer that follows the round-trip time. Their
  * own timers are fixed: what only waits in a queue for a second would be sent twenty times more,
- * into the same queue (decision 28).
+ * into the same queue (decision 28). The timer stops while nothing is in flight.
  */
 final class Retransmission {
   private static final long TICK_MILLIS = Pace.USUAL.retransmitMillis();
+
+  /** Ticks after a message: enough for its acknowledgement, and to repeat the last number. */
+  private static final int TICKS_AFTER_MESSAGE = 6;
+
+  /** Between two ticks of a stopped timer, which close idle connections. */
+  private static final long IDLE_MILLIS = 5_000;
+
   private static final short MULTICASTS = ClassConfigurator.getProtocolId(NAKACK2.class);
   private static final short UNICASTS = ClassConfigurator.getProtocolId(UNICAST3.class);
 
   private final Supplier<Pace> pace;
   private final Predicate<Address> heard;
   private final NAKACK2 multicasts = new Multicasts();
-  private final UNICAST3 unicasts = new Unicasts();
+  private final Unicasts unicasts = new Unicasts();
+
+  /** Positive while a tick is scheduled or running. */
+  private final AtomicInteger ticksLeft = new AtomicInteger();
+
   private long waitedMillis;
 
   /** {@code heard} tells whether anything has lately come from where a speaker is. */
@@ -52,20 +66,44 @@ final class Retransmission {
     return unicasts;
   }
 
-  /* The pace is asked anew each time: a delay may end sooner than what it has put off. */
+  /** Starts the timer, or keeps it going. */
+  private void wake() {
+    if (ticksLeft.getAndSet(TICKS_AFTER_MESSAGE) == 0) {
+      // In phase with a timer that never stopped, so that a repetition comes no later.
+      long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+      unicasts.scheduleTick(TICK_MILLIS - Math.floorMod(nowMillis, TICK_MILLIS));
+    }
+  }
+
   private void tick() {
+    try {
+      sendWhatIsDue();
+    } finally {
+      if (ticksLeft.decrementAndGet() > 0) {
+        unicasts.scheduleTick(TICK_MILLIS);
+      }
+    }
+  }
+
+  /* Each tick reads the pace, because a slowdown may end before the delayed retransmission. */
+  private void sendWhatIsDue() {
     waitedMillis += TICK_MILLIS;
     if (waitedMillis < pace.get().retransmitMillis()) {
       unicasts.sendPendingAcks();
+      // Only ticks that retransmit count.
+      ticksLeft.incrementAndGet();
       return;
     }
     waitedMillis = 0;
     unicasts.triggerXmit();
     multicasts.triggerXmit();
+    if (unicasts.isInFlight() || multicasts.getXmitTableMissingMessages() > 0) {
+      wake();
+    }
   }
 
   /** Has no timer. */
-  private static final class Multicasts extends NAKACK2 {
+  private final class Multicasts extends NAKACK2 {
     Multicasts() {
       setId(MULTICASTS);
       useMcastXmit(false);
@@ -75,6 +113,40 @@ final class Retransmission {
 
     @Override
     protected void startRetransmitTask() {}
+
+    @Override
+    public Object down(Message message) {
+      if (message.getDest() == null && !message.isFlagSet(Message.Flag.NO_RELIABILITY)) {
+        wake();
+      }
+      return super.down(message);
+    }
+
+    /** A view or a digest may reveal a gap. */
+    @Override
+    public Object down(Event event) {
+      switch (event.getType()) {
+        case Event.VIEW_CHANGE, Event.SET_DIGEST, Event.MERGE_DIGEST, Event.OVERWRITE_DIGEST ->
+            wake();
+        default -> {}
+      }
+      return super.down(event);
+    }
+
+    /** Unicasts pass through here too. */
+    @Override
+    public Object up(Message message) {
+      if (message.getHeader(MULTICASTS) != null || message.getHeader(UNICASTS) != null) {
+        wake();
+      }
+      return super.up(message);
+    }
+
+    @Override
+    public void up(MessageBatch batch) {
+      wake();
+      super.up(batch);
+    }
   }
 
   /** Starts and stops the timer of both. */
@@ -82,6 +154,29 @@ final class Retransmission {
     Unicasts() {
       setId(UNICASTS);
       logNotFoundMsgs(false);
+    }
+
+    @Override
+    public Object down(Message message) {
+      if (message.getDest() != null && !message.isFlagSet(Message.Flag.NO_RELIABILITY)) {
+        wake();
+      }
+      return super.down(message);
+    }
+
+    /** Silent speakers count too: nothing else would start the timer when one is heard again. */
+    boolean isInFlight() {
+      return getNumUnackedMessages() > 0 || getXmitTableMissingMessages() > 0;
+    }
+
+    void scheduleTick(long delayMillis) {
+      if (xmit_task == null) {
+        ticksLeft.set(0);
+        return;
+      }
+      var _ =
+          timer.schedule(
+              Retransmission.this::tick, delayMillis, TimeUnit.MILLISECONDS, sends_can_block);
     }
 
     @Override
@@ -111,7 +206,13 @@ final class Retransmission {
       if (xmit_task == null || xmit_task.isDone()) {
         xmit_task =
             timer.scheduleWithFixedDelay(
-                Retransmission.this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS, sends_can_block);
+                this::tickOnce, 0, IDLE_MILLIS, TimeUnit.MILLISECONDS, false);
+      }
+    }
+
+    private void tickOnce() {
+      if (ticksLeft.compareAndSet(0, 1)) {
+        scheduleTick(0);
       }
     }
   }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.jgroups.Address;
 import org.jgroups.Event;
+import org.jgroups.Header;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
 import org.jgroups.protocols.UDP;
@@ -40,6 +41,8 @@ class SealedTransport extends UDP {
 
   /** The source of the datagram that the one receiving thread is handling. */
   private @Nullable IpAddress receivingFrom;
+
+  private volatile @Nullable SignalEnvelope envelope;
 
   @SuppressWarnings("NullAway")
   SealedTransport(Gate gate, Hosts hosts) {
@@ -75,6 +78,31 @@ class SealedTransport extends UDP {
     }
   }
 
+  /** Sends a signal without the stack; returns false if only the stack can find the way. */
+  boolean sendSignal(MemberId to, SignalHeader signal) {
+    SignalEnvelope known = envelope;
+    if (known == null
+        || !(getPhysicalAddressFromCache(Addresses.address(to)) instanceof IpAddress ip)) {
+      return false;
+    }
+    byte[] data = known.write(to, signal);
+    sendUnicast(ip, data, 0, data.length);
+    return true;
+  }
+
+  /** Hands a signal straight to the detector; returns false if {@code data} is anything else. */
+  private boolean receiveSignal(IpAddress source, byte[] data) {
+    SignalEnvelope known = envelope;
+    SignalEnvelope.Received signal = known == null ? null : known.read(data);
+    if (signal == null || !(up_prot instanceof DetectorProtocol detector)) {
+      return false;
+    }
+    if (!gate.isMisnamed(Addresses.address(signal.from()), source, view)) {
+      detector.received(signal.from(), signal.header());
+    }
+    return true;
+  }
+
   /** Hands one frame to the kernel; one that it does not take is lost, like any datagram. */
   void transmit(PhysicalAddress destination, byte[] frame) {
     if (destination instanceof IpAddress ip) {
@@ -98,7 +126,7 @@ class SealedTransport extends UDP {
   private void deliver(IpAddress source, byte[] data) {
     if (Inquiry.isMarked(data)) {
       Inquiry.decode(data).ifPresent(inquiry -> answer(source, inquiry));
-    } else {
+    } else if (!receiveSignal(source, data)) {
       receivingFrom = source;
       super.receive(source, data, 0, data.length);
     }
@@ -161,6 +189,15 @@ class SealedTransport extends UDP {
     Object result = super.down(event);
     if (changesView) {
       gate.members(addressesOf(event.getArg()));
+      Header cluster = header;
+      if (envelope == null && cluster != null) {
+        envelope =
+            Addresses.member(local_addr)
+                .map(self -> new SignalEnvelope(self, cluster))
+                .orElse(null);
+      }
+    } else if (event.getType() == Event.DISCONNECT) {
+      envelope = null;
     }
     return result;
   }

@@ -41,6 +41,21 @@ final class SerialListener implements Membership.Listener {
   }
 
   @Override
+  public void portClosed(MemberId member, long nanos) {
+    tell(() -> listener.portClosed(member, nanos));
+  }
+
+  @Override
+  public void signOfLife(MemberId member, long nanos) {
+    tell(() -> listener.signOfLife(member, nanos));
+  }
+
+  @Override
+  public void dropped(MemberId subject, MemberId observer, long view, long heardNanos) {
+    tell(() -> listener.dropped(subject, observer, view, heardNanos));
+  }
+
+  @Override
   public void outsiderHeard(Membership.Outsider outsider, long nanos) {
     tell(() -> listener.outsiderHeard(outsider, nanos));
   }

@@ -1,6 +1,7 @@
 package dev.starling.membership.jgroups;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.detect.Sightings;
 import dev.starling.membership.detect.Signal;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -22,6 +23,19 @@ public final class SignalHeader extends Header {
   private static final byte CLEAR = 4;
   private static final byte HINT = 5;
   private static final byte KEYS_CHANGED = 6;
+  private static final byte RELAY = 16;
+  private static final byte DROPPED = 17;
+
+  private static final int SIGHTINGS_HEAD_BYTES = 3 * Long.BYTES + Integer.BYTES + Short.BYTES;
+
+  /**
+   * An older speaker skips only the type of a signal that it does not know, so offers have no body.
+   */
+  private static final byte HOST_OFFER = 7;
+
+  private static final byte HOST_OFFER_REPLY = 8;
+  private static final byte HOST_CALL = 9;
+  private static final byte HOST_REPORT = 10;
 
   /** Flags of a probe. */
   private static final int ACCUSING = 1;
@@ -46,6 +60,11 @@ public final class SignalHeader extends Header {
           case Signal.Alert alert -> ALERT;
           case Signal.Clear clear -> CLEAR;
           case Signal.Hint hint -> HINT;
+          case Signal.HostOffer(boolean reply) -> reply ? HOST_OFFER_REPLY : HOST_OFFER;
+          case Signal.HostCall call -> HOST_CALL;
+          case Signal.HostReport report -> HOST_REPORT;
+          case Signal.Relay relay -> RELAY;
+          case Signal.Dropped dropped -> DROPPED;
         };
     return header;
   }
@@ -90,6 +109,12 @@ public final class SignalHeader extends Header {
           case Signal.Alert alert -> 2 * Long.BYTES;
           case Signal.Clear clear -> 2 * Long.BYTES;
           case Signal.Hint hint -> 2 * Long.BYTES;
+          case Signal.HostOffer offer -> 0;
+          case Signal.HostCall call -> 2 * Long.BYTES;
+          case Signal.HostReport report -> 2 * Long.BYTES;
+          case Signal.Relay(Signal heartbeat, Sightings sightings) ->
+              of(heartbeat).serializedSize() + SIGHTINGS_HEAD_BYTES + sightings.members();
+          case Signal.Dropped dropped -> 4 * Long.BYTES;
           case null -> 0;
         };
   }
@@ -111,6 +136,18 @@ public final class SignalHeader extends Header {
       case Signal.Alert(MemberId subject) -> write(subject, out);
       case Signal.Clear(MemberId subject) -> write(subject, out);
       case Signal.Hint(MemberId subject) -> write(subject, out);
+      case Signal.HostOffer offer -> {}
+      case Signal.HostCall(MemberId subject) -> write(subject, out);
+      case Signal.HostReport(MemberId subject) -> write(subject, out);
+      case Signal.Relay(Signal heartbeat, Sightings sightings) -> {
+        of(heartbeat).writeTo(out);
+        writeSightings(sightings, out);
+      }
+      case Signal.Dropped(MemberId subject, long view, long silentNanos) -> {
+        write(subject, out);
+        out.writeLong(view);
+        out.writeLong(silentNanos);
+      }
       case null -> {}
     }
   }
@@ -130,8 +167,40 @@ public final class SignalHeader extends Header {
           case ALERT -> new Signal.Alert(readMember(in));
           case CLEAR -> new Signal.Clear(readMember(in));
           case HINT -> new Signal.Hint(readMember(in));
+          case HOST_OFFER, HOST_OFFER_REPLY -> new Signal.HostOffer(type == HOST_OFFER_REPLY);
+          case HOST_CALL -> new Signal.HostCall(readMember(in));
+          case HOST_REPORT -> new Signal.HostReport(readMember(in));
+          case RELAY -> new Signal.Relay(readHeartbeat(in), readSightings(in));
+          case DROPPED -> new Signal.Dropped(readMember(in), in.readLong(), in.readLong());
           default -> null;
         };
+  }
+
+  private static void writeSightings(Sightings sightings, DataOutput out) throws IOException {
+    out.writeLong(sightings.view);
+    out.writeLong(sightings.stampNanos);
+    out.writeLong(sightings.baseNanos);
+    out.writeInt(sightings.unitMicros);
+    out.writeShort(sightings.members());
+    out.write(sightings.ages());
+  }
+
+  private static Sightings readSightings(DataInput in) throws IOException {
+    long view = in.readLong();
+    long stampNanos = in.readLong();
+    long baseNanos = in.readLong();
+    int unitMicros = in.readInt();
+    byte[] ages = new byte[in.readUnsignedShort()];
+    in.readFully(ages);
+    return new Sightings(view, stampNanos, baseNanos, unitMicros, ages);
+  }
+
+  private static Signal readHeartbeat(DataInput in) throws IOException {
+    return switch (in.readByte()) {
+      case PROBE -> readProbe(in);
+      case ACK -> new Signal.Ack(in.readLong());
+      default -> throw new IOException("a relay without a heartbeat");
+    };
   }
 
   private static Signal readProbe(DataInput in) throws IOException {

@@ -1,18 +1,22 @@
 package dev.starling.membership.seal;
 
 import java.security.GeneralSecurityException;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import javax.crypto.Cipher;
+import org.jspecify.annotations.Nullable;
 
-/** AES-GCM engines for reuse: making one costs more than sealing a frame. */
+/**
+ * AES-GCM engines for reuse: making one costs more than sealing a frame. A session mostly gets the
+ * engine that it had before, which has its key expanded already.
+ */
 final class CipherPool {
-  private static final int KEPT_MAX = 16;
+  private static final int SLOTS = 64;
 
-  private final ArrayBlockingQueue<Cipher> idle = new ArrayBlockingQueue<>(KEPT_MAX);
+  private final AtomicReferenceArray<@Nullable Cipher> idle = new AtomicReferenceArray<>(SLOTS);
 
   /** An engine that nobody else uses until {@link #give}. */
-  Cipher take() {
-    Cipher cipher = idle.poll();
+  Cipher take(long session) {
+    Cipher cipher = idle.getAndSet(slot(session), null);
     if (cipher != null) {
       return cipher;
     }
@@ -24,8 +28,11 @@ final class CipherPool {
   }
 
   /** Returns an engine; one too many is let go. */
-  void give(Cipher cipher) {
-    boolean kept = idle.offer(cipher);
-    assert kept || idle.remainingCapacity() == 0;
+  void give(long session, Cipher cipher) {
+    idle.set(slot(session), cipher);
+  }
+
+  private static int slot(long session) {
+    return (int) session & (SLOTS - 1);
   }
 }

@@ -155,15 +155,13 @@ public final class Opener {
       byte[] datagram,
       int offset,
       int length) {
-    Cipher cipher = ciphers.take();
+    Cipher cipher = ciphers.take(header.session());
     try {
       cipher.init(
           Cipher.DECRYPT_MODE,
           session.key,
           new GCMParameterSpec(FrameHeader.TAG_LENGTH * Byte.SIZE, header.nonce()));
-      cipher.updateAAD(datagram, offset, FrameHeader.LENGTH);
-      cipher.updateAAD(cluster);
-      cipher.updateAAD(route.bytes());
+      cipher.updateAAD(route.associatedData(datagram, offset, cluster));
       return Optional.of(
           cipher.doFinal(datagram, offset + FrameHeader.LENGTH, length - FrameHeader.LENGTH));
     } catch (AEADBadTagException e) {
@@ -171,7 +169,7 @@ public final class Opener {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("opening fails by its tag only", e);
     } finally {
-      ciphers.give(cipher);
+      ciphers.give(header.session(), cipher);
     }
   }
 

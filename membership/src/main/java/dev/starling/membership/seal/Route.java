@@ -2,7 +2,6 @@ package dev.starling.membership.seal;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 
 /**
  * From where to where a frame goes. The tag covers it, so that a frame that was overheard can
@@ -25,17 +24,27 @@ public final class Route {
   public static Route of(InetAddress from, int fromPort, InetAddress to, int toPort) {
     byte[] source = from.getAddress();
     byte[] destination = to.getAddress();
-    return new Route(
-        ByteBuffer.allocate(source.length + destination.length + 2 * Short.BYTES)
-            .put(source)
-            .putShort((short) fromPort)
-            .put(destination)
-            .putShort((short) toPort)
-            .array());
+    byte[] bytes = new byte[source.length + destination.length + 2 * Short.BYTES];
+    put(bytes, 0, source, fromPort);
+    put(bytes, source.length + Short.BYTES, destination, toPort);
+    return new Route(bytes);
   }
 
-  /** What the tag covers. Without ambiguity: all speakers of a path have one family. */
-  byte[] bytes() {
-    return bytes;
+  private static void put(byte[] bytes, int at, byte[] address, int port) {
+    System.arraycopy(address, 0, bytes, at, address.length);
+    bytes[at + address.length] = (byte) (port >> Byte.SIZE);
+    bytes[at + address.length + 1] = (byte) port;
+  }
+
+  /**
+   * Returns a frame's header, the cluster's name and this route: all clear data under the tag. It
+   * is unambiguous, because both addresses have one family.
+   */
+  byte[] associatedData(byte[] frame, int offset, byte[] cluster) {
+    byte[] all = new byte[FrameHeader.LENGTH + cluster.length + bytes.length];
+    System.arraycopy(frame, offset, all, 0, FrameHeader.LENGTH);
+    System.arraycopy(cluster, 0, all, FrameHeader.LENGTH, cluster.length);
+    System.arraycopy(bytes, 0, all, FrameHeader.LENGTH + cluster.length, bytes.length);
+    return all;
   }
 }

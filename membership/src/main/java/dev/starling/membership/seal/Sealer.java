@@ -61,20 +61,18 @@ public final class Sealer {
         new FrameHeader(key.id(), session, (int) unixSeconds, counter.incrementAndGet(), newestId);
     byte[] frame = new byte[length + FrameHeader.OVERHEAD];
     header.write(frame);
-    Cipher cipher = ciphers.take();
+    Cipher cipher = ciphers.take(session);
     try {
       cipher.init(
           Cipher.ENCRYPT_MODE,
           sessionKey(key),
           new GCMParameterSpec(FrameHeader.TAG_LENGTH * Byte.SIZE, header.nonce()));
-      cipher.updateAAD(frame, 0, FrameHeader.LENGTH);
-      cipher.updateAAD(cluster);
-      cipher.updateAAD(route.bytes());
+      cipher.updateAAD(route.associatedData(frame, 0, cluster));
       cipher.doFinal(data, offset, length, frame, FrameHeader.LENGTH);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("sealing cannot fail", e);
     } finally {
-      ciphers.give(cipher);
+      ciphers.give(session, cipher);
     }
     return frame;
   }

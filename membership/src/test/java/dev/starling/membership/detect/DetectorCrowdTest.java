@@ -37,6 +37,24 @@ class DetectorCrowdTest {
     assertThat(many).isLessThan(1.1 * few);
   }
 
+  /** The members of one JVM share its pauses, whatever the size of their view. */
+  @Test
+  void aShortCommonPauseDoublesTheHeartbeatsOfFiveAsOfAHundred() {
+    for (int size : new int[] {FEW, MANY}) {
+      var net = new DetectorNet(size, 7);
+      // The pause lasts 10 ms, and delays the round at 350 ms by 7 ms.
+      net.runForMillis(347);
+      net.members.forEach(member -> net.pausedUntilNanos.put(member, net.nowNanos + 10_000_000));
+      net.runForMillis(300);
+      long before = net.sent;
+      net.runForMillis(1_000);
+      double rate = (double) (net.sent - before) / size;
+
+      System.out.printf(Locale.ROOT, "MEASURED after a pause: %d %.0f a second%n", size, rate);
+      assertThat(rate).isBetween(140.0, 165.0);
+    }
+  }
+
   @Test
   void inAQuietMinuteOfAHundredNobodyIsSuspected() {
     var net = new DetectorNet(MANY, 1);

@@ -3,6 +3,7 @@ package dev.starling.membership.detect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.ObserverRings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

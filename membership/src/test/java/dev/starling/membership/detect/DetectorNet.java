@@ -1,6 +1,9 @@
 package dev.starling.membership.detect;
 
+import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
+import dev.starling.membership.QuorumDemand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -9,14 +12,23 @@ import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.IntPredicate;
+import java.util.function.LongUnaryOperator;
 
 /** Detectors in one view, on a network and a clock that a seed drives. */
 final class DetectorNet {
   private static final long US = 1_000;
 
   /** One suspicion as it was raised. */
-  record Suspicion(MemberId by, MemberId of, long nanos, boolean permitHeld, boolean byFaultless) {}
+  record Suspicion(
+      MemberId by,
+      MemberId of,
+      long nanos,
+      boolean permitHeld,
+      boolean byFaultless,
+      boolean silent) {}
 
   private record Event(long nanos, long order, Runnable action) {}
 
@@ -30,6 +42,19 @@ final class DetectorNet {
   final SortedMap<MemberId, Long> readingNanos = new TreeMap<>();
 
   BiPredicate<MemberId, MemberId> passes = (from, to) -> true;
+
+  /** Whether a host probe to the second member is answered, where frames pass. */
+  BiPredicate<MemberId, MemberId> echoes = (from, to) -> true;
+
+  /** Whether a member's own kernel takes a host probe to the second member. */
+  BiPredicate<MemberId, MemberId> probeLeaves = (from, to) -> true;
+
+  /** Sees each signal that is sent, and its receiver. */
+  BiConsumer<MemberId, Signal> tap = (to, signal) -> {};
+
+  /** Whether a member can read its socket of host probes to the end. */
+  boolean readsAllReplies = true;
+
   double loss;
   long delayMaxNanos = 300 * US;
   long nowNanos;
@@ -42,17 +67,34 @@ final class DetectorNet {
   private final PriorityQueue<Event> queue =
       new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
   private final SortedMap<MemberId, Long> readUntilNanos = new TreeMap<>();
+  private final SortedMap<MemberId, List<Long>> hostReplies = new TreeMap<>();
   private final SplittableRandom random;
   private long orders;
 
   DetectorNet(int size, long seed) {
+    this(size, seed, _ -> false);
+  }
+
+  /** {@code hostProbe} tells by index which members have that setting. */
+  DetectorNet(int size, long seed, IntPredicate hostProbe) {
+    this(size, seed, hostProbe, LongUnaryOperator.identity());
+  }
+
+  /** Returns a net whose members support quorum leases. */
+  static DetectorNet relaying(int size, long seed) {
+    return new DetectorNet(size, seed, _ -> false, drawn -> Observers.incarnation(drawn, true));
+  }
+
+  private DetectorNet(int size, long seed, IntPredicate hostProbe, LongUnaryOperator incarnation) {
     random = new SplittableRandom(seed);
     nowNanos = random.nextLong();
     for (int i = 0; i < size; i++) {
-      members.add(MemberId.of("n" + (i + 1), random.nextLong()));
+      members.add(MemberId.of("n" + (i + 1), incarnation.applyAsLong(random.nextLong())));
     }
     for (MemberId member : members) {
-      var detector = new Detector(member, DetectorSettings.standard());
+      var detector =
+          new Detector(
+              member, DetectorSettings.standard(), hostProbe.test(members.indexOf(member)));
       detectors.put(member, detector);
       run(member, detector.viewInstalled(members, nowNanos));
       detector.viewTaken(members, nowNanos);
@@ -77,6 +119,10 @@ final class DetectorNet {
   boolean permitHeld(MemberId member) {
     long until = of(member).permitUntilNanos();
     return until == Long.MAX_VALUE || until - nowNanos > 0;
+  }
+
+  void demandQuorum(MemberId member, QuorumDemand demand) {
+    of(member).demandQuorum(demand, nowNanos);
   }
 
   void announcePause(MemberId member, boolean ahead) {
@@ -133,9 +179,36 @@ final class DetectorNet {
               member,
               () -> {
                 run(member, of(member).tick(nowNanos));
+                readHostReplies(member);
                 schedule(member);
               });
         });
+  }
+
+  HostProbeStatus<MemberId> hostProbe(MemberId member) {
+    return of(member).hostProbeStatus();
+  }
+
+  private void readHostReplies(MemberId member) {
+    if (of(member).awaitsHostReplies(nowNanos)) {
+      repliesTo(member).forEach(number -> of(member).hostReplied(number, nowNanos));
+      repliesTo(member).clear();
+      run(member, of(member).hostRepliesRead(readsAllReplies, nowNanos));
+    }
+  }
+
+  private List<Long> repliesTo(MemberId member) {
+    return hostReplies.computeIfAbsent(member, _ -> new ArrayList<>());
+  }
+
+  /* A kernel replies and receives while its speaker is paused. */
+  private void probeHost(MemberId from, MemberId to, long number) {
+    if (probeLeaves.test(from, to)) {
+      of(from).hostProbeLeft(number, nowNanos);
+      if (echoes.test(from, to)) {
+        carry(from, to, () -> carry(to, from, () -> repliesTo(from).add(number)));
+      }
+    }
   }
 
   private void whenAwake(MemberId member, Runnable action) {
@@ -151,22 +224,26 @@ final class DetectorNet {
     for (Effect effect : effects) {
       switch (effect) {
         case Effect.Send(MemberId to, Signal signal) -> send(by, to, signal);
-        case Effect.Suspect(MemberId of, _, _, _) ->
-            suspicions.add(new Suspicion(by, of, nowNanos, permitHeld(of), isFaultless(by)));
-        case Effect.Unsuspect _ -> {}
+        case Effect.Suspect(MemberId of, _, boolean silent, _) ->
+            suspicions.add(
+                new Suspicion(by, of, nowNanos, permitHeld(of), isFaultless(by), silent));
+        case Effect.Unsuspect _, Effect.Dropped _ -> {}
         case Effect.Knock knock -> knocks.add(knock.member());
+        case Effect.ProbeHost(MemberId to, long number) -> probeHost(by, to, number);
       }
     }
   }
 
   private void send(MemberId from, MemberId to, Signal signal) {
     sent++;
-    if (!passes.test(from, to) || random.nextDouble() < loss) {
-      return;
+    tap.accept(to, signal);
+    carry(from, to, () -> whenAwake(to, () -> enqueue(from, to, signal)));
+  }
+
+  private void carry(MemberId from, MemberId to, Runnable arrival) {
+    if (passes.test(from, to) && random.nextDouble() >= loss) {
+      at(random.nextLong(50 * US, delayMaxNanos + 51 * US), arrival);
     }
-    at(
-        random.nextLong(50 * US, delayMaxNanos + 51 * US),
-        () -> whenAwake(to, () -> enqueue(from, to, signal)));
   }
 
   /** How long {@code member} takes to read all that waits in its socket. */

@@ -42,6 +42,11 @@ final class Cluster implements AutoCloseable {
     return new Cluster(name, size, DetectorSettings.standard());
   }
 
+  /** The same with other settings of the failure detector. */
+  static Cluster expecting(String name, int size, DetectorSettings detector) {
+    return new Cluster(name, size, detector);
+  }
+
   /** A cluster whose {@code size} speakers all run and see one another. */
   static Cluster of(String name, int size) {
     return of(name, size, DetectorSettings.standard());

@@ -7,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -22,14 +23,25 @@ final class HeadersCheck {
     return switch (type) {
       case 1 -> 26;
       case 2 -> 9;
-      case 3, 4, 5 -> 17;
+      case 3, 4, 5, 9, 10 -> 17;
+      case 17 -> 33;
       default -> 1;
     };
   }
 
+  /** A probe or an acknowledgement, 28 bytes, the number of ages, and the ages. */
+  private static int relayLength(byte[] bytes) {
+    if (bytes.length < 2 || (bytes[1] != 1 && bytes[1] != 2)) {
+      return Integer.MAX_VALUE;
+    }
+    int head = 1 + signalLength(bytes[1]) + 30;
+    return bytes.length < head ? head : head + ByteBuffer.wrap(bytes).getChar(head - 2);
+  }
+
   /** A signal is read if all of it is there, from no more bytes than it has, and written again. */
   static void signal(byte[] bytes) {
-    int length = bytes.length == 0 ? 1 : signalLength(bytes[0]);
+    boolean relay = bytes.length > 0 && bytes[0] == 16;
+    int length = bytes.length == 0 ? 1 : relay ? relayLength(bytes) : signalLength(bytes[0]);
     Optional<SignalHeader> read = read(bytes, SignalHeader::new);
     require(read.isPresent() == bytes.length >= length, bytes, "no signal of its type's length");
     read.ifPresent(
@@ -38,9 +50,12 @@ final class HeadersCheck {
           if (bytes[0] == 1) {
             // Flags of later versions are passed over.
             wanted[25] &= 7;
+          } else if (relay && bytes[1] == 1) {
+            wanted[26] &= 7;
           }
           require(Arrays.equals(write(header), wanted), bytes, "written otherwise");
-          boolean known = bytes[0] >= 1 && bytes[0] <= 5;
+          boolean known =
+              (bytes[0] >= 1 && bytes[0] <= 10 && bytes[0] != 6) || relay || bytes[0] == 17;
           require(header.signal().isPresent() == known, bytes, "of the wrong kind");
           require(header.isGoodbye() == (bytes[0] == 0), bytes, "mistaken for a goodbye");
         });

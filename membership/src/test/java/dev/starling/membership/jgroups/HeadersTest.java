@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.detect.Sightings;
 import dev.starling.membership.detect.Signal;
 import dev.starling.membership.jgroups.peers.Addresses;
 import java.io.ByteArrayInputStream;
@@ -28,6 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class HeadersTest {
   private static final MemberId MEMBER = new MemberId(0x1111111111111111L, 0x2222222222222222L);
+  private static final String SIGHTINGS =
+      "0000000000000001 0000000000000002 0000000000000003 000030d4 0003 00 05 ff";
 
   static final List<Signal> SIGNALS =
       List.of(
@@ -36,7 +39,13 @@ final class HeadersTest {
           new Signal.Ack(7),
           new Signal.Alert(MEMBER),
           new Signal.Clear(MEMBER),
-          new Signal.Hint(MEMBER));
+          new Signal.Hint(MEMBER),
+          new Signal.HostOffer(false),
+          new Signal.HostOffer(true),
+          new Signal.HostCall(MEMBER),
+          new Signal.HostReport(MEMBER),
+          new Signal.Relay(new Signal.Probe(7, 5, true, 3, false, true), sightings()),
+          new Signal.Dropped(MEMBER, 9, 4));
 
   static final List<Arguments> BYTES =
       List.of(
@@ -51,7 +60,20 @@ final class HeadersTest {
               SignalHeader.of(new Signal.Clear(MEMBER)), "04 1111111111111111 2222222222222222"),
           arguments(
               SignalHeader.of(new Signal.Hint(MEMBER)), "05 1111111111111111 2222222222222222"),
-          arguments(SignalHeader.keysChanged(), "06"));
+          arguments(SignalHeader.keysChanged(), "06"),
+          arguments(SignalHeader.of(new Signal.HostOffer(false)), "07"),
+          arguments(SignalHeader.of(new Signal.HostOffer(true)), "08"),
+          arguments(
+              SignalHeader.of(new Signal.HostCall(MEMBER)), "09 1111111111111111 2222222222222222"),
+          arguments(
+              SignalHeader.of(new Signal.HostReport(MEMBER)),
+              "0a 1111111111111111 2222222222222222"),
+          arguments(
+              SignalHeader.of(new Signal.Relay(new Signal.Ack(7), sightings())),
+              "10 02 0000000000000007 " + SIGHTINGS),
+          arguments(
+              SignalHeader.of(new Signal.Dropped(MEMBER, 9, 4)),
+              "11 1111111111111111 2222222222222222 0000000000000009 0000000000000004"));
 
   private static final HelloHeader.Hello HELLO =
       new HelloHeader.Hello(
@@ -87,6 +109,10 @@ final class HeadersTest {
     read.readFrom(in(bytes));
     assertThat(read.signal()).isEqualTo(header.signal());
     assertThat(read.isGoodbye()).isEqualTo(header.isGoodbye());
+  }
+
+  private static Sightings sightings() {
+    return new Sightings(1, 2, 3, 12_500, new byte[] {0, 5, -1});
   }
 
   @Test

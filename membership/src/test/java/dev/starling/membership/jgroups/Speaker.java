@@ -27,6 +27,8 @@ final class Speaker implements Membership.Listener, AutoCloseable {
   final List<Said> messages = new CopyOnWriteArrayList<>();
   final List<MemberId> suspects = new CopyOnWriteArrayList<>();
   final List<MemberId> suspectsBySilence = new CopyOnWriteArrayList<>();
+  final List<MemberId> alive = new CopyOnWriteArrayList<>();
+  final List<MemberId> dropped = new CopyOnWriteArrayList<>();
   final List<Long> suspectedNanos = new CopyOnWriteArrayList<>();
   final List<Membership.Outsider> outsiders = new CopyOnWriteArrayList<>();
   final List<InetAddress> sought = new CopyOnWriteArrayList<>();
@@ -45,7 +47,7 @@ final class Speaker implements Membership.Listener, AutoCloseable {
   /** A speaker that has not begun. */
   Speaker(Config config) {
     this.config = config;
-    membership = new JGroupsMembership(config, this, this::newTransport);
+    membership = new JGroupsMembership(config, this, true, this::newTransport);
   }
 
   void start() {
@@ -135,6 +137,16 @@ final class Speaker implements Membership.Listener, AutoCloseable {
     }
     suspects.add(member);
     suspectedNanos.add(nanos);
+  }
+
+  @Override
+  public void signOfLife(MemberId member, long nanos) {
+    alive.add(member);
+  }
+
+  @Override
+  public void dropped(MemberId subject, MemberId observer, long view, long heardNanos) {
+    dropped.add(subject);
   }
 
   @Override

@@ -24,7 +24,18 @@ public enum Capability {
   /** The speaker sends the service list of its file, and elects by those of its peers. */
   SERVICE_LISTS(2, "service-lists"),
   /** The speaker sends its health, preference and failback state, and elects by its peers'. */
-  PLACEMENT(3, "placement");
+  PLACEMENT(3, "placement"),
+
+  /**
+   * The speaker answers the messages of the cluster's overview. They need not wait for all members.
+   */
+  REPORTS(4, "reports"),
+
+  /** The speaker holds the IPs of a peer that restarts. */
+  RESTART_GRACE(5, "restart-grace"),
+
+  /** The speaker relays quorum leases. Its incarnation says the same, and decides. */
+  QUORUM_LEASE(7, "quorum-lease");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;

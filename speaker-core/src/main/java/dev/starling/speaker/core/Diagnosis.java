@@ -2,6 +2,7 @@ package dev.starling.speaker.core;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.restart.Grace;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -15,15 +16,17 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param links the result for each checked link
  * @param linkProblems the problems of this node's links
  * @param differences how the peers' files differ; one thread at a time may put them into words
+ * @param graces the nodes that keep their IPs while their speakers restart
  */
 @Internal
 public record Diagnosis(
     SortedMap<String, LinkEvidence> links,
     List<Problem> linkProblems,
-    List<Supplier<Problem>> differences) {
+    List<Supplier<Problem>> differences,
+    List<Grace> graces) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
-      new Diagnosis(Collections.emptySortedMap(), List.of(), List.of());
+      new Diagnosis(Collections.emptySortedMap(), List.of(), List.of(), List.of());
 
   /** Returns all problems. The first call may take long. */
   public List<Problem> problems() {

@@ -5,10 +5,12 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Routing;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.QuorumDemand;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -81,6 +83,10 @@ public sealed interface Effect {
     public static final Defer NONE = new Defer(Collections.emptySortedSet(), Set.of(), Set.of());
   }
 
+  /** See {@link dev.starling.membership.Membership#demandQuorum}. */
+  @Internal
+  record DemandQuorum(QuorumDemand demand) implements Effect {}
+
   /** Send to every other member. */
   record Broadcast(PeerMessage message) implements Effect {}
 
@@ -98,4 +104,15 @@ public sealed interface Effect {
 
   /** Leave the group and end. */
   record Leave() implements Effect {}
+
+  /** Leave the group and end, but leave the addresses and routes in place for the next speaker. */
+  @Internal
+  record Restart() implements Effect {}
+
+  /**
+   * From now on answer, on each link, for these IPs of absent nodes with the MAC address of that
+   * node, where the permit allows. The collections must not be modified.
+   */
+  @Internal
+  record PublishProxies(SortedMap<String, Map<ServiceIp, MacAddress>> answers) implements Effect {}
 }

@@ -134,6 +134,11 @@ public sealed interface Event {
   /** See {@link Membership.Listener#unsuspected}. */
   record Unsuspected(MemberId member) implements Event {}
 
+  /** See {@link Membership.Listener#dropped}. */
+  @Internal
+  record Dropped(MemberId subject, MemberId observer, long view, long heardNanos)
+      implements Event {}
+
   /** Another speaker's message; null if what it sent could not be read. */
   record MessageReceived(MemberId from, @Nullable PeerMessage message) implements Event {}
 
@@ -180,6 +185,30 @@ public sealed interface Event {
 
   /** The speaker is to end: hand over, then leave. */
   record DrainRequested() implements Event {}
+
+  /**
+   * The settings {@code restartGrace} and {@code detection.hostProbe}.
+   *
+   * @param graceNanos how long the peers hold this node's IPs after a restart or a crash; 0 is off
+   */
+  @Internal
+  record RestartConfigured(long graceNanos, boolean hostProbe) implements Event {}
+
+  /**
+   * The speaker is to end and will be started again. It ends with {@link Effect.Restart}, or as
+   * after {@link DrainRequested} if it has no grace, is draining, or has a peer of an older
+   * release.
+   */
+  @Internal
+  record RestartRequested() implements Event {}
+
+  /** See {@link Membership.Listener#portClosed}. */
+  @Internal
+  record PortClosed(MemberId member) implements Event {}
+
+  /** See {@link Membership.Listener#signOfLife}. */
+  @Internal
+  record SignOfLife(MemberId member) implements Event {}
 
   /** The time that {@link Speaker#nextDeadlineNanos} named has come. */
   record TimePassed() implements Event {}

@@ -26,6 +26,9 @@ public final class FieldCodec {
   /** The field with a member's MED level and healthy routes. */
   public static final int ROUTES = 4;
 
+  /** The field with a member's restart grace, and the graces of peers that it honours. */
+  public static final int RESTART = 5;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

@@ -1,7 +1,9 @@
 package dev.starling.speaker.core;
 
+import dev.starling.speaker.core.restart.Grace;
 import java.util.List;
 import java.util.SortedSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Something that a person may want to read, or a metric to count: a change, never a repetition. */
 public sealed interface Note {
@@ -64,4 +66,16 @@ public sealed interface Note {
    * @param unowned service IPs without an owner now
    */
   record DrainFinished(int unconfirmed, int unowned, long tookMillis) implements Note {}
+
+  /** The speaker of {@code node} has left for a restart, or has crashed, and keeps its IPs. */
+  @Internal
+  record GraceBegan(String node, boolean planned, long graceMillis) implements Note {}
+
+  /** The grace of {@code node}, which had kept {@code ips} IPs, is over. */
+  @Internal
+  record GraceEnded(String node, Grace.End reason, int ips) implements Note {}
+
+  /** This speaker drains instead of a restart, because older speakers run on {@code nodes}. */
+  @Internal
+  record GraceUnsupported(List<String> nodes) implements Note {}
 }

@@ -29,5 +29,10 @@ public enum Silence {
   /** This node has won it, but it is the address of one of its default gateways. */
   IP_OF_GATEWAY,
   /** This node has won it, but it is an address of one of its own links. */
-  IP_OF_LINK
+  IP_OF_LINK,
+  /**
+   * The policy is {@code unique}, the members do not all observe one another, and one of them does
+   * not support quorum leases.
+   */
+  UNIQUE_NEEDS_OBSERVERS
 }

@@ -3,6 +3,7 @@ package dev.starling.speaker.core;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
 import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
@@ -17,14 +18,21 @@ import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.MergeHoldDown;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.cluster.QuorumTracker;
 import dev.starling.speaker.core.cluster.Settling;
+import dev.starling.speaker.core.cluster.UniqueGuard;
+import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
 import dev.starling.speaker.core.placement.Placement;
+import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.core.restart.ProxyAdvertiser;
+import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
@@ -58,12 +66,6 @@ public final class Speaker {
   private static final long DESCRIBE_NANOS = 500_000_000L;
 
   /**
-   * How long the members of a majority may take to speak before the segment is asked. A view made
-   * during a split may long have members that are out of reach, and another view their IPs.
-   */
-  private static final long SPEAK_NANOS = 100_000_000L;
-
-  /**
    * How long a speaker waits for others.
    *
    * @param settleNanos at the start, if nobody is heard
@@ -73,10 +75,11 @@ public final class Speaker {
 
   private final String node;
   private final MemberTable memberTable;
-  private final long keepNanos;
+  private final QuorumTracker quorums;
   private final LocalMemberState own = new LocalMemberState();
   private final DescriptionExchange exchange;
   private final Settling settling;
+  private final UniqueGuard guard;
   private final MergeHoldDown holdDown = new MergeHoldDown();
   private final IsolationDetector isolation = new IsolationDetector();
   private final DrainState drainState = new DrainState();
@@ -88,6 +91,7 @@ public final class Speaker {
   private final ServiceLists serviceLists;
   private final Placement placement;
   private final HostAddresses addresses;
+  private final RestartGrace restarts;
   private final StateClock clock;
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
@@ -95,10 +99,7 @@ public final class Speaker {
   private @Nullable Plan plan;
   private @Nullable Owners owners;
   private Note.@Nullable ConfigurationApplied lastApplied;
-  private long viewNanos;
   private boolean viewIsNew;
-  private boolean viewIsTrusted;
-  private boolean viewHadMajority;
   private boolean awaitsReports;
 
   /**
@@ -109,26 +110,45 @@ public final class Speaker {
    * @param seed for the jitter of announcements
    */
   public Speaker(MemberId self, String node, Patience patience, long seed, long nowNanos) {
+    this(self, node, patience, new Observers(Integer.MAX_VALUE), seed, nowNanos);
+  }
+
+  /** The same for a group whose members need not all observe one another. */
+  @Internal
+  public Speaker(
+      MemberId self,
+      String node,
+      Patience patience,
+      Observers observers,
+      long seed,
+      long nowNanos) {
     this.node = node;
     memberTable = new MemberTable(self, node);
+    guard = new UniqueGuard(self, memberTable, patience.leaseNanos(), observers);
     exchange = new DescriptionExchange(self, memberTable, own);
+    exchange.withholdFrom(guard::holdsBack);
     placement = new Placement(node, memberTable, exchange);
     addresses = new HostAddresses(node, patience.leaseNanos(), placement.health());
     settling = new Settling(patience.settleNanos());
     l2 = new L2Advertiser(node, memberTable, links, listening, seed);
     bgp = new BgpAdvertiser(memberTable, exchange, placement.health());
-    advertisers = List.of(l2, bgp);
-    ownership = new OwnershipReconciler(node, patience.leaseNanos(), advertisers);
-    linkChecks = new LinkChecks(node, memberTable, ownership.table());
+    var table = new OwnerTable();
+    linkChecks = new LinkChecks(node, memberTable, table);
+    var parts = new RestartGrace.Parts(memberTable, drainState, linkChecks, placement, listening);
+    restarts = new RestartGrace(node, patience.leaseNanos(), parts);
+    bgp.restartsBy(restarts::isAwaited);
+    advertisers = List.of(new ProxyAdvertiser(node, restarts, links, listening), l2, bgp);
+    ownership = new OwnershipReconciler(node, patience.leaseNanos(), table, advertisers);
     serviceLists = new ServiceLists(node, memberTable, ownership.table());
-    // Half of a lease: any other side that reaches a quorum waits for a whole one.
-    keepNanos = Math.min(SPEAK_NANOS, patience.leaseNanos() / 2);
+    quorums = new QuorumTracker(memberTable, own, isolation, holdDown, patience.leaseNanos());
     clock = new StateClock(nowNanos);
   }
 
   /** Takes in one event, and returns what to do about it, in this order. */
   public List<Effect> step(Event event, long nowNanos) {
     StepEffects out = new StepEffects();
+    restarts.handle(event, nowNanos, out);
+    guard.handle(event, nowNanos);
     handle(event, nowNanos, out);
     placement.handle(event, nowNanos);
     addresses.handle(event, nowNanos);
@@ -140,7 +160,7 @@ public final class Speaker {
       advertiser.handle(event, nowNanos, out);
     }
     advance(nowNanos, out);
-    return addresses.finish(out.all(), nowNanos);
+    return guard.finish(addresses.finish(out.all(), nowNanos), ownership.ownsUnique());
   }
 
   /** The last steps and their effects took so long, in which no answer could be taken in. */
@@ -155,6 +175,7 @@ public final class Speaker {
     }
     long next = Instants.earlier(settling.deadlineNanos(), addresses.deadlineNanos());
     next = Instants.earlier(next, own.deadlineNanos());
+    next = Instants.earlier(next, guard.deadlineNanos());
     next = Instants.earlier(next, holdDown.deadlineNanos());
     next = Instants.earlier(next, listening.when(isolation.deadlineNanos()));
     next = Instants.earlier(next, drainState.deadlineNanos());
@@ -162,13 +183,13 @@ public final class Speaker {
     next = Instants.earlier(next, serviceLists.deadlineNanos());
     next = Instants.earlier(next, placement.deadlineNanos());
     if (ownership.waitsForDescriptions() || awaitsReports) {
-      next = Instants.earlier(next, viewNanos + DESCRIBE_NANOS);
+      next = Instants.earlier(next, quorums.viewNanos() + DESCRIBE_NANOS);
     }
     if (ownership.keepsForNow()) {
-      next = Instants.earlier(next, viewNanos + keepNanos);
+      next = Instants.earlier(next, quorums.keepUntilNanos());
     }
     if (ownership.mustAskSoon()) {
-      next = Instants.earlier(next, viewNanos + SPEAK_NANOS);
+      next = Instants.earlier(next, quorums.assumeUntilNanos());
     }
     for (Advertiser advertiser : advertisers) {
       next = Instants.earlier(next, advertiser.deadlineNanos());
@@ -203,19 +224,38 @@ public final class Speaker {
 
   /** The whole state of this moment; put into words when it is asked for, on any thread. */
   public Supplier<SpeakerStatus> status(long permitUntilNanos, long nowNanos) {
-    var inputs = new StatusWriter.Inputs(quorum(nowNanos), links, viewNanos, permitUntilNanos);
+    var inputs =
+        new StatusWriter.Inputs(quorum(nowNanos), links, quorums.viewNanos(), permitUntilNanos);
     return new StatusWriter(node, memberTable, own, ownership, advertisers)
         .capture(clock, inputs, nowNanos);
+  }
+
+  /** Like {@link #status}, with the inputs of the election. */
+  @Internal
+  public Supplier<ElectionSnapshot> snapshot(long permitUntilNanos, long nowNanos) {
+    Supplier<SpeakerStatus> status = status(permitUntilNanos, nowNanos);
+    var outcome = ownership.table().outcome();
+    var facts = memberTable.facts(own.effective());
+    List<String> expected = plan == null ? List.of(node) : List.copyOf(plan.expected());
+    List<ElectionSnapshot.Reporter> reporters =
+        memberTable.members().stream()
+            .filter(
+                each -> memberTable.isSelf(each) || memberTable.supports(each, Capability.REPORTS))
+            .map(each -> new ElectionSnapshot.Reporter(each, memberTable.nameOf(each)))
+            .toList();
+    List<Grace> graces = restarts.graces();
+    return () -> new ElectionSnapshot(status.get(), outcome, facts, expected, reporters, graces);
   }
 
   /** Returns what the link checks and the comparison of the files have found. */
   @Internal
   public Diagnosis diagnosis() {
     List<Problem> problems =
-        Stream.of(linkChecks.problems(), placement.problems(), bgp.problems())
+        Stream.of(linkChecks.problems(), placement.problems(), bgp.problems(), guard.problems())
             .flatMap(List::stream)
             .toList();
-    return new Diagnosis(linkChecks.evidence(), problems, serviceLists.problems());
+    return new Diagnosis(
+        linkChecks.evidence(), problems, serviceLists.problems(), restarts.graces());
   }
 
   /** Returns, for each capability of this build, the members that lack it. */
@@ -253,6 +293,11 @@ public final class Speaker {
           Event.AddressesRefused _,
           Event.LinkAddressed _,
           Event.ProbeAnswered _,
+          Event.RestartConfigured _,
+          Event.RestartRequested _,
+          Event.PortClosed _,
+          Event.SignOfLife _,
+          Event.Dropped _,
           Event.TimePassed _ -> {}
     }
   }
@@ -260,6 +305,7 @@ public final class Speaker {
   private void configured(Plan next, BgpPlan routes, boolean asked, StepEffects out) {
     plan = next.equals(plan) ? plan : next;
     memberTable.expect(next.expected());
+    quorums.expect(next.expected().size());
     ownership.plan(next, memberTable.knownNodes());
     Set<ServiceIp> elected = ownership.table().wanted().keySet();
     List<RoutedService> ownerless =
@@ -288,21 +334,31 @@ public final class Speaker {
         leavers.put(memberTable.nameOf(member), memberTable.descriptionOf(member));
       }
     }
-    viewHadMajority = isolation.permitHeld() && quorum(nowNanos).majority();
+    quorums.beforeView(view, nowNanos);
     boolean mustSettle = memberTable.install(view);
-    viewNanos = nowNanos;
-    boolean drained = leavers.values().stream().allMatch(Description::draining);
+    boolean drained =
+        leavers.entrySet().stream()
+            .allMatch(each -> each.getValue().draining() || restarts.isRestarting(each.getKey()));
+    // A view that lacks only restarting peers is no sign that this speaker is cut off.
+    boolean restarting =
+        !view.isMerge()
+            && view.members().size() > 1
+            && !leavers.isEmpty()
+            && leavers.keySet().stream().allMatch(restarts::isRestarting);
+    boolean doubts = !isolation.permitHeld() && !restarting;
+    if (doubts) {
+      placement.doubt(view, nowNanos);
+    }
     isolation.viewInstalled(drained);
     if (drained && !leavers.isEmpty()) {
       isolation.peersDrained(listening.at(nowNanos));
     }
     holdDown.viewInstalled();
     settling.viewInstalled(nowNanos);
-    viewIsTrusted = isolation.permitHeld() && !view.isMerge();
     if (mustSettle) {
       settling.begin(nowNanos);
       own.startOver();
-    } else if (!view.isMerge() && !isolation.permitHeld()) {
+    } else if (!view.isMerge() && doubts) {
       settling.doubt(nowNanos);
     }
     boolean complete = plan != null && memberTable.covers(plan.expected());
@@ -347,10 +403,15 @@ public final class Speaker {
     if (plan == null || view == null) {
       if (drainState.isLeaving() && drainState.leaveAtOnce()) {
         out.leave();
+      } else if (restarts.leaveAtOnce()) {
+        out.restart();
       }
       return;
     }
     holdDown.update(nowNanos);
+    restarts.forEachHeard((name, heardNanos) -> ownership.held(name, heardNanos, nowNanos));
+    restarts.update(own, nowNanos, out);
+    guard.update(nowNanos);
     checkLinks(nowNanos, out);
     checkIsolation(nowNanos, out);
     compareServices(nowNanos);
@@ -371,7 +432,8 @@ public final class Speaker {
   }
 
   private void checkLinks(long nowNanos, StepEffects out) {
-    boolean reported = memberTable.hasAllFields() || nowNanos - viewNanos >= DESCRIBE_NANOS;
+    boolean reported =
+        memberTable.hasAllFields() || nowNanos - quorums.viewNanos() >= DESCRIBE_NANOS;
     var group =
         new LinkChecks.Group(
             memberTable.members().size(), quorum(nowNanos).isAlone(), reported, isCandidate());
@@ -397,13 +459,13 @@ public final class Speaker {
   }
 
   private void place(long nowNanos) {
-    List<Byte> services = serviceLists.field();
-    List<Byte> routes = bgp.field();
-    int used =
-        linkChecks.field().size()
-            + (services == null ? 0 : services.size())
-            + (routes == null ? 0 : routes.size());
-    placement.update(ownership.table().owners(), ExtensionFields.BYTES_MAX - used, nowNanos);
+    int used = linkChecks.field().size() + size(serviceLists.field()) + size(bgp.field());
+    int room = restarts.fit(ExtensionFields.BYTES_MAX - used);
+    placement.update(ownership.table().owners(), room, nowNanos);
+  }
+
+  private static int size(@Nullable List<Byte> field) {
+    return field == null ? 0 : field.size();
   }
 
   private SortedMap<Integer, List<Byte>> fields() {
@@ -412,6 +474,7 @@ public final class Speaker {
     fields.compute(FieldCodec.SERVICE_LIST, (_, _) -> serviceLists.field());
     fields.compute(FieldCodec.STANDING, (_, _) -> placement.field());
     fields.compute(FieldCodec.ROUTES, (_, _) -> bgp.field());
+    fields.compute(FieldCodec.RESTART, (_, _) -> restarts.field());
     return fields;
   }
 
@@ -420,7 +483,7 @@ public final class Speaker {
         new IsolationDetector.GroupState(
             quorum(nowNanos).isAlone(),
             memberTable.expectedMembers() == 2,
-            memberTable.isAnyPeerDraining());
+            memberTable.isAnyPeerDraining() || restarts.isAnyPeerRestarting());
     isolation
         .update(group, links.witnessing(), linkChecks::isProven, listening.at(nowNanos))
         .forEach(out::send);
@@ -431,12 +494,12 @@ public final class Speaker {
     boolean complete =
         knowsAll(nowNanos) && isolation.permitHeld() && memberTable.covers(current.expected());
     boolean assured = isolation.witnessAnswers() || quorum(nowNanos).majority();
-    boolean awaitsLinks = linkChecks.isPending() && !isCandidate();
+    boolean awaitsChecks = (linkChecks.isPending() || guard.delaysCandidacy()) && !isCandidate();
     settling.update(complete, assured, nowNanos);
     drainState.update(current.drain(), nowNanos);
     Description wanted =
         new Description(
-            settling.isSettled() && !awaitsLinks && !placement.awaitsFirstResults(),
+            settling.isSettled() && !awaitsChecks && !placement.awaitsFirstResults(),
             drainState.isDraining(),
             links.advertisedNames(),
             links.lostSubnets());
@@ -465,7 +528,7 @@ public final class Speaker {
 
   private boolean knowsAll(long nowNanos) {
     return (memberTable.knowsAll() && placement.knowsPeers())
-        || nowNanos - viewNanos >= DESCRIBE_NANOS;
+        || nowNanos - quorums.viewNanos() >= DESCRIBE_NANOS;
   }
 
   private void reconcile(Plan current, long nowNanos, StepEffects out) {
@@ -490,6 +553,8 @@ public final class Speaker {
         new OwnershipReconciler.GroupState(
             facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos), placement.delayed());
     ownership.place(placement.standings());
+    ownership.resume(restarts.isResuming());
+    ownership.guard(guard.verdict(), guard.isSparse());
     Assignment assignment = ownership.reconcile(group, nowNanos, out);
     l2.withhold(addresses.elected(assignment));
     for (Advertiser advertiser : advertisers) {
@@ -505,21 +570,13 @@ public final class Speaker {
     }
     if (drainState.leaveIfDue(memberTable.others().isEmpty(), nowNanos)) {
       out.leave();
+    } else if (restarts.leaveIfDue(exchange, nowNanos)) {
+      out.restart();
     }
   }
 
   private QuorumStatus quorum(long nowNanos) {
-    int expected = plan == null ? 0 : plan.expected().size();
-    long ageNanos = nowNanos - viewNanos;
-    return new QuorumStatus(
-        memberTable.expectedMembers(),
-        memberTable.confirmedMembers(),
-        expected,
-        isolation.mayClaimAlone(),
-        holdDown.isSilent(nowNanos),
-        viewIsTrusted && ageNanos < keepNanos,
-        (viewIsTrusted || viewHadMajority) && ageNanos < SPEAK_NANOS,
-        own.isUnheard());
+    return quorums.at(nowNanos);
   }
 
   private Situation situation(long nowNanos) {

@@ -34,6 +34,10 @@ public final class StepEffects {
     words.add(new Effect.Leave());
   }
 
+  void restart() {
+    words.add(new Effect.Restart());
+  }
+
   public List<Effect> all() {
     List<Effect> all = new ArrayList<>(frames);
     all.addAll(messages);

@@ -3,6 +3,8 @@ package dev.starling.speaker.sim;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
+import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.View;
 import dev.starling.membership.detect.Signal;
 import dev.starling.speaker.core.Effect;
@@ -11,8 +13,11 @@ import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.PeerMessage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -39,6 +44,7 @@ final class Cluster {
   final SimLinks links;
   final SimAddresses addresses;
   final SimRouter router;
+  final SimKernels kernels;
   final ServiceNetwork network;
   final List<SimNode> nodes = new ArrayList<>();
   final List<ServiceIp> ips;
@@ -49,8 +55,26 @@ final class Cluster {
   SimNode.Timing timing = SimNode.Timing.standard();
   Sabotage sabotage = Sabotage.NONE;
 
-  /** Whether all watch all, without which nothing is promised for the unique IP. */
+  /** Whether all watch all, so that a view soon loses every member that is out of reach. */
   boolean allWatchAll = true;
+
+  /** Whether the speakers leave the number of observers to the view, as on Kubernetes. */
+  boolean fewerObservers;
+
+  /** The nodes whose next process is of a version without quorum leases. */
+  final Set<Integer> older = new HashSet<>();
+
+  /** Whether a view's number follows its coordinator's alone, as in JGroups, or all members'. */
+  boolean consecutiveViews;
+
+  /** The nodes that make no view after a suspicion, as while a merge blocks their coordinator. */
+  final Set<Integer> keepingViews = new HashSet<>();
+
+  /** How many signals the detectors have sent. */
+  long signals;
+
+  /** How many of them carried sightings. */
+  long relays;
 
   /** Whether each node has a settings file of its own, or all share one source. */
   boolean fromFiles;
@@ -58,16 +82,21 @@ final class Cluster {
   /** How often a speaker took another for a stranger. */
   int conflicts;
 
+  /** The setting {@code restartGrace} of each speaker that starts. */
+  long graceNanos;
+
   final Configuration configuration = new Configuration(this);
 
+  private final int size;
   private final SplittableRandom random;
   private final Groups groups;
-  private final Segment segment;
+  final Segment segment;
   private final SortedMap<MemberId, SimNode> byId = new TreeMap<>();
   private final StringBuilder story = new StringBuilder();
   private final Runnable check;
 
   Cluster(int size, long seed, Runnable check) {
+    this.size = size;
     random = new SplittableRandom(seed);
     timeline = new Timeline(random.nextLong());
     faults = new Faults(size);
@@ -75,6 +104,7 @@ final class Cluster {
     links = new SimLinks(this, seed);
     addresses = new SimAddresses(this, seed);
     router = new SimRouter(this, seed);
+    kernels = new SimKernels(this, seed);
     network = new ServiceNetwork(this, size, seed);
     fromFiles = new SplittableRandom(seed + 1).nextBoolean();
     groups = new Groups(this);
@@ -118,14 +148,37 @@ final class Cluster {
     SimNode node = nodes.get(index);
     say("start " + node.name);
     groups.start(node);
+    if (graceNanos > 0) {
+      step(node, new Event.RestartConfigured(graceNanos, false));
+    }
     step(node, configuration.change(node, false));
     link(node, true);
     look(node);
   }
 
+  /** Starts all processes in one view, which saves a large cluster a view for each member. */
+  void startTogether() {
+    for (int i = 0; i < size; i++) {
+      start(i);
+    }
+    groups.form();
+  }
+
   private SimNode newLife(int index) {
-    MemberId id = MemberId.of(SimNode.nameOf(index), random.nextLong());
-    var node = new SimNode(index, id, timing, random.nextLong(), timeline.nowNanos());
+    long drawn = random.nextLong();
+    // A cluster of five uses no mark, and its seeds stay valid without one.
+    boolean marked = (size > 5 || fewerObservers) && !older.contains(index);
+    MemberId id =
+        MemberId.of(
+            SimNode.nameOf(index), marked ? Observers.incarnation(drawn, fewerObservers) : drawn);
+    var node =
+        new SimNode(
+            index,
+            id,
+            timing,
+            kernels.hasSetting.test(index),
+            random.nextLong(),
+            timeline.nowNanos());
     byId.put(id, node);
     return node;
   }
@@ -142,7 +195,7 @@ final class Cluster {
             random.nextLong(30 * MS),
             () -> {
               if (other.isAwake(nowNanos()) && faults.areConnected(other.index, index)) {
-                perform(other, other.detector.portUnreachable(node.id, nowNanos()));
+                portClosed(other, node.id);
               }
             });
       }
@@ -286,10 +339,44 @@ final class Cluster {
         }
         case Effect.ProbeLink probe -> network.probe(node, probe);
         case Effect.Defer defer -> node.deferred = defer.ips();
+        case Effect.DemandQuorum(var demand) -> demand(node, demand);
         case Effect.Hail _ -> groups.helloNow(node);
         case Effect.Tell(Note note) -> conflicts += note instanceof Note.ConflictHeard ? 1 : 0;
-        case Effect.Leave _ -> groups.leave(node);
+        case Effect.Leave _, Effect.Restart _ -> groups.leave(node);
+        case Effect.PublishProxies(var answers) ->
+            node.proxied = answers.getOrDefault(SimNode.LINK, Map.of());
       }
+    }
+  }
+
+  /** Ends {@link #keepingViews}: those nodes act on the suspicions that they have collected. */
+  void resumeViews() {
+    List<SimNode> blocked = nodes.stream().filter(it -> keepingViews.contains(it.index)).toList();
+    keepingViews.clear();
+    for (SimNode node : blocked) {
+      whenAwake(
+          node,
+          () ->
+              node.suspected.stream()
+                  .findFirst()
+                  .ifPresent(member -> groups.suspect(node, member)));
+    }
+  }
+
+  /** The others drop a member whose lease still runs, as after a host probe. */
+  void evictEarly(SimNode member) {
+    say("evict " + member.name);
+    for (SimNode node : nodes) {
+      if (node != member && node.view != null && node.isAwake(nowNanos())) {
+        step(node, new Event.Suspected(member.id, 0, false));
+        groups.suspect(node, member.id);
+      }
+    }
+  }
+
+  private void demand(SimNode node, QuorumDemand demand) {
+    if (sabotage != Sabotage.NO_QUORUM_LEASE) {
+      node.detector.demandQuorum(demand, nowNanos());
     }
   }
 
@@ -355,6 +442,7 @@ final class Cluster {
                 boolean first) -> {
           if (first) {
             say(node.name + " suspects " + of);
+            kernels.noteSuspicion(node);
             step(node, new Event.Suspected(of, heard, silent));
           }
           groups.suspect(node, of);
@@ -363,7 +451,10 @@ final class Cluster {
           node.suspected.remove(of);
           step(node, new Event.Unsuspected(of));
         }
+        case dev.starling.membership.detect.Effect.Dropped it ->
+            step(node, new Event.Dropped(it.subject(), it.observer(), it.view(), it.heardNanos()));
         case dev.starling.membership.detect.Effect.Knock(MemberId at) -> knock(node, at);
+        case dev.starling.membership.detect.Effect.ProbeHost probe -> kernels.probe(node, probe);
       }
     }
     wakeDetector(node);
@@ -372,20 +463,30 @@ final class Cluster {
   private void knock(SimNode node, MemberId at) {
     SimNode target = node(at);
     if (target != null && faults.rejects(target.index)) {
-      timeline.in(
-          MS / 10,
-          () ->
-              whenAwake(node, () -> perform(node, node.detector.portUnreachable(at, nowNanos()))));
+      timeline.in(MS / 10, () -> whenAwake(node, () -> portClosed(node, at)));
     }
+  }
+
+  void portClosed(SimNode node, MemberId at) {
+    step(node, new Event.PortClosed(at));
+    perform(node, node.detector.portUnreachable(at, nowNanos()));
+  }
+
+  private void receive(SimNode node, MemberId from, Signal signal) {
+    if (signal instanceof Signal.Hint(MemberId subject)) {
+      step(node, new Event.PortClosed(subject));
+    } else if (graceNanos > 0 && node.view != null && !node.view.members().contains(from)) {
+      step(node, new Event.SignOfLife(from));
+    }
+    perform(node, node.detector.received(from, signal, nowNanos()));
   }
 
   private void signal(SimNode from, MemberId to, Signal signal) {
     SimNode target = node(to);
+    signals++;
+    relays += signal instanceof Signal.Relay ? 1 : 0;
     if (target != null) {
-      wires.unreliably(
-          from,
-          target,
-          () -> perform(target, target.detector.received(from.id, signal, nowNanos())));
+      wires.unreliably(from, target, () -> receive(target, from.id, signal));
     }
   }
 
@@ -441,9 +542,15 @@ final class Cluster {
           deadline,
           () -> {
             if (node.detectorWakeNanos == deadline) {
-              whenAwake(node, () -> perform(node, node.detector.tick(nowNanos())));
+              whenAwake(node, () -> tickDetector(node));
             }
           });
     }
+  }
+
+  private void tickDetector(SimNode node) {
+    // A tick may leave work that is due at the same moment.
+    node.detectorWakeNanos = Long.MAX_VALUE;
+    perform(node, kernels.tick(node));
   }
 }

@@ -18,7 +18,10 @@ class ClusterSimTest {
   }
 
   @ParameterizedTest
-  @EnumSource(value = Sabotage.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(
+      value = Sabotage.class,
+      names = {"NONE", "NO_QUORUM_LEASE"},
+      mode = EnumSource.Mode.EXCLUDE)
   void brokenCodeIsNoticed(Sabotage sabotage) {
     boolean noticed =
         (sabotage == Sabotage.NO_SUCCESSION && breaks(NO_SUCCESSION_SEED, sabotage))

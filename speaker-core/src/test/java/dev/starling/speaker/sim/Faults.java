@@ -66,6 +66,11 @@ final class Faults {
     broken[other][one] = true;
   }
 
+  /** No datagram of one speaker reaches another; the way back is as it is. */
+  void block(int from, int to) {
+    strange[from][to] = true;
+  }
+
   /** No datagram between the speakers of two nodes arrives; the segment is as it is. */
   void estrange(int one, int other) {
     strange[one][other] = true;

@@ -55,6 +55,20 @@ final class Groups {
     hello(node);
   }
 
+  /** Makes one view of all processes, which have just started. */
+  void form() {
+    var view =
+        new View(
+            new ViewId(cluster.nodes.getFirst().id, 1),
+            cluster.nodes.stream().map(node -> node.id).toList(),
+            List.of());
+    for (SimNode node : cluster.nodes) {
+      // A deadline at the moment of the start would count as already scheduled.
+      node.detectorWakeNanos--;
+      install(node, view);
+    }
+  }
+
   private void seek(SimNode node) {
     if (node.view != null) {
       return;
@@ -88,7 +102,7 @@ final class Groups {
   void suspect(SimNode node, MemberId member) {
     node.suspected.add(member);
     View view = node.view;
-    if (view == null) {
+    if (view == null || cluster.keepingViews.contains(node.index)) {
       return;
     }
     node.suspected.retainAll(view.members());
@@ -131,7 +145,8 @@ final class Groups {
     long sequence = 0;
     for (MemberId member : members) {
       SimNode node = cluster.node(member);
-      if (node != null && node.view != null) {
+      boolean known = node == coordinator || !groups.isEmpty() || !cluster.consecutiveViews;
+      if (node != null && node.view != null && known) {
         sequence = Math.max(sequence, node.view.id().sequence());
       }
     }
@@ -171,7 +186,9 @@ final class Groups {
     cluster.say(node.name + " view " + view.id().sequence() + " " + view.members());
     // The detector has it first, the speaker's queue gets it in order.
     cluster.timeline.in(0, () -> cluster.whenAwake(node, () -> take(node, view)));
-    cluster.perform(node, node.detector.viewInstalled(view.members(), cluster.nowNanos()));
+    cluster.perform(
+        node,
+        node.detector.viewInstalled(view.members(), view.id().sequence(), cluster.nowNanos()));
   }
 
   private void take(SimNode node, View view) {

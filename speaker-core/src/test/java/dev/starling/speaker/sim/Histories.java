@@ -6,11 +6,12 @@ import java.util.stream.LongStream;
 
 /**
  * Many simulated histories, each from its seed, on all processors: {@code -Dseed=N} replays one
- * exactly, {@code -Dseeds=N} sets how many there are.
+ * exactly, {@code -Dseeds=N} sets how many there are. {@code -Dhistories=N} does the same, and
+ * leaves the seeded tests of other modules at their own numbers.
  */
 final class Histories {
   /** How many the longest of the tests runs. */
-  static final int COUNT = Integer.getInteger("seeds", 4_000);
+  static final int COUNT = Integer.getInteger("seeds", Integer.getInteger("histories", 4_000));
 
   private Histories() {}
 

@@ -134,10 +134,13 @@ final class Invariants {
       return;
     }
     if (ip.equals(cluster.uniqueIp)) {
-      if (!cluster.allWatchAll) {
-        return;
-      }
       fail("two answer for the unique " + ip + ": " + one.name + ", " + other.name);
+    }
+    // The price of the host probe: an owner that was only out of reach answers until its lease
+    // ends.
+    if (cluster.kernels.mayOutliveItsMembership(one)
+        || cluster.kernels.mayOutliveItsMembership(other)) {
+      return;
     }
     if (strict) {
       fail("two answer for " + ip + ": " + one.name + ", " + other.name);

@@ -14,6 +14,7 @@ enum Sabotage {
   DIFFERENT_PLAN("two answer in one segment"),
   NO_SUCCESSION("two answer for the unique"),
   CONFIRM_LINKS_EARLY("its link does not know"),
+  NO_QUORUM_LEASE("two answer for the unique"),
   DEAF_RADAR("two answer in one segment");
 
   /** What an invariant says of it. */

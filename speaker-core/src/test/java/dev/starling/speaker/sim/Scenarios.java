@@ -123,6 +123,11 @@ final class Scenarios {
   /** Anything may happen at any time. */
   private void manyFaults() {
     startAll();
+    if (!cluster.allWatchAll) {
+      // After a short split a node may install the other side's view, which lacks a living owner
+      // whose observers were on its own side.
+      invariants.moment(MOMENT_NANOS + 2 * cluster.delayMaxNanos, UNWATCHED_NANOS);
+    }
     cluster.loss = random.nextInt(4) == 0 ? 0.05 : 0;
     cluster.duplication = random.nextInt(4) == 0 ? 0.1 : 0;
     if (cluster.loss > 0) {

@@ -1,6 +1,7 @@
 package dev.starling.speaker.sim;
 
 import dev.starling.arpndp.responder.Radar;
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import java.util.ArrayList;
@@ -17,7 +18,9 @@ final class Segment {
     this.cluster = cluster;
     this.random = random;
     for (int i = 0; i < nodes; i++) {
-      macs.add(random.nextInt(i + 1), "02:00:00:00:00:0" + (i + 1));
+      macs.add(
+          random.nextInt(i + 1),
+          new MacAddress((i < 255 ? 0x020000000001L : 0x020000010000L) + i).toString());
     }
   }
 

@@ -43,6 +43,8 @@ final class ServiceNetwork {
   private final Cluster cluster;
   private final SplittableRandom random;
   private final Path[] paths;
+  private final ServiceIp[] addresses;
+  private final int prefix;
   private final boolean[] addressless;
   private final boolean[] misnumbered;
 
@@ -53,6 +55,14 @@ final class ServiceNetwork {
     addressless = new boolean[size];
     misnumbered = new boolean[size];
     Arrays.fill(paths, Path.WHOLE);
+    // A large cluster does not fit behind the service IPs, and uses the blocks below them.
+    prefix = size > 40 ? 22 : 24;
+    addresses = new ServiceIp[size];
+    Arrays.setAll(
+        addresses,
+        i ->
+            ServiceIp.of(
+                prefix == 24 ? "192.0.2." + (211 + i) : "192.0." + i / 250 + "." + (i % 250 + 1)));
   }
 
   void path(int index, Path path) {
@@ -108,8 +118,8 @@ final class ServiceNetwork {
         : addressOf(index).address();
   }
 
-  private static ServiceIp addressOf(int index) {
-    return ServiceIp.of("192.0.2." + (211 + index));
+  private ServiceIp addressOf(int index) {
+    return addresses[index];
   }
 
   Event addressed(int index) {
@@ -117,9 +127,10 @@ final class ServiceNetwork {
       return new Event.LinkAddressed(
           SimNode.LINK, List.of(new LinkAddress(ServiceIp.of("10.9.9.9"), 24)), List.of());
     }
-    var ipv6 = new LinkAddress(ServiceIp.of("2001:db8::f0" + index), 64);
+    var ipv6 =
+        new LinkAddress(ServiceIp.of((index < 100 ? "2001:db8::f0" : "2001:db8::1:") + index), 64);
     List<LinkAddress> own =
-        addressless[index] ? List.of() : List.of(new LinkAddress(addressOf(index), 24), ipv6);
+        addressless[index] ? List.of() : List.of(new LinkAddress(addressOf(index), prefix), ipv6);
     return new Event.LinkAddressed(SimNode.LINK, own, hasRouter ? List.of(ROUTER) : List.of());
   }
 
@@ -128,13 +139,16 @@ final class ServiceNetwork {
     probes++;
     broadcasts += probe.mac() == null ? 1 : 0;
     boolean answered = probe.target().equals(ROUTER) && reachesRouter(from.index);
+    MacAddress mac = new MacAddress(0x020000000100L);
     for (SimNode peer : cluster.nodes) {
-      answered |= probe.target().equals(addressOf(peer.index)) && answers(peer.index, from.index);
+      if (probe.target().equals(addressOf(peer.index)) && answers(peer.index, from.index)) {
+        answered = true;
+        mac = MacAddress.parse(cluster.segment.macOf(peer.index)).orElseThrow();
+      }
     }
     boolean lost = random.nextDouble() >= Math.pow(1 - cluster.loss, 2);
     if (answered && from.linkUp && !lost) {
-      var reply =
-          new Event.ProbeAnswered(probe.link(), probe.target(), new MacAddress(0x020000000100L));
+      var reply = new Event.ProbeAnswered(probe.link(), probe.target(), mac);
       cluster.timeline.in(
           1 + random.nextLong(2 * cluster.delayMaxNanos),
           () -> cluster.whenAwake(from, () -> cluster.step(from, reply)));

@@ -19,6 +19,7 @@ final class SimAddresses {
   private final SplittableRandom random;
   private final Map<Integer, Map<ServiceIp, Long>> expiryNanos = new HashMap<>();
   private final Map<SimNode, Effect.HoldAddresses> latest = new HashMap<>();
+  private final Map<SimNode, Set<ServiceIp>> added = new HashMap<>();
 
   /** The nodes whose netlink hangs. */
   final Set<Integer> hanging = new HashSet<>();
@@ -46,7 +47,10 @@ final class SimAddresses {
       return;
     }
     Map<ServiceIp, Long> held = expiryNanos.computeIfAbsent(node.index, _ -> new HashMap<>());
-    held.keySet().retainAll(request.fading());
+    // A speaker removes only what it has wanted itself; its predecessor's addresses expire.
+    Set<ServiceIp> own = added.computeIfAbsent(node, _ -> new HashSet<>());
+    held.keySet().removeIf(ip -> !request.fading().contains(ip) && own.remove(ip));
+    own.addAll(request.wanted());
     boolean able = !denied.contains(node.index);
     long expiry = cluster.nowNanos() + request.lifetimeSeconds() * 1_000_000_000L;
     if (able) {

@@ -1,13 +1,16 @@
 package dev.starling.speaker.sim;
 
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Observers;
 import dev.starling.membership.View;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.speaker.core.Speaker;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -47,6 +50,9 @@ final class SimNode {
   /** The IPs for which it leaves the probes of peers unanswered. */
   SortedSet<ServiceIp> deferred = new TreeSet<>();
 
+  /** The IPs that it answers for in the name of another host. */
+  Map<ServiceIp, MacAddress> proxied = Map.of();
+
   final SortedSet<MemberId> suspected = new TreeSet<>();
   SortedMap<String, SortedSet<ServiceIp>> answers = new TreeMap<>();
   @Nullable View view;
@@ -72,13 +78,15 @@ final class SimNode {
   long speakerWakeNanos;
   long detectorWakeNanos;
 
-  SimNode(int index, MemberId id, Timing timing, long seed, long nowNanos) {
+  SimNode(int index, MemberId id, Timing timing, boolean hostProbe, long seed, long nowNanos) {
     this.index = index;
     this.id = id;
     name = nameOf(index);
-    detector = new Detector(id, timing.detector());
+    detector = new Detector(id, timing.detector(), hostProbe);
     var patience = new Speaker.Patience(timing.settleNanos(), timing.leaseNanos());
-    speaker = new Speaker(id, name, patience, seed, nowNanos);
+    speaker =
+        new Speaker(
+            id, name, patience, new Observers(timing.detector().observers()), seed, nowNanos);
     startedNanos = nowNanos;
     endedNanos = nowNanos;
     drainUntilNanos = nowNanos;

@@ -5,7 +5,7 @@ import java.util.PriorityQueue;
 /** Virtual time: events in the order of their moments, and of their making within one moment. */
 final class Timeline {
   /** Events in one run, at most: beyond that the cluster is in a loop. */
-  private static final int EVENTS_MAX = 300_000;
+  long eventsMax = 300_000;
 
   private record Entry(long nanos, long order, Runnable action) implements Comparable<Entry> {
     @Override
@@ -41,7 +41,7 @@ final class Timeline {
     long endNanos = nowNanos + delayNanos;
     while (!entries.isEmpty() && entries.peek().nanos() - endNanos <= 0) {
       Entry next = entries.remove();
-      if (orders > EVENTS_MAX) {
+      if (orders > eventsMax) {
         throw new AssertionError("no end in sight after " + orders + " events");
       }
       nowNanos = next.nanos();

@@ -116,7 +116,8 @@ final class BirdRouter extends Router {
         "  local as %s; neighbor %s as %s;\n".formatted(as, neighbor.address(), neighbor.as()));
     text.append(neighbor.has(Option.MULTIHOP) ? "  multihop;\n" : "  direct;\n");
     text.append(neighbor.has(Option.ACTIVE) ? "" : "  passive;\n");
-    text.append(neighbor.has(Option.BFD) ? "  bfd on;\n" : "");
+    String bfd = neighbor.has(Option.GRACEFUL_RESTART) ? "graceful" : "on";
+    text.append(neighbor.has(Option.BFD) ? "  bfd " + bfd + ";\n" : "");
     text.append(neighbor.has(Option.GRACEFUL_RESTART) ? "  graceful restart on;\n" : "");
     if (neighbor.password() != null) {
       text.append("  password \"%s\";\n".formatted(neighbor.password()));

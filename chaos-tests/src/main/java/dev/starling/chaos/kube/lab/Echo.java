@@ -15,6 +15,9 @@ import java.nio.charset.StandardCharsets;
  * name to whoever connects. One class that needs no other: the Pod gets it as a file.
  */
 public final class Echo {
+  /** Sends every byte of a TCP connection back. */
+  public static final int STREAM_PORT = 7778;
+
   private static final int PORT = 7777;
   private static final int DATAGRAM_BYTES = 128;
 
@@ -24,6 +27,7 @@ public final class Echo {
   public static void main(String[] arguments) throws IOException {
     byte[] name = arguments[0].getBytes(StandardCharsets.UTF_8);
     DatagramChannel datagrams = DatagramChannel.open().bind(new InetSocketAddress(PORT));
+    serveStreams(new ServerSocket(STREAM_PORT, 256));
     ServerSocket connections = new ServerSocket(PORT);
     Thread.ofPlatform().start(() -> tell(connections, name));
     ByteBuffer buffer = ByteBuffer.allocateDirect(DATAGRAM_BYTES);
@@ -36,6 +40,33 @@ public final class Echo {
       } catch (IOException e) {
         // No way back to the client at the moment: its next datagram tells.
       }
+    }
+  }
+
+  /** Echoes each connection of {@code server} in the background, until it is closed. */
+  public static void serveStreams(ServerSocket server) {
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              while (!server.isClosed()) {
+                try {
+                  Socket client = server.accept();
+                  Thread.ofVirtual().start(() -> echo(client));
+                } catch (IOException e) {
+                  // Closed, or this client has gone.
+                }
+              }
+            });
+  }
+
+  private static void echo(Socket client) {
+    try (client) {
+      for (int next; (next = client.getInputStream().read()) >= 0; ) {
+        client.getOutputStream().write(next);
+      }
+    } catch (IOException e) {
+      // The client counts its broken connections.
     }
   }
 

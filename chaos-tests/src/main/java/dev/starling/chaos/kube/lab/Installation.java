@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The speakers of a cluster, put there by the words of {@code docs/kubernetes.md}. */
@@ -24,12 +25,18 @@ final class Installation {
   private final Kubectl kubectl;
   private final Path home;
   private final Path copy;
+  private final List<String> components = new ArrayList<>();
 
   /** Installs nothing yet. */
   Installation(ControlPlane plane) {
     this.kubectl = plane.kubectl();
     this.home = plane.setup().tools().home();
     this.copy = plane.newFolder("user");
+  }
+
+  /** Adds a kustomize component to what {@link #apply} installs. */
+  void addComponent(String name) {
+    components.add(name);
   }
 
   /**
@@ -42,6 +49,11 @@ final class Installation {
     Command.run(List.of("cp", "-r", home.resolve("kustomize").toString(), copy.toString()));
     Path overlay = copy.resolve(OVERLAY);
     try {
+      Path file = overlay.resolve("kustomization.yaml");
+      for (String component : components) {
+        String entry = "components:\n  - ../../components/" + component;
+        Files.writeString(file, Files.readString(file).replace("components:", entry));
+      }
       if (metalLb) {
         MetalLbObjects.define(kubectl);
       } else {

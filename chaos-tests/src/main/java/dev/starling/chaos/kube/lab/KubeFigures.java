@@ -121,8 +121,11 @@ public final class KubeFigures {
    * @param speakers how many Pods are new
    * @param millis from before kubectl asked for it until it said that it is done
    * @param moves of each service IP
+   * @param connections how many TCP connections were open throughout
+   * @param broken how many of them were reset or fell silent
    */
-  public record Rollout(String owner, int speakers, double millis, List<Move> moves) {}
+  public record Rollout(
+      String owner, int speakers, double millis, List<Move> moves, int connections, int broken) {}
 
   private @Nullable Start start;
   private final List<Assigned> assigned = new ArrayList<>();

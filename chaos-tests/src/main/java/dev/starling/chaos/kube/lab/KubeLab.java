@@ -80,9 +80,12 @@ public final class KubeLab implements AutoCloseable {
 
   /** Starts the cluster and the observers; no speaker is there yet. */
   public static KubeLab start(KubeLabSetup setup) {
-    KubeCluster cluster =
-        KubeCluster.start(
-            KubeClusterSetup.of(KubeLabSetup.NODES, setup.tools(), List.of(setup.image())));
+    return start(
+        setup, KubeClusterSetup.of(KubeLabSetup.NODES, setup.tools(), List.of(setup.image())));
+  }
+
+  static KubeLab start(KubeLabSetup setup, KubeClusterSetup clusterSetup) {
+    KubeCluster cluster = KubeCluster.start(clusterSetup);
     try {
       return new KubeLab(setup, cluster);
     } catch (RuntimeException e) {

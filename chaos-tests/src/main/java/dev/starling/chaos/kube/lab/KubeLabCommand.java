@@ -4,6 +4,7 @@ import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Prober;
+import dev.starling.chaos.page.PageForwarder;
 import dev.starling.chaos.show.Screen;
 import dev.starling.chaos.show.TextFile;
 import java.io.PrintStream;
@@ -39,6 +40,13 @@ public final class KubeLabCommand implements Callable<Integer> {
   private boolean ownPools;
 
   @Option(
+      names = "--dead-node",
+      description =
+          "Instead: with Kubernetes' default timers and the component dead-nodes, measure the last"
+              + " failed connection after a power cut. At most three runs, each on another node.")
+  private boolean deadNode;
+
+  @Option(
       names = "--runs",
       defaultValue = "1",
       paramLabel = "N",
@@ -66,6 +74,10 @@ public final class KubeLabCommand implements Callable<Integer> {
       System.err.println("--runs is at least 1; see bin/lab --help");
       return 2;
     }
+    if (deadNode && (runs > KubeLabSetup.NODES || json != null)) {
+      System.err.println("--dead-node takes at most --runs 3, and no --json");
+      return 2;
+    }
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     boolean colours = System.getenv("NO_COLOR") == null;
     try (Screen screen = new Screen(out, Posix.standardOutputIsTerminal(), colours)) {
@@ -88,10 +100,15 @@ public final class KubeLabCommand implements Callable<Integer> {
                 + " kube-proxy.",
             KubeLabSetup.NODES));
     long begin = System.nanoTime();
-    try (KubeLab lab = KubeLab.start(ownPools ? setup.withoutMetalLb() : setup)) {
+    KubeLabSetup chosen = ownPools ? setup.withoutMetalLb() : setup;
+    try (KubeLab lab = deadNode ? DeadNodeLab.start(chosen) : KubeLab.start(chosen)) {
       Thread hook = new Thread(() -> interrupt(screen, lab), "interrupt");
       Runtime.getRuntime().addShutdownHook(hook);
       try {
+        if (deadNode) {
+          new DeadNodeLab(lab).measure(runs, screen::say);
+          return;
+        }
         double cluster = Millis.between(begin, System.nanoTime());
         install(screen, story, lab, cluster);
         for (int run = 1; run <= runs; run++) {
@@ -165,6 +182,9 @@ public final class KubeLabCommand implements Callable<Integer> {
       screen.say("%nThe figures are in %s.".formatted(json));
     }
     if (keep) {
+      screen.say(
+          PageForwarder.offer(
+              lab.plan().nodes().stream().map(lab.cluster().network()::node).toList()));
       screen.say(howToLookAround(lab));
     }
   }

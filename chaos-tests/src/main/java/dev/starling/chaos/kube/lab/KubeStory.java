@@ -128,10 +128,14 @@ final class KubeStory {
     KubeFigures.Move b = rollout.moves().getLast();
     List<String> lines = new ArrayList<>();
     lines.add(head("ms after kubectl", List.of("IPv4", "IPv6")));
-    String note =
-        "%s announces for %s, whose speaker is to end".formatted(a.standIn(), rollout.owner());
-    lines.add(row("handed over", number(a.away()), number(b.away()), note));
-    lines.add(row("home again", number(a.home()), number(b.home()), "to its successor"));
+    if (a.standIn() == null && b.standIn() == null) {
+      lines.add(row("handed over", "never", "never", rollout.owner() + " keeps the service IPs"));
+    } else {
+      String note =
+          "%s announces for %s, whose speaker is to end".formatted(a.standIn(), rollout.owner());
+      lines.add(row("handed over", number(a.away()), number(b.away()), note));
+      lines.add(row("home again", number(a.home()), number(b.home()), "to its successor"));
+    }
     lines.add(
         row(
             "all are new",
@@ -139,6 +143,8 @@ final class KubeStory {
             "",
             String.format(Locale.ROOT, "%d speakers, one after the other", rollout.speakers())));
     lines.add(row("lost probes", count(a.lostProbes()), count(b.lostProbes()), ""));
+    String open = "of " + rollout.connections() + " open TCP connections through kube-proxy";
+    lines.add(row("broken", count(rollout.broken()), "", open));
     return String.join("\n", lines);
   }
 

@@ -10,6 +10,8 @@ import java.util.List;
 public final class Rollout {
   private static final long LATE_REPLY_MILLIS = 100;
 
+  private static final int CONNECTIONS = 100;
+
   private final KubeLab lab;
   private final String owner;
 
@@ -29,6 +31,13 @@ public final class Rollout {
     // A speaker that has just started may pause in its warm-up, and lose its IPs unplanned.
     lab.awaitCalm();
     lab.awaitSteadyAnew();
+    List<String> ips = List.of(lab.balancedIp(), lab.plan().ipv6());
+    try (var streams = new EchoStreams(lab.cluster().network().client(), ips, CONNECTIONS)) {
+      return run(meanwhile, streams);
+    }
+  }
+
+  private KubeFigures.Rollout run(Runnable meanwhile, EchoStreams streams) {
     List<String> before = lab.installation().pods();
     long since = lab.installation().restart();
     meanwhile.run();
@@ -39,7 +48,8 @@ public final class Rollout {
     List<String> replaced = new ArrayList<>(lab.installation().pods());
     replaced.removeAll(before);
     Patience.pause(LATE_REPLY_MILLIS);
-    return new KubeFigures.Rollout(owner, replaced.size(), millis, moves(since, steady));
+    return new KubeFigures.Rollout(
+        owner, replaced.size(), millis, moves(since, steady), streams.size(), streams.finish());
   }
 
   private List<KubeFigures.Move> moves(long since, long steady) {

@@ -30,7 +30,7 @@ final class Workload {
         externalTrafficPolicy: Local
         ipFamilyPolicy: RequireDualStack
         selector: {app: echo}
-        ports: [{name: datagrams, port: 7777, protocol: UDP}]
+        ports: [{name: datagrams, port: 7777, protocol: UDP}, {name: streams, port: 7778}]
       """;
 
   /** The Service {@link #BALANCED}. */
@@ -42,7 +42,7 @@ final class Workload {
       spec:
         type: LoadBalancer
         selector: {app: echo}
-        ports: [{name: connections, port: 7777, protocol: TCP}]
+        ports: [{name: connections, port: 7777, protocol: TCP}, {name: streams, port: 7778}]
       """;
 
   private Workload() {}

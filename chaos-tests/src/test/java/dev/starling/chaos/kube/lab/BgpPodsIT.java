@@ -170,6 +170,20 @@ class BgpPodsIT {
 
   @Test
   @Order(3)
+  void aReplacedPodKeepsItsRouteByGracefulRestart() {
+    eventually(() -> assertThat(kubectl.run("get", pod(), NAMESPACE)).contains("2/2"));
+    long since = System.nanoTime();
+    int sessions = router.timesEstablished(HOPS.getFirst());
+
+    kubectl.run("delete", pod(), NAMESPACE);
+    eventually(() -> assertThat(router.timesEstablished(HOPS.getFirst())).isGreaterThan(sessions));
+    eventually(() -> assertThat(router.ask("show protocols all")).doesNotContain("restart active"));
+
+    assertThat(router.table().changes(IP, since)).isEmpty();
+  }
+
+  @Test
+  @Order(4)
   @Tag("long")
   void bfdNamesItsComponentAndRunsWithIt() throws IOException {
     String patch = "--patch={\"spec\":{\"bfdProfile\":\"usual\"}}";
@@ -183,7 +197,6 @@ class BgpPodsIT {
     apply("bgp-bfd");
     // Replaces both Pods at once, which is faster than the rollout.
     kubectl.run("delete", "pods", "--all", NAMESPACE);
-    assertThat(router.table().changes(IP, 0)).anyMatch(change -> change.nextHops().isEmpty());
     router.configure(setup(Neighbor.Option.BFD));
     eventually(() -> assertThat(HOPS).allMatch(router::isBfdUp));
     router.table().await(IP, HOPS, LIMIT);

@@ -13,11 +13,13 @@ import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The key in the Secret is replaced, at the worst moments. */
+@Tag("long")
 class KubeKeysIT extends SpeakersCase {
   private static final Duration BACK_LIMIT = Duration.ofSeconds(60);
 
@@ -64,7 +66,7 @@ class KubeKeysIT extends SpeakersCase {
 
   /** A kubelet may have mounted the Secret before its change, or after. */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @ValueSource(booleans = false)
   void theKeyMayChangeWhileTheOwnerRestarts(boolean mountedAfter) {
     String old = newestKey(owner).id();
     String key = SpeakerFiles.newKey();
@@ -84,6 +86,11 @@ class KubeKeysIT extends SpeakersCase {
         .as("the views of the restart, and no others")
         .extracting(List::size)
         .containsExactly(2, 3);
+  }
+
+  @Test
+  void theOwnerMayRestartWithTheNewKeyAlreadyMounted() {
+    theKeyMayChangeWhileTheOwnerRestarts(true);
   }
 
   /** These two have no key in common, and the third has one with each. */

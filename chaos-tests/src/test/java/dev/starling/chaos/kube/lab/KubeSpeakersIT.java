@@ -67,16 +67,25 @@ class KubeSpeakersIT extends SpeakersCase {
   }
 
   @ParameterizedTest
-  @CsvSource({"WELL,KILL", "WELL,CUT", "WELL,FREEZE", "WELL,MUTE", "DEAD,CUT", "FROZEN,KILL"})
+  @CsvSource({"DEAD,CUT", "FROZEN,KILL"})
   void theNextOwnerTakesOverHoweverTheApiServerIs(Api api, Fault fault) {
     failOver(api, fault);
   }
 
-  /** The other pairs: the cases above have each fault, and each state of the API server. */
+  /** The other pairs: the cases above have each failure of the API server. */
   @ParameterizedTest
-  @CsvSource({"DEAD,KILL", "DEAD,FREEZE", "DEAD,MUTE", "FROZEN,CUT"})
+  @CsvSource({
+    "WELL,KILL",
+    "WELL,CUT",
+    "WELL,FREEZE",
+    "WELL,MUTE",
+    "DEAD,KILL",
+    "DEAD,FREEZE",
+    "DEAD,MUTE",
+    "FROZEN,CUT"
+  })
   @Tag("long")
-  void theNextOwnerTakesOverAfterEveryFaultWithoutTheApiServer(Api api, Fault fault) {
+  void theNextOwnerTakesOverAfterEveryFault(Api api, Fault fault) {
     failOver(api, fault);
   }
 
@@ -114,6 +123,7 @@ class KubeSpeakersIT extends SpeakersCase {
   }
 
   @Test
+  @Tag("long")
   void anOwnerThatIsRestartedHandsOverAndTakesBackWithoutALoss() {
     Watch watch = Watch.start(lab);
     restart(List.of(owner), Posix.SIGTERM);
@@ -196,9 +206,7 @@ class KubeSpeakersIT extends SpeakersCase {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = Api.class,
-      names = {"DEAD", "FROZEN"})
+  @EnumSource(value = Api.class, names = "DEAD")
   void nothingIsAnnouncedAgainWhenTheApiServerIsBack(Api api) {
     make(api);
     Patience.pause(AWAY_MILLIS);
@@ -219,6 +227,12 @@ class KubeSpeakersIT extends SpeakersCase {
           .filteredOn(frame -> frame.gratuitous() && frame.ip().equals(ip))
           .hasSizeLessThanOrEqualTo(1);
     }
+  }
+
+  @Test
+  @Tag("long")
+  void nothingIsAnnouncedAgainWhenTheApiServerThaws() {
+    nothingIsAnnouncedAgainWhenTheApiServerIsBack(Api.FROZEN);
   }
 
   @Test

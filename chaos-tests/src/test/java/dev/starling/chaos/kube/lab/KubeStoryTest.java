@@ -55,7 +55,8 @@ class KubeStoryTest {
             "handed over        14200.5   14200.9   n1 announces for n3",
             "home again         17100.0   17100.2",
             "all are new        38000.0             3 speakers, one after the other",
-            "lost probes              0         0");
+            "lost probes              0         0",
+            "broken                  30             of 200 open TCP connections");
   }
 
   @Test
@@ -98,7 +99,9 @@ class KubeStoryTest {
         38_000,
         List.of(
             new KubeFigures.Move("10.77.0.128", "n1", 14_200.5, 17_100.0, 0),
-            new KubeFigures.Move("fd77::82", "n1", 14_200.9, 17_100.2, 0)));
+            new KubeFigures.Move("fd77::82", "n1", 14_200.9, 17_100.2, 0)),
+        200,
+        30);
   }
 
   private static KubeFigures.Balanced balanced(@Nullable Double lastFailed) {

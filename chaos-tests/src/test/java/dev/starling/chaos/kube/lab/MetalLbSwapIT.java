@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -108,7 +109,19 @@ class MetalLbSwapIT extends SwapCase {
   }
 
   @Test
-  void noIpMovesToAnotherNodeAndBackNoProbeIsLost() throws IOException {
+  void noIpMovesToAnotherNodeAndNoProbeIsLost() throws IOException {
+    replaceMetalLb();
+  }
+
+  @Test
+  @Tag("long")
+  void theWayBackMovesNoIpAndLosesNoProbe() throws IOException {
+    Map<String, SortedSet<String>> before = lately();
+    returnToMetalLb(before, replaceMetalLb());
+  }
+
+  /** Returns the key that MetalLB's speakers had. */
+  private String replaceMetalLb() throws IOException {
     Watch whole = Watch.start(lab);
     Map<String, SortedSet<String>> before = lately();
     assertThat(macsOf(before, lab.plan().ipv4())).containsExactly(Plan.macOf(owner));
@@ -138,7 +151,11 @@ class MetalLbSwapIT extends SwapCase {
     assertPoolsAndPeersCanBeWritten();
     assertThat(lately()).as("without MetalLB").isEqualTo(before);
     removal.nothingLost().clientEndsAt(owner);
+    return key;
+  }
 
+  private void returnToMetalLb(Map<String, SortedSet<String>> before, String key)
+      throws IOException {
     Watch back = Watch.start(lab);
     reinstall();
     assertThat(metalLb.secret()).isEqualTo(key);

@@ -10,6 +10,7 @@ import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Posix;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that has nothing of MetalLB, with every input of a Node that is a matter of choice. */
@@ -73,6 +74,7 @@ class OwnPoolsIT extends SpeakersCase {
 
   /** The namespace comes before all others in a list. */
   @Test
+  @Tag("long")
   void aTenantWithDeepAndLargeObjectsKeepsNoSpeakerFromTheIpsOfOthers() {
     undo.add(() -> plane.kubectl().run("delete", "services", "--all", "--namespace=aaa"));
     plane.kubectl().run("create", "namespace", "aaa");

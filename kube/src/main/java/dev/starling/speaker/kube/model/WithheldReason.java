@@ -41,7 +41,7 @@ public enum WithheldReason {
   NO_CANDIDATE("noCandidate"),
   /** The older Services leave too few of {@link Limits#IPS}. */
   TOO_MANY_SERVICES("tooManyServices", true),
-  /** It is unique, and there are more speakers than all of them can watch. */
+  /** It is unique, and {@code detection.observers} is too low for a quorum lease. */
   UNIQUE_NEEDS_OBSERVERS("uniqueNeedsObservers", true);
 
   private final String word;

@@ -3,6 +3,7 @@ package dev.starling.speaker.kube.plan;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Terms;
+import dev.starling.membership.Observers;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.kube.model.Candidate;
@@ -142,11 +143,11 @@ public final class Planner {
 
   private void sort(ObjectName name, Verdict given) {
     Verdict verdict = given;
-    // A permit rests on the word of half of the observers: see the file's check of the same.
+    // Either all peers observe an owner, or enough of them to relay its quorum lease in time.
     int peers = expected.size() - 1;
     if (given instanceof Verdict.Announced service
         && service.unique()
-        && peers > self.observers()) {
+        && self.observers() < Math.min(peers, Observers.RELAYING_MIN)) {
       String detail = self.observers() + " observers, " + peers + " peers";
       verdict =
           new Verdict.Withheld(WithheldReason.UNIQUE_NEEDS_OBSERVERS, detail, service.excluded());

@@ -9,20 +9,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The texts of a JSON object and of those in it. What is no text, list or object reads as missing,
  * and so does what is never used: who manages which field, and the content of a Secret.
  */
-final class JsonFields {
+@Internal
+public final class JsonFields {
   private static final Set<String> LEFT_OUT = Set.of("managedFields", "data", "stringData");
 
   /** What is deeper reads as missing: each level takes of the stack. */
   private static final int DEPTH_MAX = 50;
 
   /** Without any field. */
-  static final JsonFields NONE = new JsonFields(Map.of());
+  public static final JsonFields NONE = new JsonFields(Map.of());
 
   private final Map<String, Object> fields;
 
@@ -35,7 +37,7 @@ final class JsonFields {
    *
    * @throws IOException if it breaks off or is no JSON
    */
-  static JsonFields read(JsonParser json) throws IOException {
+  public static JsonFields read(JsonParser json) throws IOException {
     return json.currentToken() == JsonToken.START_OBJECT ? new JsonFields(map(json)) : NONE;
   }
 
@@ -80,25 +82,30 @@ final class JsonFields {
     return list;
   }
 
+  /** The names of the fields. */
+  public Set<String> names() {
+    return Set.copyOf(fields.keySet());
+  }
+
   /** The text of a field, or empty. */
-  String text(String name) {
+  public String text(String name) {
     return fields.get(name) instanceof String text ? text : "";
   }
 
   /** The object of a field, or one without fields. */
-  JsonFields object(String name) {
+  public JsonFields object(String name) {
     return fields.get(name) instanceof JsonFields object ? object : NONE;
   }
 
   /** The texts in the list of a field. */
-  List<String> texts(String name) {
+  public List<String> texts(String name) {
     return fields.get(name) instanceof List<?> list
         ? list.stream().filter(String.class::isInstance).map(String.class::cast).toList()
         : List.of();
   }
 
   /** The objects in the list of a field. */
-  List<JsonFields> objects(String name) {
+  public List<JsonFields> objects(String name) {
     List<JsonFields> objects = new ArrayList<>();
     if (fields.get(name) instanceof List<?> list) {
       for (Object element : list) {

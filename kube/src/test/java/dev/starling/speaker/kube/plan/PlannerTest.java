@@ -43,6 +43,8 @@ class PlannerTest {
     peer("a", "192.0.2.9");
   }
 
+  private int observers = 4;
+
   @Test
   void whoeverHasASpeakerIsExpected() {
     peer("b", "192.0.2.2");
@@ -186,19 +188,25 @@ class PlannerTest {
   }
 
   @Test
-  void aUniqueServiceNeedsEveryPeerToWatch() {
+  void aUniqueServiceNeedsThreeObserversOrAllPeers() {
     verdicts.put(
         name("lock"),
         new Verdict.Announced("p", List.of(ServiceIp.of(FOUR)), nodes("a"), new TreeMap<>(), true));
-    for (int i = 0; i < 4; i++) {
+    observers = 2;
+    for (int i = 0; i < 2; i++) {
       peer("p" + i, "192.0.2." + i);
     }
     assertThat(only().unique()).isTrue();
-    peers.add(new Peer("p4", null, null));
+    observers = 3;
+    for (int i = 2; i < 80; i++) {
+      peers.add(new Peer("p" + i, null, null));
+    }
+    assertThat(only().unique()).isTrue();
+    observers = 2;
     assertThat(plan().plan().services()).isEmpty();
     assertThat(plan().unplanned())
         .extracting(Unplanned::toString)
-        .contains("default/lock: uniqueNeedsObservers (4 observers, 5 peers)");
+        .contains("default/lock: uniqueNeedsObservers (2 observers, 80 peers)");
     assertThat(plan().verdicts().get(name("lock")))
         .isInstanceOfSatisfying(
             Verdict.Withheld.class, lock -> assertThat(lock.reason().isFault()).isTrue());
@@ -267,7 +275,8 @@ class PlannerTest {
 
   private Planned planOf(String node) {
     return Planner.plan(
-        new Resolution(verdicts, shared, peers, exclusion, faults), new Self(node, 4, false));
+        new Resolution(verdicts, shared, peers, exclusion, faults),
+        new Self(node, observers, false));
   }
 
   private ServicePlan only() {

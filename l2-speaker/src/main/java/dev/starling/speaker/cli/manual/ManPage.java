@@ -26,6 +26,11 @@ final class ManPage {
       """;
   private static final String REFERENCE =
       """
+      .SH KUBECTL PLUGIN
+      Under the name \\fBkubectl\\-starling\\fR the program is a kubectl plugin
+      that finds a speaker in a Kubernetes cluster.
+      It has the commands status, why, simulate, doctor, drain, undrain and page.
+      See \\fBkubectl starling \\-\\-help\\fR and \\fI/usr/share/doc/starling/docs/kubectl.md\\fR.
       .SH ENVIRONMENT
       .TP
       .B STARLING_HEAP

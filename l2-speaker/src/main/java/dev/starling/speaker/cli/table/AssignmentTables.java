@@ -1,5 +1,6 @@
 package dev.starling.speaker.cli.table;
 
+import dev.starling.speaker.json.JsonTree;
 import java.util.List;
 import java.util.function.BiConsumer;
 

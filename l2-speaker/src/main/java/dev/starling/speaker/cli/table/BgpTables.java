@@ -1,5 +1,6 @@
 package dev.starling.speaker.cli.table;
 
+import dev.starling.speaker.json.JsonTree;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,15 +39,16 @@ final class BgpTables {
     long delivered = routes.stream().filter(route -> route.flag("delivered")).count();
     String unsent =
         announced > delivered ? "; " + (announced - delivered) + " without a session" : "";
-    line.accept("routes", delivered + " of " + routes.size() + " announced" + unsent);
+    String scope = bgp.flag("filtered") ? " (only those that match the filter)" : "";
+    line.accept("routes", delivered + " of " + routes.size() + " announced" + unsent + scope);
     if (!bgp.objects("peers").isEmpty()) {
       line.accept("withdrawal", fastWithdrawal(bgp.object("fastWithdrawal")));
     }
   }
 
   /** Returns the tables, of which some may be empty. */
-  List<Table> tables() {
-    return List.of(sessions(), settings(), staticBfd(), rejected(), routes());
+  List<Table> tables(boolean everyRoute) {
+    return List.of(sessions(), settings(), staticBfd(), rejected(), routes(everyRoute));
   }
 
   /** Lists what the cluster asks for and no node announces. It is empty while BGP is off. */
@@ -170,12 +172,12 @@ final class BgpTables {
   }
 
   /** Lists the first routes of each state, so that a rare state is not lost among thousands. */
-  private Table routes() {
+  private Table routes(boolean everyRoute) {
     Map<String, List<JsonTree>> byState = new LinkedHashMap<>();
     List<JsonTree> all = bgp.objects("routes");
     all.forEach(route -> byState.computeIfAbsent(state(route), _ -> new ArrayList<>()).add(route));
     Table table = new Table("ROUTE", "SERVICE", "TO", "STATE");
-    if (all.size() <= ROUTES_MAX) {
+    if (everyRoute || all.size() <= ROUTES_MAX) {
       all.forEach(route -> row(table, route));
       return table;
     }

@@ -2,6 +2,7 @@ package dev.starling.speaker.cli.table;
 
 import dev.starling.membership.DropReason;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.json.JsonTree;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** A speaker's status for people. */
 public final class StatusTable {
@@ -18,12 +20,36 @@ public final class StatusTable {
   private static final long DAY_MILLIS = 24L * HOUR_MILLIS;
 
   private final PrintWriter out;
+  private final boolean all;
 
   /** The explanations of the words that the tables have used. */
   private final Set<String> legend = new LinkedHashSet<>();
 
   public StatusTable(PrintWriter out) {
+    this(out, /* all= */ false);
+  }
+
+  /** Unless {@code all} is set, a summary takes the place of a long list of IPs. */
+  @Internal
+  public StatusTable(PrintWriter out, boolean all) {
     this.out = out;
+    this.all = all;
+  }
+
+  /** Prints the status below the cluster's verdict and its findings. */
+  @Internal
+  public void print(JsonTree status, String verdict, List<JsonTree> findings, long omitted) {
+    line("verdict", verdict);
+    for (JsonTree finding : findings) {
+      line("finding", nodesOf(finding) + finding.text("message"));
+      if (!finding.text("remedy").isEmpty()) {
+        line("  remedy", finding.text("remedy"));
+      }
+    }
+    if (omitted > 0) {
+      line("finding", "and " + omitted + " more" + (all ? "" : "; see --all"));
+    }
+    print(status);
   }
 
   public void print(JsonTree status) {
@@ -31,8 +57,15 @@ public final class StatusTable {
     members(status.object("view"));
     peers(status.object("membership"));
     links(status);
-    ips(status);
-    new BgpTables(status.object("bgp")).tables().forEach(this::section);
+    List<JsonTree> ips = status.objects("ips");
+    if (all || ips.size() <= IpSummary.ROWS_MAX) {
+      ips(status);
+    } else {
+      section(IpSummary.of(ips));
+      ips(status.with("ips", IpSummary.silent(ips)));
+      line("ips", ips.size() + " in all; list them with --service, --node or --all");
+    }
+    new BgpTables(status.object("bgp")).tables(all).forEach(this::section);
     new AssignmentTables(status.object("assignment")).tables().forEach(this::section);
     section(BgpTables.notAnnounced(status.object("kubernetes")));
     checks(status);
@@ -47,6 +80,15 @@ public final class StatusTable {
       out.println();
       legend.forEach(out::println);
     }
+  }
+
+  /** A peer's message says "this host", so it needs the peer's name. */
+  private static String nodesOf(JsonTree finding) {
+    List<String> nodes = finding.texts("nodes").stream().limit(3).toList();
+    long more = finding.whole("nodeCount") - nodes.size();
+    return nodes.isEmpty()
+        ? ""
+        : String.join(", ", nodes) + (more > 0 ? " and " + more + " more" : "") + ": ";
   }
 
   private String explained(String word, String meaning) {
@@ -89,6 +131,7 @@ public final class StatusTable {
                 + status.text("expected")
                 + " expected, "
                 + (status.flag("majority") ? "a majority" : "no majority"));
+    status.objects("restarts").forEach(this::restart);
     String left = permit.text("remainingMillis");
     line(
         "permit",
@@ -107,6 +150,20 @@ public final class StatusTable {
     group(status.object("membership"));
     new BgpTables(status.object("bgp")).summary(this::line);
     new AssignmentTables(status.object("assignment")).summary(this::line);
+  }
+
+  private void restart(JsonTree grace) {
+    line(
+        "restart",
+        grace.text("node")
+            + (grace.flag("planned") ? " is restarting its speaker" : " has lost its speaker")
+            + ", and keeps "
+            + grace.text("ips")
+            + " IP(s) for at most "
+            + age(grace.number("remainingMillis"))
+            + "; this node answers for "
+            + grace.text("answering")
+            + " of them");
   }
 
   private void refusal(JsonTree config) {
@@ -167,6 +224,7 @@ public final class StatusTable {
         line("upgrade", capability.text("name") + " is off until supported by " + nodes);
       }
     }
+    hostProbe(membership.object("hostProbe"));
     JsonTree drops = membership.object("drops");
     String dropped =
         drops.names().stream()
@@ -174,6 +232,23 @@ public final class StatusTable {
             .map(reason -> drops.text(reason) + " " + dropWords(reason))
             .collect(Collectors.joining(", "));
     line("dropped", dropped.isEmpty() ? "no datagrams" : "datagrams since the start: " + dropped);
+  }
+
+  private void hostProbe(JsonTree probe) {
+    JsonTree hosts = probe.object("hosts");
+    long answering =
+        hosts.names().stream().filter(node -> hosts.text(node).equals("answers")).count();
+    String state =
+        switch (probe.text("state")) {
+          case "active" -> "active; " + answering + " of " + hosts.names().size() + " hosts answer";
+          case "waiting" ->
+              "not in use until set on " + String.join(" ", probe.texts("waitingFor"));
+          case "too-few-peers" -> "not in use: it needs three members and two observers";
+          default -> "";
+        };
+    if (!state.isEmpty()) {
+      line("host probe", state);
+    }
   }
 
   private static String dropWords(String code) {

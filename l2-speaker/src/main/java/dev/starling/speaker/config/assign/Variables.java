@@ -19,6 +19,7 @@ public record Variables(Map<String, String> environment) {
   public static final String AUTO_ROTATE = "STARLING_AUTO_ROTATE";
   public static final String HTTP_ADDRESS = "STARLING_HTTP_ADDRESS";
 
+  public static final String RESTART_GRACE = "STARLING_RESTART_GRACE";
   public static final Variables NONE = new Variables(Map.of());
 
   /**

@@ -92,7 +92,7 @@ final class ClaimGate {
     for (Effect effect : effects) {
       switch (effect) {
         case Effect.Send _, Effect.Broadcast _ -> delayed.add(effect);
-        case Effect.Leave _ -> leave.add(effect);
+        case Effect.Leave _, Effect.Restart _ -> leave.add(effect);
         default -> now.add(effect);
       }
     }

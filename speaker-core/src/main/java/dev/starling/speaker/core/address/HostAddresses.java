@@ -34,6 +34,9 @@ public final class HostAddresses {
   private static final long RENEW_NANOS = SECOND_NANOS;
   private static final int LIFETIME_MIN_SECONDS = 5;
 
+  /** The speaker recognises its addresses by a lifetime of at most this. */
+  private static final int LIFETIME_MAX_SECONDS = 300;
+
   /** Observers wait for up to four timeouts before they evict a slow owner (decision 24). */
   private static final int SLOW_LEASES = 4;
 
@@ -53,6 +56,7 @@ public final class HostAddresses {
   private Effect.@Nullable HoldAddresses last;
   private boolean permitHeld = true;
   private boolean stale;
+  private int graceSeconds;
   private long renewNanos = Instants.NEVER;
 
   public HostAddresses(String node, long leaseNanos, LocalHealth health) {
@@ -70,6 +74,10 @@ public final class HostAddresses {
       case Event.PermitChanged(boolean held) -> {
         permitHeld = held;
         stale = true;
+      }
+      case Event.RestartConfigured(long graceNanos, _) -> {
+        // A crash gives no chance to prolong the lifetime.
+        graceSeconds = (int) Math.ceilDiv(graceNanos, SECOND_NANOS);
       }
       case Event.AddressesHeld(long request) -> gate.confirmed(request);
       case Event.ForeignClaim claim when claim.states() -> grace.claimed(claim.ip(), nowNanos);
@@ -194,7 +202,12 @@ public final class HostAddresses {
     Effect.HoldAddresses request = null;
     if (!unchanged || Instants.hasCome(renewNanos, nowNanos)) {
       request =
-          new Effect.HoldAddresses(gate.request(wanted), services, wanted, fading, lifetimeSeconds);
+          new Effect.HoldAddresses(
+              gate.request(wanted),
+              services,
+              wanted,
+              fading,
+              Math.min(lifetimeSeconds + graceSeconds, LIFETIME_MAX_SECONDS));
       last = services.isEmpty() ? null : request;
       renewNanos = wanted.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
     }

@@ -45,6 +45,7 @@ public final class BgpAdvertiser implements Advertiser {
   private final DescriptionExchange exchange;
   private final LocalHealth health;
   private final PeerReports peers;
+  private Predicate<String> restarts = _ -> false;
   private final RouteSelection selection;
   private final MedLevel level = new MedLevel();
   private final RouteComparison comparison = new RouteComparison();
@@ -116,7 +117,7 @@ public final class BgpAdvertiser implements Advertiser {
             hasQuorum(quorum.majority() && permitHeld, nowNanos),
             !established.isEmpty());
 
-    level.died(peers.update(), nowNanos);
+    level.died(peers.update(restarts), nowNanos);
     if (fromFile) {
       comparison.update(peers, nowNanos);
     }
@@ -231,5 +232,10 @@ public final class BgpAdvertiser implements Advertiser {
     long next = Instants.earlier(quorumEndNanos, comparison.deadlineNanos());
     return Instants.earlier(
         next, Instants.earlier(selection.deadlineNanos(), level.deadlineNanos()));
+  }
+
+  /** Sets the test of whether an absent node is within the grace of a planned restart. */
+  public void restartsBy(Predicate<String> test) {
+    restarts = test;
   }
 }

@@ -1,9 +1,13 @@
 package dev.starling.speaker.core.bgp;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.frr.model.Export;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * What this node announces to routers, and why. Immutable.
@@ -26,6 +30,21 @@ public record BgpStatus(
     public boolean isAnnounced() {
       return withheld.isEmpty();
     }
+  }
+
+  /** Returns the prefixes that may outlive this speaker in a restart: those without one owner. */
+  public SortedMap<Subnet, Set<Export>> sharedPrefixes() {
+    return Prefixes.of(routes.stream().filter(route -> !route.service().ownerOnly()).toList());
+  }
+
+  /** Whether this node announces a route that only the owner of its IP may announce. */
+  public boolean announcesAsOwner() {
+    return routes.stream().anyMatch(route -> route.isAnnounced() && route.service().ownerOnly());
+  }
+
+  /** Whether a route is withheld only until a wait of the start has passed. */
+  public boolean awaitsRoutes() {
+    return routes.stream().anyMatch(route -> route.withheld().matches("delayed|joining"));
   }
 
   /** Whether the members lower their MED after a death. */

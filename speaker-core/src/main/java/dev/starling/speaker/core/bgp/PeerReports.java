@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** The last {@link RouteReport} of each other member. */
 final class PeerReports {
@@ -19,6 +20,7 @@ final class PeerReports {
 
   private final MemberTable members;
   private SortedMap<String, Peer> peers = new TreeMap<>();
+  private final SortedMap<String, RouteReport> restarting = new TreeMap<>();
   private long membersRevision = -1;
   private long revision;
 
@@ -26,8 +28,23 @@ final class PeerReports {
     this.members = members;
   }
 
-  /** Follows the members, and returns the last report of each that has left without a drain. */
-  SortedMap<String, RouteReport> update() {
+  /**
+   * Follows the members, and returns the last report of each that has left without a drain. A node
+   * that restarts keeps its routes, and counts only if its grace ends without its return.
+   */
+  SortedMap<String, RouteReport> update(Predicate<String> restarts) {
+    restarting.putAll(departed());
+    if (restarting.isEmpty()) {
+      return Collections.emptySortedMap();
+    }
+    restarting.keySet().removeAll(peers.keySet());
+    SortedMap<String, RouteReport> dead = new TreeMap<>(restarting);
+    dead.keySet().removeIf(restarts);
+    restarting.keySet().removeAll(dead.keySet());
+    return dead;
+  }
+
+  private SortedMap<String, RouteReport> departed() {
     if (membersRevision == members.revision()) {
       return Collections.emptySortedMap();
     }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ public final class DescriptionExchange {
   private final MemberId self;
   private final MemberTable memberTable;
   private final LocalMemberState own;
+  private Predicate<MemberId> withheld = _ -> false;
   private int turn;
   private SortedMap<Integer, List<Byte>> sentFields = Collections.emptySortedMap();
   private long sentSequence = -1;
@@ -28,6 +30,11 @@ public final class DescriptionExchange {
     this.self = self;
     this.memberTable = memberTable;
     this.own = own;
+  }
+
+  /** Leaves the descriptions of a member unacknowledged while it matches. It repeats them. */
+  public void withholdFrom(Predicate<MemberId> members) {
+    withheld = members;
   }
 
   /** Takes in what {@code from} has sent, or passes it on; null is what could not be read. */
@@ -96,7 +103,7 @@ public final class DescriptionExchange {
 
   private void acknowledge(
       MemberId origin, MemberId hop, PeerMessage.Described said, StepEffects out) {
-    if (memberTable.hasApplied(origin, said.sequence())) {
+    if (memberTable.hasApplied(origin, said.sequence()) && !withheld.test(origin)) {
       send(origin, hop, new PeerMessage.Applied(said.sequence()), out);
     }
   }

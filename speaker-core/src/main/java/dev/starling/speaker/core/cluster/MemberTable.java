@@ -336,7 +336,8 @@ public final class MemberTable {
         .toList();
   }
 
-  private boolean supports(MemberId member, Capability capability) {
+  /** Whether the member has described itself with {@code capability}. */
+  public boolean supports(MemberId member, Capability capability) {
     PeerMessage.Described last = told.get(member);
     return last != null && capability.isIn(last);
   }

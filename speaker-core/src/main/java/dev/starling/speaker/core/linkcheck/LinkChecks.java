@@ -213,6 +213,13 @@ public final class LinkChecks {
     return checked.stream().anyMatch(link -> link.path.reach() == Reach.WITNESS);
   }
 
+  /** Returns the address of a peer for each local link that shares a segment with it. */
+  public SortedMap<String, ServiceIp> addressesOf(String peer) {
+    SortedMap<String, ServiceIp> addresses = new TreeMap<>();
+    checked.forEach(link -> addresses.compute(link.name, (_, _) -> link.addressOf(peer, peers)));
+    return addresses;
+  }
+
   /** Returns this node's reports, as a field of its description. */
   public List<Byte> field() {
     return field;

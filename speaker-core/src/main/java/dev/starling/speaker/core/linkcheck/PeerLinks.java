@@ -6,10 +6,12 @@ import dev.starling.speaker.core.LinkAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The link reports of the peers. The addresses of a node that has left the view are kept while the
@@ -65,16 +67,25 @@ final class PeerLinks {
     List<ServiceIp> targets = new ArrayList<>();
     for (var part : List.of(byNode.tailMap(self), byNode.headMap(self))) {
       for (Entry entry : part.values()) {
-        entry.reports.stream()
-            .filter(report -> isSameSegment(report, link, own))
-            .flatMap(report -> report.addresses().stream())
-            .map(LinkAddress::ip)
-            .filter(ip -> canProbe(ip, own))
-            .findFirst()
-            .ifPresent(targets::add);
+        target(entry, link, own).ifPresent(targets::add);
       }
     }
     return targets;
+  }
+
+  /** Returns an address of {@code node} that a local link can probe, or null. */
+  @Nullable ServiceIp targetOf(String node, String link, List<LinkAddress> own) {
+    Entry entry = byNode.get(node);
+    return entry == null ? null : target(entry, link, own).orElse(null);
+  }
+
+  private static Optional<ServiceIp> target(Entry entry, String link, List<LinkAddress> own) {
+    return entry.reports.stream()
+        .filter(report -> isSameSegment(report, link, own))
+        .flatMap(report -> report.addresses().stream())
+        .map(LinkAddress::ip)
+        .filter(ip -> canProbe(ip, own))
+        .findFirst();
   }
 
   private Stream<LinkReport> ofMembers() {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /** One link of this node with its checks, and the inputs that change seldom. */
 final class ServiceLink {
@@ -134,6 +135,11 @@ final class ServiceLink {
     addressing.update(addresses, named ? peers.subnetsOf(name) : List.of());
     peerReports = peers.reportsOf(name, reported);
     peerTargets = speakers.isEmpty() ? peers.targetsOf(name, reported) : speakers;
+  }
+
+  /** Returns the address of {@code node} on this link's segment, or null. */
+  @Nullable ServiceIp addressOf(String node, PeerLinks peers) {
+    return peers.targetOf(node, name, reported);
   }
 
   private boolean hasServiceIp(SortedMap<ServiceIp, ?> serviceIps) {

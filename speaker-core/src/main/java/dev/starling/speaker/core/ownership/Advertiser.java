@@ -54,6 +54,24 @@ public interface Advertiser {
   /** Whether this node may hold an IP that it has won. Asked for each such IP in every election. */
   boolean admits(ClaimRequest request, long nowNanos);
 
+  /**
+   * An IP whose owner loses an election.
+   *
+   * @param winner null if there is no candidate
+   * @param mayAnswer false while the quorum rules or a lease of the previous owner forbid answers
+   */
+  record HoldRequest(
+      OwnerTable.Wanted wanted,
+      String previous,
+      @Nullable String winner,
+      SortedMap<String, NodeFacts> facts,
+      boolean mayAnswer) {}
+
+  /** Whether the IP stays with its previous owner all the same. Asked before {@link #admits}. */
+  default boolean holds(HoldRequest request) {
+    return false;
+  }
+
   /** Emits the effects that bring the advertisements in line with the assignment. */
   void reconcile(Assignment assignment, long nowNanos, StepEffects out);
 

@@ -34,8 +34,15 @@ final class Claims {
 
   private final String self;
 
+  private boolean resuming;
+
   Claims(String self) {
     this.self = self;
+  }
+
+  /** While {@code held}, a claim has no previous owner: the peers answered in this node's name. */
+  void resume(boolean held) {
+    resuming = held;
   }
 
   /**
@@ -68,7 +75,8 @@ final class Claims {
           }
           owned.put(ip, service);
           if (!self.equals(before.get(ip))) {
-            String previous = before.getOrDefault(ip, ownership.lastOwnerBefore(ip));
+            String previous =
+                resuming ? null : before.getOrDefault(ip, ownership.lastOwnerBefore(ip));
             FlightRecord.Cause cause =
                 causeOf(previous, facts, gone, trigger, of -> ownership.isCutOff(of, ip));
             if (cause == FlightRecord.Cause.RETURN

@@ -20,15 +20,24 @@ public final class FailoverTracker {
 
   private static final int NAMED_IPS = 10;
 
-  private record Suspicion(long lastHeardNanos, long nanos) {}
+  private record Suspicion(long lastHeardNanos, long nanos, boolean held) {}
 
   private final SortedMap<String, Suspicion> suspicions = new TreeMap<>();
   private final List<FlightRecord> open = new ArrayList<>();
   private final Deque<FlightRecord> last = new ArrayDeque<>();
 
   public void suspected(String node, long lastHeardNanos, long nowNanos) {
+    remember(node, new Suspicion(lastHeardNanos, nowNanos, false));
+  }
+
+  /** The node was serving in its restart grace, which is no part of a later failover. */
+  void held(String node, long lastHeardNanos, long nowNanos) {
+    remember(node, new Suspicion(lastHeardNanos, nowNanos, true));
+  }
+
+  private void remember(String node, Suspicion suspicion) {
     if (suspicions.size() < SUSPICIONS_MAX || suspicions.containsKey(node)) {
-      suspicions.put(node, new Suspicion(lastHeardNanos, nowNanos));
+      suspicions.put(node, suspicion);
     }
   }
 
@@ -98,6 +107,7 @@ public final class FailoverTracker {
       long nowNanos) {
     boolean death = cause == FlightRecord.Cause.DEATH;
     Suspicion suspicion = death ? suspicions.get(from) : null;
+    long decidedNanos = (suspicion != null && suspicion.held()) ? suspicion.nanos() : viewNanos;
     return new FlightRecord(
         cause,
         from,
@@ -107,7 +117,7 @@ public final class FailoverTracker {
         ips.size(),
         suspicion == null ? 0 : suspicion.lastHeardNanos(),
         suspicion == null ? 0 : suspicion.nanos(),
-        death || cause == FlightRecord.Cause.MERGE ? viewNanos : 0,
+        death || cause == FlightRecord.Cause.MERGE ? decidedNanos : 0,
         nowNanos,
         0);
   }

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delays a claim until the lease of a departed member must have expired. That member may be alive:
@@ -30,6 +31,7 @@ public final class FencingDelay {
   private long endsNanos = NEVER;
   private long leftOutEndsNanos = NEVER;
   private boolean awaitsMajority = true;
+  private boolean guarded;
 
   /** A permit lasts for {@code leaseNanos} at most after its holder was heard last. */
   FencingDelay(long leaseNanos) {
@@ -39,6 +41,11 @@ public final class FencingDelay {
   public void suspected(String node, Event.Suspected suspected) {
     boolean silent = suspected.silent() && suspected.lastHeardNanos() != 0;
     heardNanos.put(node, silent ? suspected.lastHeardNanos() : NEVER);
+  }
+
+  /** Whether {@code UniqueGuard} fences unique IPs against the members that leave next. */
+  void leaveDeparturesToGuard(boolean sparse) {
+    guarded = sparse;
   }
 
   public void unsuspected(String node) {
@@ -67,10 +74,8 @@ public final class FencingDelay {
           if (last.draining()) {
             return;
           }
-          if (heard == null || heard == NEVER) {
-            awaitsMajority = true;
-          } else {
-            endsNanos = later(endsNanos, heard + leaseNanos);
+          if (!guarded) {
+            awaitLease(heard);
           }
           if (heard == null && view.isMerge()) {
             leftOut.add(node);
@@ -78,6 +83,14 @@ public final class FencingDelay {
           }
         });
     heardNanos.keySet().retainAll(nodes);
+  }
+
+  private void awaitLease(@Nullable Long heard) {
+    if (heard == null || heard == NEVER) {
+      awaitsMajority = true;
+    } else {
+      endsNanos = later(endsNanos, heard + leaseNanos);
+    }
   }
 
   private static long later(long knownNanos, long nanos) {

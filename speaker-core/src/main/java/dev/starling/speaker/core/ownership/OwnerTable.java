@@ -76,6 +76,11 @@ public final class OwnerTable {
     boolean passes(Wanted want, String owner, @Nullable String previous, boolean claimable);
   }
 
+  /** May leave an IP with an owner that has lost the election. */
+  interface Holder {
+    boolean holds(Wanted want, String previous, @Nullable String winner);
+  }
+
   private record Rules(QuorumStatus quorum, @Nullable String patient, Gate gate) {}
 
   private SortedMap<ServiceIp, Wanted> wanted = new TreeMap<>();
@@ -245,11 +250,25 @@ public final class OwnerTable {
       @Nullable String patient,
       Gate gate,
       long nowNanos) {
+    elect(facts, quorum, patient, gate, (_, _, _) -> false, nowNanos);
+  }
+
+  void elect(
+      SortedMap<String, NodeFacts> facts,
+      QuorumStatus quorum,
+      @Nullable String patient,
+      Gate gate,
+      Holder holder,
+      long nowNanos) {
     SortedMap<ServiceIp, String> next = new TreeMap<>();
     wanted.forEach(
         (ip, want) -> {
           String owner = Election.owner(want.demand(), want.order(), facts);
-          if (owner != null && isOwner(ip, want, owner, new Rules(quorum, patient, gate))) {
+          // A unique IP may lack an owner for a moment before a view arrives.
+          String previous = owners.getOrDefault(ip, lastBefore.get(ip));
+          if (previous != null && !previous.equals(owner) && holder.holds(want, previous, owner)) {
+            next.put(ip, previous);
+          } else if (owner != null && isOwner(ip, want, owner, new Rules(quorum, patient, gate))) {
             next.put(ip, owner);
           }
         });

@@ -15,6 +15,7 @@ import dev.starling.speaker.core.StepEffects;
 import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.placement.ClaimDelays;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.time.Instants;
@@ -55,13 +56,14 @@ public final class OwnershipReconciler {
       boolean described,
       boolean mustAskSoon,
       boolean fencing,
+      UniqueGuard.Verdict guard,
       SortedSet<String> leftOut,
       ClaimDelays.Delayed delayed,
       long advertiserRevisions) {}
 
   private final String node;
   private final List<Advertiser> advertisers;
-  private final OwnerTable table = new OwnerTable();
+  private final OwnerTable table;
   private final FencingDelay fencing;
   private final BootstrapBarrier bootstrap;
   private final DrainSuccessors successors;
@@ -72,12 +74,16 @@ public final class OwnershipReconciler {
   private Claims.Trigger trigger = Claims.Trigger.OTHER;
   private @Nullable Input lastInput;
   private Assignment assignment = Assignment.NONE;
+  private UniqueGuard.Verdict guard = UniqueGuard.Verdict.FREE;
+  private boolean ownsUnique;
   private String epoch = "";
   private long viewNanos;
   private SortedSet<ServiceIp> linkless = new TreeSet<>();
   private SortedSet<String> namedLinks = new TreeSet<>();
 
-  public OwnershipReconciler(String node, long leaseNanos, List<Advertiser> advertisers) {
+  public OwnershipReconciler(
+      String node, long leaseNanos, OwnerTable table, List<Advertiser> advertisers) {
+    this.table = table;
     this.node = node;
     this.advertisers = List.copyOf(advertisers);
     claims = new Claims(node);
@@ -132,12 +138,32 @@ public final class OwnershipReconciler {
     }
   }
 
+  /** Sets whether the IPs that this node claims were held for it, and so do not move. */
+  public void resume(boolean held) {
+    claims.resume(held);
+  }
+
   /** Sets the health, preference and failback state of the nodes. */
   public void place(Standings standings) {
     if (table.place(standings)) {
       successors.invalidate();
       lastInput = null;
     }
+  }
+
+  /**
+   * Sets what may happen to unique IPs.
+   *
+   * @param sparse whether the guard fences the members that leave the current view
+   */
+  public void guard(UniqueGuard.Verdict verdict, boolean sparse) {
+    guard = verdict;
+    fencing.leaveDeparturesToGuard(sparse);
+  }
+
+  /** Whether the last election let this node answer for a unique IP, in any node's name. */
+  public boolean ownsUnique() {
+    return ownsUnique;
   }
 
   /**
@@ -166,6 +192,11 @@ public final class OwnershipReconciler {
   public void suspected(String name, Event.Suspected suspected, long nowNanos) {
     failovers.suspected(name, suspected.lastHeardNanos(), nowNanos);
     fencing.suspected(name, suspected);
+  }
+
+  /** Restarts the clock of a failover from a node whose IPs were held until now. */
+  public void held(String name, long lastHeardNanos, long nowNanos) {
+    failovers.held(name, lastHeardNanos, nowNanos);
   }
 
   public void unsuspected(String name) {
@@ -211,6 +242,7 @@ public final class OwnershipReconciler {
             group.described(),
             quorum.mustAskSoon(),
             fencing.isOpen(nowNanos),
+            guard,
             fencing.leftOut(nowNanos),
             group.delayed(),
             revisions);
@@ -227,9 +259,16 @@ public final class OwnershipReconciler {
     OwnerTable.Gate gate =
         (want, owner, previous, claimable) ->
             !isFenced(want, previous, input)
+                && !isGuarded(want, owner.equals(previous), input)
                 && (!owner.equals(node) || mayHold(want, previous, claimable, input, nowNanos));
+    ownsUnique = false;
     // A member releases its IPs before it sends its description, so a gain waits for that.
-    table.elect(input.facts(), quorum, input.described() ? null : node, gate, nowNanos);
+    table.elect(
+        input.facts(), quorum, input.described() ? null : node, gate, holder(input), nowNanos);
+    ownsUnique |=
+        table.wanted().values().stream()
+            .anyMatch(
+                want -> want.service().unique() && node.equals(table.owners().get(want.ip())));
     SortedSet<ServiceIp> without = table.linkless(input.facts());
     linkless = without.equals(linkless) ? linkless : without;
     Claims.Outcome outcome = claims.compare(before, table, input.facts(), gone, trigger);
@@ -243,6 +282,24 @@ public final class OwnershipReconciler {
             trigger == Claims.Trigger.CONFIGURATION);
     failovers.claimed(outcome.claims(), node, epoch, viewNanos, nowNanos);
     outcome.notes().forEach(out::note);
+  }
+
+  private OwnerTable.Holder holder(Input input) {
+    return (want, previous, winner) -> {
+      // An answer in the name of a host that answers probes needs no witness.
+      boolean mayAnswer =
+          want.service().unique()
+              ? input.unique() == null
+                  && !isFenced(want, previous, input)
+                  && !isGuarded(want, /* stays= */ false, input)
+              : input.available() != Silence.YIELDING;
+      var request = new Advertiser.HoldRequest(want, previous, winner, input.facts(), mayAnswer);
+      boolean held = advertisers.stream().anyMatch(each -> each.holds(request));
+      // Without a winner any node may be the holder.
+      ownsUnique |=
+          held && mayAnswer && want.service().unique() && (winner == null || winner.equals(node));
+      return held;
+    };
   }
 
   private boolean mayHold(
@@ -277,6 +334,12 @@ public final class OwnershipReconciler {
                 peer ->
                     table.standings().isHeldBy(peer, want.ip())
                         || !node.equals(table.lastOwnerBefore(want.ip())));
+  }
+
+  private static boolean isGuarded(OwnerTable.Wanted want, boolean stays, Input input) {
+    return want.service().unique()
+        && input.guard() != UniqueGuard.Verdict.FREE
+        && !(stays && input.guard() == UniqueGuard.Verdict.FROZEN);
   }
 
   /* Only an owner outside the view is fenced; a member releases its IPs itself. */
@@ -316,6 +379,15 @@ public final class OwnershipReconciler {
       for (OwnerTable.Wanted want : table.wanted().values()) {
         if (isFenced(want, table.owners().get(want.ip()), last)) {
           silences.put(want.ip(), Silence.SUCCESSION);
+        }
+      }
+    }
+    if (last != null && last.guard() != UniqueGuard.Verdict.FREE && last.unique() == null) {
+      boolean unsupported = last.guard() == UniqueGuard.Verdict.UNSUPPORTED;
+      for (OwnerTable.Wanted want : table.wanted().values()) {
+        if (isGuarded(want, table.owners().containsKey(want.ip()), last)) {
+          silences.put(
+              want.ip(), unsupported ? Silence.UNIQUE_NEEDS_OBSERVERS : Silence.SUCCESSION);
         }
       }
     }

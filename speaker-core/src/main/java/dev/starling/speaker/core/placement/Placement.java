@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -49,6 +50,7 @@ public final class Placement {
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
   private List<Standing> settledPeers = List.of();
   private List<String> older = List.of();
+  private Set<ServiceIp> inherited = Set.of();
   private Standings standings = Standings.NONE;
   private long membersRevision = -1;
   private long healthRevision = -1;
@@ -56,7 +58,7 @@ public final class Placement {
   private int bytesMax;
 
   private boolean used;
-  private boolean permitHeld = true;
+
   private SortedSet<String> settling = new TreeSet<>();
   private boolean managesAddresses;
   private boolean fromFile;
@@ -75,16 +77,10 @@ public final class Placement {
     return health;
   }
 
-  /** Follows the plans, the lease and the results of the health checks. */
+  /** Follows the plans, the merges and the results of the health checks. */
   public void handle(Event event, long nowNanos) {
     health.handle(event, nowNanos);
-    if (event instanceof Event.PermitChanged(boolean held)) {
-      permitHeld = held;
-    }
-    if (event instanceof Event.ViewInstalled(View view) && used && !permitHeld) {
-      local.doubt(view.isMerge(), nowNanos);
-      ownIsStale = true;
-    }
+
     if (event instanceof Event.ViewInstalled(View view)
         && view.isMerge()
         && (used || managesAddresses)) {
@@ -98,6 +94,14 @@ public final class Placement {
       shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
 
       standingsAreStale = true;
+    }
+  }
+
+  /** Gives up what this node holds by a failback time: a peer may have served it meanwhile. */
+  public void doubt(View view, long nowNanos) {
+    if (used) {
+      local.doubt(view.isMerge(), nowNanos);
+      ownIsStale = true;
     }
   }
 
@@ -148,8 +152,7 @@ public final class Placement {
       owners = elected;
       bytesMax = room;
       healthRevision = health.revision();
-      Standing derived =
-          local.derive(ip -> node.equals(owners.get(ip)), this::isHeldByPeer, room, nowNanos);
+      Standing derived = local.derive(this::isOwned, this::isHeldByPeer, room, nowNanos);
       standingsAreStale |= own.replace(older.isEmpty() ? derived : Standing.NEUTRAL, nowNanos);
       comparisonIsStale = true;
     }
@@ -170,6 +173,21 @@ public final class Placement {
           name -> peers.getOrDefault(name, Standing.NEUTRAL).digest() == own.latest().digest());
     }
     return names;
+  }
+
+  private boolean isOwned(ServiceIp ip) {
+    return node.equals(owners.get(ip)) || (inherited.contains(ip) && !isHeldByPeer(ip));
+  }
+
+  /** Returns the IPs that a peer holds by a failback time. */
+  public List<ServiceIp> heldBy(String peer) {
+    return List.copyOf(peers.getOrDefault(peer, Standing.NEUTRAL).held());
+  }
+
+  /** Sets the IPs that this node's previous speaker held, as the peers tell during its grace. */
+  public void inherit(Set<ServiceIp> ips) {
+    ownIsStale |= !ips.equals(inherited);
+    inherited = ips;
   }
 
   private boolean isHeldByPeer(ServiceIp ip) {

@@ -114,7 +114,7 @@ class ServiceListTest {
   }
 
   private static SortedMap<ServiceIp, OwnerTable.Wanted> wanted(ServicePlan... services) {
-    var ownership = new OwnershipReconciler("a", 1, List.of());
+    var ownership = new OwnershipReconciler("a", 1, new OwnerTable(), List.of());
     ownership.plan(Cast.plan(NODES, services), NODES);
     return ownership.table().wanted();
   }

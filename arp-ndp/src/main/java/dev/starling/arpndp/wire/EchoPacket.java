@@ -1,0 +1,70 @@
+package dev.starling.arpndp.wire;
+
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * The ICMP echo messages of one sender (RFC 792; RFC 4443, section 4), as a raw socket writes and
+ * reads them. Their data is the sender's token and the number of the request.
+ *
+ * @param token random, so that only a host that has seen a request can reply
+ */
+@Internal
+public record EchoPacket(boolean ipv6, long token) {
+  private static final int HEADER_BYTES = 8;
+  private static final int BYTES = HEADER_BYTES + 2 * Long.BYTES;
+  private static final int CHECKSUM = 2;
+  private static final int IPV4_HEADER_BYTES_MIN = 20;
+
+  /** Returns the ICMP type of a reply. */
+  public int replyType() {
+    return ipv6 ? 129 : 0;
+  }
+
+  /** Returns the identifier of all requests and replies. */
+  public int identifier() {
+    return (int) (token & 0xffff);
+  }
+
+  /** Returns the request {@code number}, without an IP header. */
+  public byte[] request(long number) {
+    ByteBuffer request = ByteBuffer.allocate(BYTES);
+    request.put((byte) (ipv6 ? 128 : 8)).put((byte) 0).putShort((short) 0);
+    request.putShort((short) identifier()).putShort((short) number).putLong(token).putLong(number);
+    // The kernel computes the checksum of ICMPv6 (RFC 3542, section 3.1).
+    if (!ipv6) {
+      request.putShort(CHECKSUM, (short) ~sum(request, 0));
+    }
+    return request.array();
+  }
+
+  /**
+   * Returns the number of the request that the first {@code length} bytes reply to, if they do. An
+   * IPv4 packet begins with its IP header, and an IPv6 packet does not.
+   */
+  public OptionalLong repliedNumber(byte[] packet, int length) {
+    if (length < BYTES) {
+      return OptionalLong.empty();
+    }
+    ByteBuffer reply = ByteBuffer.wrap(packet);
+    int start = ipv6 ? 0 : 4 * (packet[0] & 0xf);
+    boolean valid =
+        (ipv6 || start >= IPV4_HEADER_BYTES_MIN)
+            && length == start + BYTES
+            && (packet[start] & 0xff) == replyType()
+            && reply.getLong(start + HEADER_BYTES) == token
+            && (ipv6 || sum(reply, start) == 0xffff);
+    return valid ? OptionalLong.of(reply.getLong(length - Long.BYTES)) : OptionalLong.empty();
+  }
+
+  /** The one's complement sum of a message (RFC 1071). */
+  private static int sum(ByteBuffer bytes, int start) {
+    int sum = 0;
+    for (int at = start; at < start + BYTES; at += 2) {
+      sum += bytes.getChar(at);
+      sum = (sum & 0xffff) + (sum >>> 16);
+    }
+    return sum;
+  }
+}

@@ -1,0 +1,76 @@
+package dev.starling.chaos.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HeadlineTableTest {
+  @Test
+  void eachProductIsAColumnAndAMissingFigureIsNamed() {
+    assertThat(HeadlineTable.of(results()))
+        .isEqualTo(
+            """
+
+            |  | Starling | Other |
+            |---|---|---|
+            | power cut: first announcement, ms | 183 (191) | 3,100 (no answer) |
+            | power cut: client's wait, ms | 187 (195) | 3,104 (no answer) |
+            | restart of every daemon: TCP connections reset | 0 of 100 | 97 of 100 |
+            | false failovers in 5 minutes of full load | 0 | not measured |
+            | CPU at rest, % of a core | 1.5 | not measured |
+            | memory at rest, MiB | 95 | not measured |
+            | start of all daemons: first announcement, ms | 2,100 (2,400) | not measured |
+            | runs of each fault | 1 to 3 | 3 |
+
+            A time is the median (worst) of its runs. CPU and memory are the mean of 5 nodes. \
+            Machine: 2 cores, Linux 6.1.
+
+            """);
+  }
+
+  @Test
+  void theChartOfAHeadlineRunShowsTheWaits() {
+    assertThat(ResultsSvg.of(results())).contains("longest wait", "187 ms", "1 to 3 runs");
+  }
+
+  @Test
+  void onlyTheMarkedPartOfAPageIsReplaced(@TempDir Path folder) throws IOException {
+    String page = "before\n" + HeadlineTable.BEGIN + "old\n" + HeadlineTable.END + "after\n";
+    Path file = Files.writeString(folder.resolve("page.md"), page);
+
+    assertThat(HeadlineTable.in(file, results()))
+        .isEqualTo(page.replace("old\n", HeadlineTable.of(results())));
+    Files.writeString(file, "no marks\n");
+    assertThatThrownBy(() -> HeadlineTable.in(file, results()))
+        .hasMessageContaining("page.md needs the lines");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"README.md", "docs/measurements.md"})
+  void thePublishedTableIsThatOfThePublishedRun(String name) throws IOException {
+    JsonNode run = new ObjectMapper().readTree(Path.of("../docs/bench.json").toFile());
+    Path page = Path.of("..", name);
+
+    assertThat(page).hasContent(HeadlineTable.in(page, run));
+  }
+
+  private static ObjectNode results() {
+    ObjectNode tree = ResultsJson.tree(SampleResults.some()).put("headline", true);
+    tree.putObject("titles").put("starling", "Starling").put("a<b&c", "Other");
+    tree.path("cells")
+        .valueStream()
+        .filter(cell -> cell.path("fault").asText().equals("cut"))
+        .forEach(cell -> ((ObjectNode) cell).put("fault", "poweroff"));
+    return tree;
+  }
+}

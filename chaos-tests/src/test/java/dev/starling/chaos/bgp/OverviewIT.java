@@ -1,0 +1,119 @@
+package dev.starling.chaos.bgp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.starling.chaos.bgp.router.Router;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** One speaker shows the whole cluster, and predicts a failure that then happens. */
+@Tag("parallel")
+class OverviewIT extends BgpCase {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String SETTINGS =
+      """
+      services:
+        - {name: near, ips: [10.77.0.128], address: owner, prefer: [n1, n2]}
+        - {name: pinned, ips: [10.77.0.129], address: owner, nodes: [n1]}
+        - {name: far, ips: [198.51.100.100], announce: [bgp], address: healthy}
+        - {name: lonely, ips: [198.51.100.101], announce: [bgp], address: healthy, nodes: [n1]}
+      bgp:
+        localAs: 65001
+        peers: [{address: 10.77.0.254, as: 65000}]
+      """;
+
+  @Test
+  void aBystanderPredictsAndThenShowsAFailover() throws IOException {
+    build(3, Router::bird, List.of(BgpLab.IPV4));
+    lab.router().configure(lab.sessions(neighbor -> neighbor));
+    start(SETTINGS);
+    await(
+        "all routes",
+        () -> get("n3", "/api/ips?service=far").at("/ips/0/routedByCount").asInt() == 3);
+    await("a healthy verdict", () -> verdict("n3").path("level").asText().equals("healthy"));
+    for (JsonNode node : get("n3", "/api/cluster").path("nodes")) {
+      assertThat(node.at("/report/bgp/establishedCount").asInt()).as("%s", node).isOne();
+      assertThat(node.at("/report/links/0/mac").asText())
+          .isEqualTo(Plan.macOf(node.path("name").asText()));
+      assertThat(node.path("key").asText()).hasSize(8);
+    }
+
+    assertThat(simulate(0, "n2"))
+        .contains("no IP would be lost, 0 would move, 1 would have fewer routes");
+    assertThat(simulate(2, "n9")).contains("there is no node 'n9'; the cluster has n1, n2, n3");
+    assertThat(simulate(3, "n1"))
+        .containsPattern("10.77.0.128 +near +n1 +n2")
+        .containsPattern("10.77.0.129 +pinned +n1 +no other node may own it")
+        .containsPattern("198.51.100.101 +lonely +- +no other node announces it");
+
+    lab.powerOff("n1");
+
+    await("the failover of n2 on n3", () -> hasFailover("n3"));
+    assertThat(get("n3", "/api/ips?node=n2").findValuesAsText("service"))
+        .containsExactly("near", "far");
+    assertThat(get("n3", "/api/ips?problem=true").findValuesAsText("service"))
+        .containsExactly("pinned", "lonely");
+    assertThat(verdict("n3").findValuesAsText("cause")).startsWith("ip_unannounced", "node_down");
+
+    speakers.signal("n2", Posix.SIGKILL);
+    await("n2 has left", () -> get("n3", "/api/cluster").path("members").asInt() == 1);
+    speakers.start("n2");
+    await("the history on the new speaker", () -> hasFailover("n2"));
+  }
+
+  private JsonNode verdict(String node) {
+    return get(node, "/api/cluster").path("verdict");
+  }
+
+  private boolean hasFailover(String node) {
+    return get(node, "/api/cluster")
+        .path("failovers")
+        .valueStream()
+        .anyMatch(
+            each ->
+                each.path("cause").asText().equals("DEATH")
+                    && each.path("from").asText().equals("n1")
+                    && each.path("to").asText().equals("n2")
+                    && each.path("totalMillis").asDouble() > 0);
+  }
+
+  private String simulate(int code, String down) throws IOException {
+    List<String> words =
+        List.of(lab.home().resolve("bin/starling").toString(), "simulate", "--down", down);
+    Process process =
+        new ProcessBuilder(lab.network().node("n3").command(words))
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    System.out.print(output);
+    assertThat(process.onExit().join().exitValue()).as(output).isEqualTo(code);
+    return output;
+  }
+
+  private JsonNode get(String node, String route) {
+    return lab.network().node(node).call(() -> read(route));
+  }
+
+  /** Returns a missing node while the speaker does not listen. */
+  private static JsonNode read(String route) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), 7473)) {
+      socket.setSoTimeout(5_000);
+      socket
+          .getOutputStream()
+          .write(("GET " + route + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+      String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return JSON.readTree(reply.substring(reply.indexOf("\r\n\r\n")));
+    } catch (IOException _) {
+      return JSON.missingNode();
+    }
+  }
+}

@@ -1,0 +1,292 @@
+package dev.starling.chaos.kube.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.kube.KubeEvidence;
+import dev.starling.chaos.kube.KubeNeeds;
+import dev.starling.chaos.kube.Outcome;
+import dev.starling.chaos.kube.SpeakerImage;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Marking on real kubelets, with Kubernetes' default of 50 s. The power cut is last: it is final.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class DeadNodesIT {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final String ACCOUNT =
+      "--as=system:serviceaccount:starling-system:starling-speaker";
+  private static final String MARK =
+      "{\"type\":\"Ready\",\"status\":\"False\",\"reason\":\"StarlingDeadNode\"}";
+
+  private @Nullable KubeLab started;
+
+  @RegisterExtension
+  final KubeEvidence evidence =
+      new KubeEvidence(() -> started == null ? null : started.cluster().plane());
+
+  private KubeLab lab;
+  private DeadNodeLab marking;
+  private String bystander;
+
+  @BeforeAll
+  void install() throws IOException, InterruptedException {
+    KubeNeeds.assumeNodes();
+    SpeakerImage.assumeMade();
+    lab = DeadNodeLab.start(KubeLabSetup.find(Needs.home()));
+    started = lab;
+    marking = new DeadNodeLab(lab);
+    marking.install();
+    bystander = marking.others(lab.plan().firstOwner()).getLast();
+  }
+
+  @AfterAll
+  void remove() {
+    if (started != null) {
+      started.close();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void aMissingRightIsReportedBeforeANodeDies() {
+    String missing = "may not patch pods/status in default";
+    try {
+      awaitLog(lab.plan().nodes(), Instant.EPOCH, missing);
+      String doctor = "exec -n starling-system ds/starling-speaker -- starling doctor";
+      assertThat(lab.kubectl().attempt(List.of(doctor.split(" ", -1)), "").output())
+          .containsIgnoringWhitespaces(missing);
+    } finally {
+      marking.bindRole();
+    }
+  }
+
+  @Test
+  @Order(2)
+  void theSpeakersMayMakeOneChangeInOneNamespace() {
+    String pod = podOn(bystander);
+    String mark = "\"status\":{\"conditions\":[" + MARK + "]}";
+    // kubectl reads an object before it patches it.
+    lab.kubectl().run("create", "role", "read", "--verb=get", "--resource=pods,pods/status");
+    lab.kubectl()
+        .run(
+            "create",
+            "rolebinding",
+            "read",
+            "--role=read",
+            "--serviceaccount=starling-system:starling-speaker");
+    Patience.await(
+        "the role is bound",
+        LIMIT,
+        () -> patch(pod, mark).isSuccess(),
+        () -> patch(pod, mark).error());
+
+    Map<String, String> refused =
+        Map.of(
+            mark.replace("False", "True"),
+            "only to False",
+            mark.replace("StarlingDeadNode", "Other"),
+            "only to False",
+            mark.replace("[", "[{\"type\":\"PodScheduled\",\"status\":\"False\"},"),
+            "no condition but",
+            mark.replace("]", "],\"phase\":\"Failed\""),
+            "nothing in the status",
+            mark.replace("]", "],\"podIP\":\"192.0.2.1\",\"podIPs\":null"),
+            "nothing in the status",
+            mark.replace("]", "],\"startTime\":null"),
+            "nothing in the status",
+            mark + ",\"metadata\":{\"labels\":{\"app\":\"other\"}}",
+            "a Pod's metadata",
+            mark + ",\"metadata\":{\"labels\":null}",
+            "a Pod's metadata",
+            mark + ",\"metadata\":{\"uid\":\"another\"}",
+            "metadata.uid");
+    refused.forEach((body, why) -> assertThat(patch(pod, body).error()).as(body).contains(why));
+    lab.kubectl().run("delete", "rolebinding", "read");
+    List<String> elsewhere =
+        List.of(
+            "auth", "can-i", "patch", "pods", "--subresource=status", "-n", "kube-system", ACCOUNT);
+    assertThat(lab.kubectl().attempt(elsewhere, "").output()).startsWith("no");
+  }
+
+  @Test
+  @Order(3)
+  @Tag("long")
+  void aReplacedKilledOrFrozenSpeakerOnALivingHostLeadsToNoMark() {
+    awaitSteady();
+    Instant replaced = Instant.now();
+    lab.kubectl()
+        .run(
+            "delete",
+            "pods",
+            "-n",
+            Installation.NAMESPACE,
+            "--field-selector=spec.nodeName=" + bystander);
+    awaitLog(marking.others(bystander), replaced, "not marking the Pods of " + bystander);
+
+    awaitSteady();
+    Instant killed = Instant.now();
+    Command.run(List.of("kill", "-KILL", speakerPid(bystander)));
+    awaitLog(marking.others(bystander), killed, "not marking the Pods of " + bystander);
+
+    awaitSteady();
+    Instant frozen = Instant.now();
+    String pid = speakerPid(bystander);
+    Command.run(List.of("kill", "-STOP", pid));
+    try {
+      awaitLog(marking.others(bystander), frozen, bystander + ": its host answers probes");
+    } finally {
+      Command.run(List.of("kill", "-CONT", pid));
+    }
+    assertThat(podsWith("DeadNodeMarked")).isEmpty();
+  }
+
+  /** The node keeps the API server, so it could mark the others, and its kubelet objects. */
+  @Test
+  @Order(4)
+  @Tag("long")
+  void onlyTheMajorityMarksAndAMarkThatIsTakenBackPausesTheNode() {
+    String pod = podOn(bystander);
+    List<String> majority = marking.others(bystander);
+    awaitSteady();
+    Instant first = Instant.now();
+    try {
+      partition();
+      awaitLog(majority, first, "marked Pod default/" + pod);
+      awaitLog(majority, first, "Pod default/" + pod + " is ready again");
+      assertThat(readiness(pod)).isEqualTo("True");
+      awaitLog(List.of(bystander), first, "not marking the Pods of ");
+      lab.cluster().network().heal();
+
+      awaitSteady();
+      Instant second = Instant.now();
+      partition();
+      awaitLog(majority, second, "took a mark back in the last five minutes");
+    } finally {
+      lab.cluster().network().heal();
+    }
+    assertThat(podsWith("DeadNodeMarked")).containsExactly(pod);
+    assertThat(podsWith("DeadNodeMarkTakenBack")).containsExactly(pod);
+    assertThat(marking.log(List.of(bystander), first))
+        .noneMatch(line -> line.contains("marked Pod"));
+  }
+
+  @Test
+  @Order(5)
+  void connectionsStopFailingLongBeforeKubernetesMissesTheNode() {
+    String victim = lab.plan().firstOwner();
+    String pod = podOn(victim);
+    awaitSteady();
+    Instant before = Instant.now();
+
+    DeadNodeLab.Cut cut = marking.cut(victim);
+
+    List<String> log = marking.log(marking.others(victim), before);
+    System.out.println(cut + "\n" + String.join("\n", log));
+    assertThat(cut.lastFailed()).as("%s", log).isLessThan(15_000);
+    assertThat(cut.failed()).isPositive();
+    assertThat(cut.nodeStillReady()).isTrue();
+    assertThat(readiness(pod)).isEqualTo("False StarlingDeadNode");
+    assertThat(podsWith("DeadNodeMarked")).contains(pod);
+  }
+
+  private void awaitSteady() {
+    Patience.await(
+        "one view of all nodes",
+        LIMIT.multipliedBy(2),
+        () ->
+            lab.plan().nodes().stream()
+                .allMatch(
+                    node ->
+                        lab.status(node)
+                            .filter(
+                                it -> it.isServing() && it.members().size() == KubeLabSetup.NODES)
+                            .isPresent()),
+        lab::describe);
+    marking.awaitServed();
+  }
+
+  private void partition() {
+    lab.cluster()
+        .network()
+        .rule(
+            marking.others(bystander).stream()
+                .map(other -> Network.part(bystander, other))
+                .collect(Collectors.joining()));
+  }
+
+  private void awaitLog(List<String> nodes, Instant since, String text) {
+    Patience.await(
+        nodes + " log: " + text,
+        LIMIT,
+        () -> {
+          boolean found = marking.log(nodes, since).stream().anyMatch(line -> line.contains(text));
+          Patience.pause(found ? 0 : 500);
+          return found;
+        },
+        () -> String.join("\n", marking.log(nodes, since)));
+  }
+
+  private Outcome patch(String pod, String fields) {
+    String command = "patch pod " + pod + " --subresource=status --dry-run=server " + ACCOUNT;
+    return lab.kubectl().attempt(List.of((command + " -p {" + fields + "}").split(" ", -1)), "");
+  }
+
+  private String podOn(String node) {
+    return lab.kubectl()
+        .run(
+            "get",
+            "pods",
+            "--field-selector=spec.nodeName=" + node,
+            "-o=jsonpath={.items[0].metadata.name}");
+  }
+
+  private String readiness(String pod) {
+    String ready = "{.status.conditions[?(@.type==\"Ready\")]";
+    return lab.kubectl()
+        .run("get", "pod", pod, "-o=jsonpath=" + ready + ".status} " + ready + ".reason}")
+        .strip();
+  }
+
+  private List<String> podsWith(String reason) {
+    String names = "-o=jsonpath={range .items[*]}{.involvedObject.name}{\"\\n\"}{end}";
+    return lab.kubectl()
+        .run("get", "events", "--field-selector=reason=" + reason, names)
+        .lines()
+        .toList();
+  }
+
+  private String speakerPid(String node) {
+    String namespace = lab.cluster().network().node(node).name();
+    return Command.run(List.of("ip", "netns", "pids", namespace))
+        .lines()
+        .filter(
+            pid ->
+                ProcessHandle.of(Long.parseLong(pid))
+                    .flatMap(process -> process.info().command())
+                    .filter(command -> command.endsWith("/java"))
+                    .isPresent())
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,191 @@
+package dev.starling.chaos.links;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Bounds;
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.Watch;
+import dev.starling.chaos.kube.lab.Echo;
+import dev.starling.chaos.kube.lab.EchoStreams;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.upgrade.Build;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three hosts with {@code restartGrace}, managed addresses and commands. */
+class RestartIT extends ServedCase {
+  private static final int NODES = 3;
+  private static final int CONNECTIONS = 100;
+  private static final Duration GRACE = Duration.ofSeconds(15);
+
+  @TempDir static Path folder;
+
+  private final List<ServerSocket> servers = new ArrayList<>();
+
+  @Override
+  protected LabSetup setup() {
+    String service =
+        "address: owner, onRelease: [/bin/sh, -c, 'echo $STARLING_REASON >>%s/$STARLING_NODE']"
+            .formatted(folder);
+    return LabSetup.of(NODES, Needs.lab())
+        .withObserver()
+        .with(
+            all ->
+                all.withoutServices()
+                    .withService("web", Plan.of(NODES).serviceIps(), service)
+                    .with("restartGrace", GRACE.toSeconds() + "s"));
+  }
+
+  @BeforeAll
+  void leaveTheAddressesToTheSpeakers() {
+    for (String node : nodes) {
+      lab.network().node(node).ip("address flush dev lo scope global\n");
+      servers.add(lab.network().node(node).call(() -> new ServerSocket(Echo.STREAM_PORT, 256)));
+      Echo.serveStreams(servers.getLast());
+    }
+    awaitServedBy(owner);
+    Steadiness.await(lab);
+  }
+
+  @AfterAll
+  void closeServers() throws IOException {
+    for (ServerSocket server : servers) {
+      server.close();
+    }
+  }
+
+  @Test
+  void connectionsSurviveARestartAndACrashAndNewClientsAreServedMeanwhile() throws IOException {
+    List<String> before = releases();
+    Watch watch = Watch.start(lab);
+    try (var streams =
+        new EchoStreams(lab.network().client(), lab.plan().serviceIps(), CONNECTIONS)) {
+      for (int signal : List.of(Posix.SIGUSR1, Posix.SIGKILL)) {
+        end(signal);
+        lab.network().client().ip("neigh flush dev " + Network.CARD + "\n");
+        awaitServedBy(owner);
+        assertThat(addresses(heir)).isEmpty();
+        startIfEnded(owner);
+        Steadiness.await(lab);
+      }
+      assertThat(streams.finish()).as("broken connections").isZero();
+    }
+    assertThat(watch.claims()).allMatch(frame -> frame.mac().equals(Plan.macOf(owner)));
+    assertThat(releases()).isEqualTo(before);
+  }
+
+  @Test
+  void aPowerCutDuringTheGraceFailsOverAtOnce() {
+    end(Posix.SIGUSR1);
+    awaitServedBy(owner);
+
+    Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
+    awaitServedBy(heir);
+    watch.takenOverWithin(owner, Bounds.SILENCE_MILLIS);
+  }
+
+  @Test
+  @Tag("long")
+  void aStopHandsOverAndReleases() throws IOException {
+    Watch watch = Watch.since(lab, end(Posix.SIGTERM));
+
+    awaitServedBy(heir);
+    watch.nothingLost();
+    assertThat(addresses(owner)).isEmpty();
+    assertThat(releases()).last().isEqualTo("stop");
+  }
+
+  @Test
+  @Tag("long")
+  void theIpsMoveAtTheEndOfTheGrace() {
+    Watch watch = Watch.since(lab, end(Posix.SIGUSR1));
+
+    Patience.pause(GRACE.toMillis() - 3_000);
+    awaitServedBy(owner);
+    awaitServedBy(heir);
+    for (String ip : lab.plan().serviceIps()) {
+      assertThat(watch.firstFrame(ip, owner).orElseThrow())
+          .isBetween((double) GRACE.toMillis(), GRACE.toMillis() + MOVE_MILLIS);
+    }
+    watch.nothingLost();
+  }
+
+  @Test
+  @Tag("long")
+  void aSpeakerThatReturnsDrainedRemovesTheAddressesOfItsPredecessor() {
+    end(Posix.SIGUSR1);
+    lab.files().configure(owner, lab.files().settings(owner).withDrain(true));
+    startIfEnded(owner);
+    awaitServedBy(heir);
+
+    Patience.await(
+        "the removal",
+        Duration.ofSeconds(8),
+        () -> addresses(owner).isEmpty(),
+        () -> addresses(owner));
+    drain(owner, false);
+  }
+
+  @Test
+  @Tag("long")
+  void besideAnOlderSpeakerARestartHandsOver() {
+    String old = others(owner, heir).getFirst();
+    var settings = lab.files().settings(old);
+    speaker(old).end(Posix.SIGTERM);
+    speaker(old).awaitEnd(EXIT_LIMIT);
+    lab.files()
+        .configure(
+            old,
+            settings
+                .without("restartGrace")
+                .withoutServices()
+                .withService("web", lab.plan().serviceIps(), "policy: available"));
+    speaker(old).startAgain(Build.baseline().launcher());
+    try {
+      Steadiness.await(lab);
+      Watch watch = Watch.since(lab, end(Posix.SIGUSR1));
+
+      awaitServedBy(heir);
+      watch.takenOverWithin(owner, MOVE_MILLIS).nothingLost();
+      assertThat(addresses(owner)).isEmpty();
+    } finally {
+      speaker(old).end(Posix.SIGTERM);
+      speaker(old).awaitEnd(EXIT_LIMIT);
+      lab.files().configure(old, settings);
+      speaker(old).startAgain(setup().launcher());
+    }
+  }
+
+  /** Ends the owner's speaker, and returns the moment before. */
+  private long end(int signal) {
+    long nanos = speaker(owner).end(signal);
+    speaker(owner).awaitEnd(EXIT_LIMIT);
+    return nanos;
+  }
+
+  private List<String> releases() throws IOException {
+    Path file = folder.resolve(owner);
+    return Files.exists(file) ? Files.readAllLines(file) : List.of();
+  }
+
+  private String addresses(String node) {
+    List<String> words = List.of("ip", "-o", "address", "show", "dev", "lo", "scope", "global");
+    return Command.run(lab.network().node(node).command(words)).strip();
+  }
+}

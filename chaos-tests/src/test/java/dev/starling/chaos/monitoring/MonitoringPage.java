@@ -1,0 +1,39 @@
+package dev.starling.chaos.monitoring;
+
+import dev.starling.chaos.Needs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The parts of docs/monitoring.md that the tests run. */
+final class MonitoringPage {
+  private static final Pattern QUERY = Pattern.compile("`([^`]*starling_[^`]*)`");
+
+  private MonitoringPage() {}
+
+  static String text() throws IOException {
+    return Files.readString(Needs.home().resolve("docs/monitoring.md"));
+  }
+
+  /** Returns the first code block that contains {@code word}. */
+  static String block(String word) throws IOException {
+    return Pattern.compile("(?s)```\\w*\n(.*?)```")
+        .matcher(text())
+        .results()
+        .map(block -> block.group(1))
+        .filter(block -> block.contains(word))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns the expressions that replace MetalLB's metrics. */
+  static List<String> replacements() throws IOException {
+    return text()
+        .lines()
+        .filter(line -> line.startsWith("| `metallb_"))
+        .flatMap(line -> QUERY.matcher(line).results())
+        .map(query -> query.group(1).replace("\\|", "|"))
+        .toList();
+  }
+}

@@ -1,0 +1,102 @@
+package dev.starling.chaos.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Lab;
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the status page in Chromium. The assertions are in {@code status-page/test}. */
+class StatusPageChaosIT {
+  private static final String RUN = Needs.home().resolve("status-page/run").toString();
+  private static final String MARKUP = "'<img src=x onerror=alert(1)>'";
+  private static final String MARKUP_IP = Plan.ipv4Of(100);
+
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void installTools() throws IOException, InterruptedException {
+    boolean onPath =
+        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+            .anyMatch(each -> Files.isExecutable(Path.of(each, "chromium")));
+    Needs.need(
+        onPath || System.getenv("CHROMIUM") != null,
+        "Chromium is missing; bin/setup --chaos installs it");
+    run(List.of(RUN, "install"));
+  }
+
+  @Test
+  void thePageShowsALargeCluster() throws IOException, InterruptedException {
+    run(List.of(RUN, "test"));
+  }
+
+  @Test
+  void thePageFollowsAFailover() throws IOException, InterruptedException {
+    LabSetup setup =
+        LabSetup.of(3, Needs.lab())
+            .with(
+                settings ->
+                    settings
+                        .withService(MARKUP, List.of(MARKUP_IP), "interfaces: [eth0]")
+                        .with("http", "{hosts: [listed.example]}"));
+    try (Lab lab = new Lab(setup)) {
+      for (String node : lab.plan().nodes()) {
+        lab.network().node(node).ip("address add " + MARKUP_IP + "/32 dev lo\n");
+      }
+      lab.startSpeakers();
+      lab.awaitJoined();
+      String owner = lab.plan().firstOwner();
+      String heir = lab.plan().nextOwner();
+      String viewer =
+          lab.plan().nodes().stream()
+              .filter(node -> !node.equals(owner) && !node.equals(heir))
+              .findFirst()
+              .orElseThrow();
+      // At low priority, so that the browser's start does not starve the speakers.
+      List<String> browser =
+          List.of(
+              "nice",
+              "-n",
+              "10",
+              RUN,
+              "lab",
+              lab.plan().serviceIps().getFirst(),
+              owner,
+              heir,
+              Long.toString(lab.speaker(owner).processId()),
+              Long.toString(lab.speaker(viewer).processId()));
+      try {
+        run(lab.network().node(viewer).command(browser));
+      } finally {
+        lab.plan().nodes().forEach(node -> lab.speaker(node).signal(Posix.SIGCONT));
+      }
+    }
+  }
+
+  private void run(List<String> command) throws IOException, InterruptedException {
+    Path log = folder.resolve("output");
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      boolean ended = process.waitFor(Duration.ofMinutes(5));
+      assertThat(ended && process.exitValue() == 0)
+          .as("%s passes:%n%s", command, Files.readString(log))
+          .isTrue();
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package dev.starling.speaker.kube.deadnode;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.ApiRequests;
+import dev.starling.speaker.kube.KubeResource;
+import dev.starling.speaker.kube.KubeTimes;
+import dev.starling.speaker.kube.RefusedException;
+import dev.starling.speaker.kube.deadnode.json.MarkBodies;
+import dev.starling.speaker.kube.deadnode.json.PodSliceReader;
+import dev.starling.speaker.kube.deadnode.rules.Action;
+import dev.starling.speaker.kube.deadnode.rules.Input;
+import dev.starling.speaker.kube.deadnode.rules.PodRef;
+import dev.starling.speaker.kube.deadnode.rules.Scope;
+import dev.starling.speaker.kube.deadnode.rules.Slice;
+import dev.starling.speaker.kube.deadnode.rules.WriteResult;
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.inputs.ApiStatus;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.ObjectList;
+import dev.starling.speaker.kube.inputs.ServiceReader;
+import dev.starling.speaker.kube.writer.ApiRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * The requests for marking, over one connection. Thread-safe; each call blocks for a bounded time.
+ */
+public final class PodRequests {
+  private static final long LIST_MILLIS = 10_000;
+
+  /** The API server abandons a write after this time, because a late write is a false mark. */
+  private static final int WRITE_SECONDS = 2;
+
+  /** With more namespaces, one list of the whole cluster is quicker. */
+  private static final int NAMESPACES_MAX = 20;
+
+  private static final int ENDPOINTS_MAX = 50_000;
+  private static final int PAGES_MAX = 200;
+  private static final Pattern OTHER_POD = Pattern.compile("metadata\\.uid|UID in");
+  private static final String JSON = "application/json";
+  private static final String SLICES = "/apis/discovery.k8s.io/v1";
+  private static final JsonFactory FACTORY = Json.factory();
+
+  private final ApiRequests api;
+  private final String speaker;
+
+  /** Receives the objects of a list. */
+  @FunctionalInterface
+  private interface Receiver<T> {
+    void accept(T object) throws IOException;
+  }
+
+  /** {@code speaker} is this speaker's node. */
+  public PodRequests(ApiConnection connection, String speaker) {
+    api = new ApiRequests(connection, KubeTimes.DEFAULTS);
+    this.speaker = speaker;
+  }
+
+  /** Returns all slices of the namespaces, with the Pods of the nodes. */
+  public List<Slice> slices(Set<String> namespaces, Set<String> nodes) throws IOException {
+    List<String> scopes =
+        namespaces.size() > NAMESPACES_MAX
+            ? List.of("")
+            : namespaces.stream().map(each -> "/namespaces/" + KubeResource.encode(each)).toList();
+    List<Slice> slices = new ArrayList<>();
+    int[] endpoints = {0};
+    for (String scope : scopes) {
+      String path = SLICES + scope + "/endpointslices";
+      list(
+          KubeResource.all("endpointslices", path, new PodSliceReader(nodes)),
+          slice -> {
+            if (namespaces.contains(slice.service().namespace())) {
+              slices.add(slice);
+              endpoints[0] += 1 + slice.endpoints().size();
+            }
+            if (endpoints[0] > ENDPOINTS_MAX) {
+              throw new IOException(
+                  "the namespaces have more than " + ENDPOINTS_MAX + " endpoints");
+            }
+          });
+    }
+    return slices;
+  }
+
+  /** Returns the namespaces in which a Service opts in. */
+  public SortedSet<String> optedInNamespaces() throws IOException {
+    SortedSet<String> namespaces = new TreeSet<>();
+    list(
+        KubeResource.all(
+            "services", "/api/v1/services", new ServiceReader(Scope.ANNOTATION::equals)),
+        service -> {
+          if (Scope.optsIn(service)) {
+            namespaces.add(service.name().namespace());
+          }
+        });
+    return namespaces;
+  }
+
+  private <T> void list(KubeResource<T> resource, Receiver<T> receiver) throws IOException {
+    String next = "";
+    for (int page = 0; page < PAGES_MAX; page++) {
+      ObjectList<T> list;
+      try (InputStream in =
+              api.open(new ApiRequest("GET", resource.listPath(next), "", ""), LIST_MILLIS);
+          JsonParser json = FACTORY.createParser(in)) {
+        list = ObjectList.read(json, resource.reader());
+      }
+      for (ApiObject<T> object : list.objects()) {
+        T kept = object.kept();
+        if (kept != null) {
+          receiver.accept(kept);
+        }
+      }
+      next = list.next();
+      if (next.isEmpty()) {
+        return;
+      }
+    }
+    throw new IOException("a list of more than " + PAGES_MAX + " pages");
+  }
+
+  /** Sets the Pod's condition Ready to False. */
+  public Input.Written mark(Action.Mark mark) {
+    PodRef pod = mark.pod();
+    String path =
+        "/api/v1/namespaces/%s/pods/%s/status?fieldManager=%s&timeout=%ss"
+            .formatted(pod.namespace(), pod.name(), MarkBodies.MANAGER, WRITE_SECONDS);
+    String body = MarkBodies.mark(mark, speaker, Instant.now());
+    var request = new ApiRequest("PATCH", path, "application/strategic-merge-patch+json", body);
+    try {
+      send(request, TimeUnit.SECONDS.toMillis(WRITE_SECONDS + 1));
+      return new Input.Written(mark, WriteResult.MARKED, "");
+    } catch (RefusedException e) {
+      return new Input.Written(mark, resultOf(e.status()), ApiConnection.reason(e));
+    } catch (IOException | RuntimeException e) {
+      return new Input.Written(mark, WriteResult.FAILED, ApiConnection.reason(e));
+    }
+  }
+
+  private static WriteResult resultOf(ApiStatus status) {
+    return switch (status.code()) {
+      case 404 -> WriteResult.GONE;
+      case 409 -> OTHER_POD.matcher(status.text()).find() ? WriteResult.GONE : WriteResult.FAILED;
+      case 422 -> OTHER_POD.matcher(status.text()).find() ? WriteResult.GONE : WriteResult.REFUSED;
+      case 400, 401, 403 -> WriteResult.REFUSED;
+      default -> WriteResult.FAILED;
+    };
+  }
+
+  /** Creates an Event. */
+  public void event(Action.PodEvent event) throws IOException {
+    String path = "/api/v1/namespaces/" + event.pod().namespace() + "/events";
+    send(
+        new ApiRequest("POST", path, JSON, MarkBodies.event(event, speaker, Instant.now())),
+        LIST_MILLIS);
+  }
+
+  private void send(ApiRequest request, long millis) throws IOException {
+    try (InputStream in = api.open(request, millis)) {
+      in.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  /** Returns those of the namespaces in which this account may not mark Pods. */
+  public Set<String> denied(Set<String> namespaces) throws IOException {
+    String path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
+    Set<String> denied = new TreeSet<>(namespaces);
+    for (String namespace : namespaces) {
+      var request = new ApiRequest("POST", path, JSON, MarkBodies.review(namespace));
+      Json.Field status =
+          (name, value) -> {
+            if (name.equals("allowed") && Boolean.TRUE.equals(Json.truth(value))) {
+              denied.remove(namespace);
+            }
+          };
+      try (InputStream in = api.open(request, LIST_MILLIS);
+          JsonParser json = FACTORY.createParser(in)) {
+        json.nextToken();
+        Json.object(
+            json,
+            (name, value) -> Json.object(value, name.equals("status") ? status : (_, _) -> {}));
+      }
+    }
+    return denied;
+  }
+}

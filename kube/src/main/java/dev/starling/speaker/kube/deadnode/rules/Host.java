@@ -1,0 +1,168 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this speaker knows of another node's host. Silence counts only for a probe that the host has
+ * answered while its speaker was a member, because a firewall is silent too.
+ */
+final class Host {
+  /** How long silence counts as evidence. */
+  static final long EVIDENCE_MILLIS = 2_000;
+
+  /** How long before a departure a closed port explains it. */
+  private static final long CLOSED_MILLIS = 10_000;
+
+  private static final long BASELINE_MILLIS = 600_000;
+  private static final long BASELINE_RETRY_MILLIS = 5_000;
+
+  /** One miss may be the host's death, which the view does not show yet. */
+  private static final int MISSES_MAX = 2;
+
+  private final String node;
+  private final Timer closed = new Timer();
+  private final Timer silent = new Timer();
+  private final Timer inconclusive = new Timer();
+  private final Timer wanted = new Timer();
+  private final Timer baselineFresh = new Timer();
+  private List<ServiceIp> addresses = List.of();
+  private ProbeResult.@Nullable Way baseline;
+  private Action.@Nullable Probe pending;
+  private int misses;
+  private boolean member;
+  private boolean suspected;
+  private boolean crashed;
+  private boolean answered;
+
+  Host(String node) {
+    this.node = node;
+  }
+
+  /** An empty list, as a new Pod has at first, keeps the addresses. */
+  void addresses(List<ServiceIp> next) {
+    if (!next.isEmpty() && !next.equals(addresses)) {
+      addresses = next;
+      baseline = null;
+      pending = null;
+      silent.stop();
+      baselineFresh.stop();
+    }
+  }
+
+  void joined() {
+    member = true;
+    suspected = false;
+    crashed = false;
+    answered = false;
+    pending = null;
+    misses = 0;
+    Stream.of(closed, silent, inconclusive, wanted, baselineFresh).forEach(Timer::stop);
+  }
+
+  void left(long nowNanos) {
+    member = false;
+    crashed = closed.isRunning(nowNanos);
+    pending = null;
+  }
+
+  void suspected(boolean now) {
+    if (member) {
+      suspected = now;
+    }
+  }
+
+  void portClosed(long nowNanos) {
+    closed.start(nowNanos, CLOSED_MILLIS);
+    crashed |= !member;
+  }
+
+  /** Keeps the evidence fresh for a while. */
+  void want(long nowNanos) {
+    wanted.start(nowNanos, EVIDENCE_MILLIS / 2);
+  }
+
+  boolean isMember() {
+    return member;
+  }
+
+  boolean wasSuspected() {
+    return suspected;
+  }
+
+  boolean hasCrashed() {
+    return crashed;
+  }
+
+  boolean hasAnswered() {
+    return answered;
+  }
+
+  boolean isSilent(long nowNanos) {
+    return silent.isRunning(nowNanos);
+  }
+
+  /** Whether the host answers no probe although its speaker is a member. */
+  boolean ignoresProbes() {
+    return member && misses >= MISSES_MAX;
+  }
+
+  Testimony testimony(long nowNanos) {
+    return crashed ? Testimony.ALIVE : evidence(nowNanos);
+  }
+
+  private Testimony evidence(long nowNanos) {
+    if (answered) {
+      return Testimony.ALIVE;
+    }
+    if (baseline == null || inconclusive.isRunning(nowNanos)) {
+      return Testimony.UNKNOWN;
+    }
+    return isSilent(nowNanos) ? Testimony.SILENT : Testimony.PENDING;
+  }
+
+  boolean needsEvidence(long nowNanos) {
+    return !member
+        && pending == null
+        && wanted.isRunning(nowNanos)
+        && evidence(nowNanos) == Testimony.PENDING;
+  }
+
+  boolean needsBaseline(long nowNanos) {
+    return member && pending == null && !addresses.isEmpty() && !baselineFresh.isRunning(nowNanos);
+  }
+
+  Action.Probe probe(long nowNanos) {
+    var request = new Action.Probe(node, addresses, nowNanos);
+    pending = request;
+    return request;
+  }
+
+  /** Ignores a probe that began before the last change of membership or address. */
+  void probed(Action.Probe request, ProbeResult result, long nowNanos) {
+    if (!request.equals(pending)) {
+      return;
+    }
+    pending = null;
+    if (member) {
+      learnBaseline(result, nowNanos);
+    } else if (result.answered() != null) {
+      answered = true;
+    } else if (baseline != null && result.tried().contains(baseline)) {
+      silent.start(nowNanos, EVIDENCE_MILLIS);
+    } else {
+      inconclusive.start(nowNanos, EVIDENCE_MILLIS);
+    }
+  }
+
+  private void learnBaseline(ProbeResult result, long nowNanos) {
+    misses = result.answered() == null ? Math.min(misses + 1, MISSES_MAX) : 0;
+    if (misses != 1) {
+      baseline = result.answered();
+    }
+    long[] delays = {BASELINE_MILLIS, BASELINE_RETRY_MILLIS, BASELINE_MILLIS / 10};
+    baselineFresh.start(nowNanos, delays[misses]);
+  }
+}

@@ -1,0 +1,122 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The view, and the other nodes' hosts. It schedules their probes. */
+final class Hosts {
+  /** The oldest members probe, so that enough remain after a failure at any cluster size. */
+  private static final int PROBERS = 5;
+
+  /** Spreads the baseline probes, whose replies share a rate limit with the link checks. */
+  private static final long BASELINE_GAP_MILLIS = 50;
+
+  private final String self;
+  private final SortedMap<String, Host> hosts = new TreeMap<>();
+  private final Timer gap = new Timer();
+  private Scope scope = Scope.NONE;
+  private List<String> view = List.of();
+
+  Hosts(String self) {
+    this.self = self;
+  }
+
+  @Nullable Host get(String node) {
+    return hosts.get(node);
+  }
+
+  Scope scope() {
+    return scope;
+  }
+
+  List<String> view() {
+    return view;
+  }
+
+  void scope(Scope next) {
+    scope = next;
+    hosts.entrySet().removeIf(each -> !each.getValue().isMember() && !isExpected(each.getKey()));
+    hosts.forEach(this::address);
+  }
+
+  void view(List<String> next, long nowNanos) {
+    for (String node : view) {
+      Host host = hosts.get(node);
+      if (host != null && !next.contains(node)) {
+        host.left(nowNanos);
+      }
+    }
+    for (String node : next) {
+      if (!node.equals(self) && !view.contains(node)) {
+        hosts.computeIfAbsent(node, Host::new).joined();
+      }
+    }
+    view = next;
+    scope(scope);
+  }
+
+  private void address(String node, Host host) {
+    host.addresses(scope.nodes().getOrDefault(node, List.of()));
+  }
+
+  private boolean isExpected(String node) {
+    return scope.nodes().containsKey(node);
+  }
+
+  boolean isOldest() {
+    return !view.isEmpty() && view.getFirst().equals(self);
+  }
+
+  /** Returns the nodes that have a speaker's Pod and no member. */
+  Set<String> missing() {
+    Set<String> missing = new TreeSet<>(scope.nodes().keySet());
+    view.forEach(missing::remove);
+    return missing;
+  }
+
+  boolean areTooManyMissing() {
+    return missing().size() > Math.max(1, scope.nodes().size() / 3);
+  }
+
+  List<String> ignoringProbes() {
+    return hosts.entrySet().stream()
+        .filter(each -> each.getValue().ignoresProbes())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  boolean hasWork(long nowNanos) {
+    return isProber() && hosts.values().stream().anyMatch(host -> host.needsBaseline(nowNanos));
+  }
+
+  private boolean isProber() {
+    int rank = view.indexOf(self);
+    return rank >= 0 && rank < PROBERS;
+  }
+
+  /** Returns the other members that probe. */
+  Set<String> otherProbers() {
+    return view.stream()
+        .limit(PROBERS)
+        .filter(node -> !node.equals(self))
+        .collect(Collectors.toSet());
+  }
+
+  void probe(long nowNanos, Outbox out) {
+    boolean prober = isProber();
+    for (Host host : hosts.values()) {
+      if (host.needsEvidence(nowNanos)) {
+        out.add(host.probe(nowNanos));
+      } else if (prober && host.needsBaseline(nowNanos) && !gap.isRunning(nowNanos)) {
+        gap.start(nowNanos, BASELINE_GAP_MILLIS);
+        out.add(host.probe(nowNanos));
+      }
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import dev.starling.speaker.kube.model.ObjectName;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The ready Pods of a dead node, sorted by the guards that concern a single Pod.
+ *
+ * @param targets the Pods to mark
+ * @param spared the Pods that opt in, but hold the last ready endpoints of some Service
+ */
+record PodSelection(List<PodRef> targets, List<PodRef> spared) {
+  private record Pool(ObjectName service, String family) {
+    Pool(Slice slice) {
+      this(slice.service(), slice.family());
+    }
+  }
+
+  /**
+   * Selects from the slices of whole namespaces, because a mark affects every Service of its Pod.
+   *
+   * @param doubtful the nodes whose endpoints may be dead or marked, although the slices show them
+   */
+  static PodSelection of(
+      String node,
+      List<Slice> slices,
+      Set<ObjectName> optedIn,
+      Set<String> doubtful,
+      Set<Guard> guards) {
+    Set<Pool> served = new HashSet<>();
+    for (Slice slice : slices) {
+      if (slice.endpoints().stream().anyMatch(it -> it.ready() && !doubtful.contains(it.node()))) {
+        served.add(new Pool(slice));
+      }
+    }
+    Set<PodRef> wanted = new LinkedHashSet<>();
+    Set<PodRef> last = new HashSet<>();
+    for (Slice slice : slices) {
+      for (Slice.Endpoint endpoint : slice.endpoints()) {
+        PodRef pod = endpoint.pod();
+        if (pod == null || !endpoint.ready() || !endpoint.node().equals(node)) {
+          continue;
+        }
+        if (optedIn.contains(slice.service()) || !guards.contains(Guard.NOT_OPTED_IN)) {
+          wanted.add(pod);
+        }
+        if (!served.contains(new Pool(slice)) && guards.contains(Guard.LAST_ENDPOINT)) {
+          last.add(pod);
+        }
+      }
+    }
+    return new PodSelection(
+        wanted.stream().filter(pod -> !last.contains(pod)).toList(),
+        wanted.stream().filter(last::contains).toList());
+  }
+}

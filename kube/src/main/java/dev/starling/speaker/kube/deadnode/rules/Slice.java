@@ -1,0 +1,26 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import dev.starling.speaker.kube.model.ObjectName;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An EndpointSlice of one Service and one address family.
+ *
+ * @param family the slice's {@code addressType}
+ */
+public record Slice(ObjectName service, String family, List<Endpoint> endpoints) {
+  /**
+   * An endpoint that is not terminating.
+   *
+   * @param node empty if the slice names none
+   * @param pod null if the endpoint cannot be marked, or is on a node that was not asked for
+   * @param ready the Pod's readiness, regardless of {@code publishNotReadyAddresses}
+   */
+  public record Endpoint(String node, @Nullable PodRef pod, boolean ready) {}
+
+  /** Copies the list. */
+  public Slice {
+    endpoints = List.copyOf(endpoints);
+  }
+}

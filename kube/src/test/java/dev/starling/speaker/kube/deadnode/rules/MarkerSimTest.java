@@ -1,0 +1,90 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.kube.deadnode.rules.SimNode.Fault;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Random histories. {@code -Dseeds=N} runs more, and {@code -Dseed=N} one. */
+class MarkerSimTest {
+  private static final int SEEDS = Integer.getInteger("seeds", 150);
+  private static final int SEARCH_MAX = 300;
+
+  @Test
+  void noMarkBreaksAGuard() {
+    Long one = Long.getLong("seed");
+    int marks = 0;
+    for (long seed : one == null ? LongStream.range(0, SEEDS).toArray() : new long[] {one}) {
+      Simulation history = history(seed, EnumSet.allOf(Guard.class));
+      assertThat(history.violations).as("seed %s", seed).isEmpty();
+      marks += history.sent.size();
+    }
+    assertThat(marks).isGreaterThanOrEqualTo(one == null ? SEEDS / 3 : 0);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Guard.class)
+  void theSimulationFailsWithoutAnyOneGuard(Guard removed) {
+    Set<Guard> rest = EnumSet.complementOf(EnumSet.of(removed));
+
+    assertThat(
+            LongStream.range(0, SEARCH_MAX)
+                .anyMatch(seed -> !history(seed, rest).violations.isEmpty()))
+        .isTrue();
+  }
+
+  private static Simulation history(long seed, Set<Guard> guards) {
+    var random = new SplittableRandom(~seed);
+    var simulation = new Simulation(seed, random.nextInt(2, 8), guards);
+    for (SimNode node : simulation.nodes) {
+      node.firewalled = random.nextInt(10) == 0;
+      node.old = random.nextInt(10) == 0;
+    }
+    simulation.start();
+    for (int step = 0; step < 25; step++) {
+      disturb(simulation, random);
+      simulation.run(random.nextInt(3) == 0 ? random.nextInt(600) : random.nextInt(25_000));
+    }
+    return simulation;
+  }
+
+  private static void disturb(Simulation simulation, SplittableRandom random) {
+    SimNode node = simulation.nodes.get(random.nextInt(simulation.nodes.size()));
+    long duration = random.nextInt(4) == 0 ? random.nextInt(1_000) : random.nextInt(90_000);
+    switch (random.nextInt(12)) {
+      case 0 -> {
+        simulation.apiUp = false;
+        simulation.after(duration, () -> simulation.apiUp = true);
+      }
+      case 1, 2 -> {
+        int lost = random.nextInt(3);
+        node.standing = new Standing(lost != 0, lost != 1, lost != 2);
+        simulation.after(duration, () -> node.standing = new Standing(true, true, true));
+      }
+      case 3 -> {
+        node.blind = true;
+        simulation.after(duration, () -> node.blind = false);
+      }
+      case 4 -> {
+        simulation.controllerSyncs = false;
+        simulation.after(15_000, () -> simulation.controllerSyncs = true);
+      }
+      default -> {
+        if (node.fault == Fault.NONE) {
+          List<Fault> faults = new ArrayList<>(EnumSet.complementOf(EnumSet.of(Fault.NONE)));
+          faults.addAll(List.of(Fault.POWER_OFF, Fault.POWER_OFF, Fault.CUT));
+          simulation.fail(node, faults.get(random.nextInt(faults.size())));
+          simulation.after(duration, () -> simulation.recover(node));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,227 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.kube.deadnode.rules.SimNode.Fault;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Single stories in the simulation, with six nodes. n0 leads. */
+class MarkerTest {
+  private final Simulation cluster = new Simulation(1, 6, EnumSet.allOf(Guard.class));
+
+  @AfterEach
+  void noGuardWasBroken() {
+    assertThat(cluster.violations).isEmpty();
+  }
+
+  @Test
+  void theOptedInPodsOfADeadNodeAreMarkedOnceWithinHalfASecond() {
+    cluster.start();
+    fail(1, Fault.POWER_OFF, 500);
+    assertThat(marks()).containsExactly("n0 web-n1", "n0 pair-n1");
+
+    cluster.run(600_000);
+    assertThat(marks()).hasSize(2);
+    assertThat(status(0).marks()).isEqualTo(Map.of("n1", 2));
+    assertThat(status(0).returned()).isEmpty();
+    assertThat(status(2).marks()).isEmpty();
+  }
+
+  @Test
+  void theLogOnlyModeWritesNothing() {
+    cluster.writes = false;
+    cluster.start();
+    fail(3, Fault.POWER_OFF, 70_000);
+
+    assertThat(marks()).isEmpty();
+    assertThat(cluster.log)
+        .extracting(Action.Log::event)
+        .containsExactly("dead-node-confirmed", "dead-node-would-mark");
+    assertThat(status(0).writes()).isEqualTo(Map.of(WriteResult.LOGGED, 1L));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "CRASHED, port_closed",
+    "STOPPED, speaker_left",
+    "FROZEN, host_answers",
+    "PARTLY_CUT, host_answers"
+  })
+  void aLivingHostGetsNoMarkAndOneLogLine(Fault fault, String reason) {
+    cluster.start();
+    // The last node has a baseline only as one of the five oldest members.
+    fail(4, Fault.STOPPED, 100);
+    cluster.recover(node(4));
+    cluster.run(5_000);
+    cluster.log.clear();
+    fail(3, fault, 70_000);
+
+    assertThat(marks()).isEmpty();
+    assertThat(cluster.log)
+        .filteredOn(line -> line.node().equals("n3"))
+        .extracting(Action.Log::reason)
+        .containsExactly(reason);
+  }
+
+  @Test
+  void aHostBehindAFirewallIsReportedAndNeverMarked() {
+    node(3).firewalled = true;
+    cluster.start();
+    assertThat(status(0).unprobed()).containsExactly("n3");
+
+    fail(3, Fault.FROZEN, 70_000);
+    assertThat(marks()).isEmpty();
+  }
+
+  @Test
+  void speakersOfAnOlderReleaseConfirmNothing() {
+    cluster.nodes.stream().skip(1).forEach(node -> node.old = true);
+    cluster.start();
+    fail(3, Fault.POWER_OFF, 30_000);
+
+    assertThat(marks()).isEmpty();
+    assertThat(status(0).skips()).isEqualTo(Map.of(Guard.NOT_CONFIRMED, 1L));
+  }
+
+  @Test
+  void aPodThatIsTheLastEndpointOfAnotherServiceIsSpared() {
+    cluster.start();
+    fail(2, Fault.POWER_OFF, 30_000);
+
+    assertThat(marks()).isEmpty();
+    assertThat(cluster.log.getLast().text()).startsWith("not marking shop/web-n2 of n2");
+  }
+
+  @Test
+  void anEndpointOnAnotherDeadNodeDoesNotCount() {
+    cluster.start();
+    fail(0, Fault.POWER_OFF, 0);
+    fail(1, Fault.POWER_OFF, 5_000);
+
+    assertThat(marks()).containsExactlyInAnyOrder("n2 web-n0", "n2 web-n1");
+  }
+
+  @Test
+  void aMarkedEndpointDoesNotCountWhileTheSlicesLag() {
+    cluster.start();
+    cluster.controllerSyncs = false;
+    cluster.kubeletsSync = false;
+    fail(1, Fault.CUT, 1_000);
+    cluster.recover(node(1));
+    cluster.run(5_000);
+    fail(0, Fault.POWER_OFF, 3_000);
+
+    assertThat(cluster.sent)
+        .extracting(Simulation.Sent::pod)
+        .containsExactly("web-n1", "pair-n1", "web-n0");
+  }
+
+  @Test
+  void theNextLeaderFinishesWhatTheFirstCouldNot() {
+    cluster.start();
+    cluster.apiUp = false;
+    fail(3, Fault.POWER_OFF, 10_000);
+    fail(0, Fault.CRASHED, 1_000);
+    cluster.apiUp = true;
+    cluster.run(5_000);
+
+    assertThat(marks()).containsExactly("n1 web-n3");
+  }
+
+  @Test
+  void aFailedWriteIsRepeatedAndARefusedOneIsReported() {
+    cluster.start();
+    cluster.writeResult = WriteResult.FAILED;
+    fail(3, Fault.POWER_OFF, 5_000);
+    cluster.writeResult = WriteResult.REFUSED;
+    cluster.run(30_000);
+
+    assertThat(status(0).writes().get(WriteResult.FAILED)).isBetween(2L, 30L);
+    assertThat(status(0).writes()).containsEntry(WriteResult.REFUSED, 1L);
+    assertThat(status(0).refusal()).isEqualTo("why");
+    assertThat(status(0).marks()).isEmpty();
+  }
+
+  @Test
+  void aMarkThatIsTakenBackPausesItsNodeForFiveMinutesEvenUnderANewLeader() {
+    cluster.start();
+    fail(3, Fault.CUT, 15_000);
+    assertThat(status(0).takenBack()).isEqualTo(1);
+    cluster.recover(node(3));
+    fail(0, Fault.STOPPED, 1_000);
+    cluster.recover(node(0));
+    cluster.run(270_000);
+
+    fail(3, Fault.CUT, 5_000);
+    assertThat(marks()).hasSize(1);
+    cluster.recover(node(3));
+    cluster.run(30_000);
+
+    fail(3, Fault.CUT, 5_000);
+    assertThat(marks()).hasSize(2);
+  }
+
+  @Test
+  void aSlowControllerIsNotTakenForAKubelet() {
+    cluster.start();
+    cluster.controllerSyncs = false;
+    fail(3, Fault.POWER_OFF, 20_000);
+    cluster.controllerSyncs = true;
+    cluster.run(100_000);
+
+    assertThat(status(0).takenBack()).isZero();
+    assertThat(marks()).hasSize(1);
+  }
+
+  @Test
+  void aMarkThatOutlivesTheReturnStaysVisibleAfterItsSpeakerHasEnded() {
+    cluster.start();
+    cluster.kubeletsSync = false;
+    fail(3, Fault.POWER_OFF, 5_000);
+    fail(0, Fault.STOPPED, 1_000);
+    cluster.recover(node(3));
+    cluster.run(60_000);
+    assertThat(status(1).returned()).containsExactly("n3");
+
+    cluster.kubeletsSync = true;
+    cluster.run(15_000);
+    assertThat(status(1).marks()).isEmpty();
+  }
+
+  @Test
+  void theLeaderReportsAMissingRightUntilItIsGranted() {
+    cluster.denied = Set.of("shop");
+    cluster.start();
+    assertThat(status(0).denied()).containsExactly("shop");
+    assertThat(status(1).denied()).isEmpty();
+
+    cluster.denied = Set.of();
+    cluster.run(12_000);
+    assertThat(status(0).denied()).isEmpty();
+  }
+
+  private void fail(int index, Fault fault, long thenMillis) {
+    cluster.fail(node(index), fault);
+    cluster.run(thenMillis);
+  }
+
+  private SimNode node(int index) {
+    return cluster.nodes.get(index);
+  }
+
+  private MarkerStatus status(int index) {
+    return Objects.requireNonNull(node(index).marker).status(cluster.nanos());
+  }
+
+  private List<String> marks() {
+    return cluster.sent.stream().map(mark -> mark.by() + " " + mark.pod()).toList();
+  }
+}

@@ -1,0 +1,72 @@
+package dev.starling.speaker.cli.client;
+
+import dev.starling.speaker.cli.Console;
+import dev.starling.speaker.cli.DefaultFile;
+import dev.starling.speaker.cli.StatusAddresses;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** The options {@code --address} and {@code --json} of a command that asks a speaker. */
+public final class SpeakerOption {
+  /** The exit code of a command that has worked, and has found something wrong. */
+  public static final int BAD_FINDING = 3;
+
+  private final DefaultFile defaultFile;
+
+  /** Without {@code --address}, the speaker is that of {@code defaultFile}. */
+  public SpeakerOption(DefaultFile defaultFile) {
+    this.defaultFile = defaultFile;
+  }
+
+  /** Adds the options to a command. */
+  public void describe(CommandSpec spec) {
+    spec.addOption(
+        OptionSpec.builder("-a", "--address")
+            .paramLabel("HOST:PORT")
+            .type(String.class)
+            .description(
+                "The speaker's http.address and http.port (those of "
+                    + defaultFile.path()
+                    + ", else "
+                    + StatusAddresses.DEFAULT
+                    + ").")
+            .build());
+    spec.addOption(OptionSpec.builder("--json").description("Print JSON for programs.").build());
+  }
+
+  /** Whether the command line has {@code --json}. */
+  public static boolean wantsJson(ParseResult arguments) {
+    return arguments.matchedOptionValue("--json", false);
+  }
+
+  /** Returns a client of the speaker that the command line means. */
+  public SpeakerClient client(ParseResult arguments, Console console) {
+    String name = arguments.commandSpec().qualifiedName();
+    Consumer<String> warning = text -> console.err().println(name + ": " + text);
+    List<String> addresses =
+        arguments.hasMatchedOption("--address")
+            ? List.of(checked(arguments, arguments.matchedOptionValue("--address", "")))
+            : StatusAddresses.of(defaultFile.orStaticPod().path(), warning);
+    return new SpeakerClient(addresses, warning);
+  }
+
+  private static String checked(ParseResult arguments, String address) {
+    try {
+      URI uri = new URI("http://" + address + "/");
+      if (uri.getHost() != null && uri.getPort() > 0 && uri.getPort() <= 65_535) {
+        return address;
+      }
+    } catch (URISyntaxException _) {
+      // Reported below, as the same mistake.
+    }
+    throw new ParameterException(
+        arguments.commandSpec().commandLine(),
+        "--address: '" + address + "' is not HOST:PORT ([HOST]:PORT for IPv6)");
+  }
+}

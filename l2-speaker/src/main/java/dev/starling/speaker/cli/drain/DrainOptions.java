@@ -1,0 +1,58 @@
+package dev.starling.speaker.cli.drain;
+
+import dev.starling.speaker.cli.client.SpeakerOption;
+import dev.starling.speaker.config.Durations;
+import java.time.Duration;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** The options {@code --timeout} and {@code --force}. */
+public final class DrainOptions {
+  private static final Duration MAX_TIMEOUT = Duration.ofHours(24);
+
+  private DrainOptions() {}
+
+  /** Adds the options to a command. Only a drain has {@code --force}. */
+  public static void describe(CommandSpec spec, boolean drain) {
+    spec.addOption(
+        OptionSpec.builder("--timeout")
+            .paramLabel("DURATION")
+            .type(String.class)
+            .description("How long to wait for the move, such as 90s or 2m (30s).")
+            .build());
+    if (drain) {
+      spec.addOption(
+          OptionSpec.builder("--force")
+              .description("Drain even if an IP is left without an owner or a route.")
+              .build());
+    }
+  }
+
+  /** Returns the request of a command line that also has the option {@code --json}. */
+  public static DrainRequest request(
+      ParseResult arguments, String node, String reason, boolean drain) {
+    return new DrainRequest(
+        node,
+        reason,
+        drain,
+        arguments.hasMatchedOption("--force") && arguments.matchedOptionValue("--force", false),
+        timeout(arguments),
+        SpeakerOption.wantsJson(arguments));
+  }
+
+  static Duration timeout(ParseResult arguments) {
+    if (!arguments.hasMatchedOption("--timeout")) {
+      return DrainProcedure.DEFAULT_TIMEOUT;
+    }
+    String text = arguments.matchedOptionValue("--timeout", "");
+    Duration timeout = Durations.parse(text.matches("[0-9]+") ? text + "s" : text);
+    if (timeout == null || timeout.isZero() || timeout.compareTo(MAX_TIMEOUT) > 0) {
+      throw new ParameterException(
+          arguments.commandSpec().commandLine(),
+          "--timeout: '" + text + "' is not a duration above 0 and up to 24h, such as 90s or 2m");
+    }
+    return timeout;
+  }
+}

@@ -1,0 +1,125 @@
+package dev.starling.speaker.control;
+
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.json.JsonObject;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The speaker's side of {@code starling drain}: the socket, the stored drain and the plans. */
+public final class Control implements AutoCloseable {
+  /** The reason of the drain in the status. */
+  public static final String REASON = "starling drain";
+
+  /** Names the folder of the socket. Without it the speaker has no socket. */
+  public static final String FOLDER_VARIABLE = "STARLING_CONTROL_DIR";
+
+  /** The socket's name in its folder. */
+  public static final String SOCKET_NAME = "socket";
+
+  /** Names a folder that outlasts a reboot. Without it a drain is stored beside the socket. */
+  static final String STATE_VARIABLE = "STARLING_STATE_DIR";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Control.class);
+
+  private final Identity self;
+  private final DrainSwitch plans;
+  private final @Nullable Path folder;
+  private final @Nullable DrainFile file;
+  private @Nullable ControlSocket socket;
+
+  /** What a client needs to find this speaker's HTTP port, and to recognize the speaker there. */
+  public record Identity(String node, String cluster, InetSocketAddress http) {}
+
+  /** Reads the stored drain, so that it applies to the first plan. */
+  public Control(Map<String, String> environment, Identity self, Consumer<Event.PlanChanged> loop) {
+    this.self = self;
+    plans = new DrainSwitch(loop);
+    String control = environment.getOrDefault(FOLDER_VARIABLE, "");
+    String state = environment.getOrDefault(STATE_VARIABLE, "");
+    String stored = state.isEmpty() ? control : state;
+    folder = control.isEmpty() ? null : Path.of(control);
+    file = stored.isEmpty() ? null : new DrainFile(Path.of(stored), self.cluster());
+    if (file != null && file.exists()) {
+      plans.set(true);
+      LOG.info("drained until 'starling undrain', because {} exists", file.path());
+    } else if (file != null && !Files.notExists(file.path())) {
+      LOG.warn("cannot look for a stored drain at {}; the speaker starts undrained", file.path());
+    }
+  }
+
+  /** Passes a plan on to the loop, with the drain if there is one. */
+  public void post(Event.PlanChanged plan) {
+    plans.post(plan);
+  }
+
+  /** Opens the socket. A speaker that cannot open it logs the cause and runs on. */
+  public void listen() {
+    DrainFile stored = file;
+    if (folder == null || stored == null) {
+      LOG.info("no control socket for 'starling drain': {} is not set", FOLDER_VARIABLE);
+      return;
+    }
+    try {
+      socket = ControlSocket.bind(folder);
+      socket.serve(request -> answer(request, stored));
+    } catch (IOException e) {
+      LOG.warn("no control socket for 'starling drain' in {}: {}", folder, cause(e));
+    }
+  }
+
+  private JsonObject answer(ControlRequest request, DrainFile stored) {
+    try {
+      if (request != ControlRequest.IDENTIFY) {
+        change(request == ControlRequest.DRAIN, stored);
+      }
+    } catch (IOException e) {
+      String error = "the speaker cannot update " + stored.path() + ": " + cause(e);
+      LOG.warn("{}", error);
+      return new JsonObject().with("error", error + "; use 'drain: true' in the settings instead");
+    }
+    return new JsonObject()
+        .with("node", self.node())
+        .with("cluster", self.cluster())
+        .with("httpAddress", self.http().getAddress().getHostAddress())
+        .with("httpPort", self.http().getPort());
+  }
+
+  /* The file comes first: a drain that a restart would end must not be reported as done. */
+  private void change(boolean drain, DrainFile stored) throws IOException {
+    if (drain) {
+      stored.create(Instant.now());
+    } else {
+      stored.delete();
+    }
+    if (plans.set(drain)) {
+      LOG.info("'starling {}' was run", drain ? "drain" : "undrain");
+    }
+  }
+
+  private static String cause(IOException e) {
+    return switch (e) {
+      case AccessDeniedException _ -> "permission denied for " + e.getMessage();
+      case NoSuchFileException _ -> "cannot create " + e.getMessage();
+      case FileAlreadyExistsException _ -> e.getMessage() + " is not a folder";
+      default -> String.valueOf(e.getMessage());
+    };
+  }
+
+  @Override
+  public void close() {
+    if (socket != null) {
+      socket.close();
+    }
+  }
+}

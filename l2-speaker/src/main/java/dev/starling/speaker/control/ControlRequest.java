@@ -1,0 +1,32 @@
+package dev.starling.speaker.control;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** A request is one word and a line feed. The reply is one line of JSON. */
+public enum ControlRequest {
+  IDENTIFY("identify"),
+  DRAIN("drain"),
+  UNDRAIN("undrain");
+
+  static final int MAX_BYTES = 64;
+
+  private final String word;
+
+  ControlRequest(String word) {
+    this.word = word;
+  }
+
+  byte[] bytes() {
+    return (word + "\n").getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /** Returns the request with exactly these bytes, or null. */
+  static @Nullable ControlRequest of(byte[] line) {
+    return Arrays.stream(values())
+        .filter(request -> Arrays.equals(request.bytes(), line))
+        .findFirst()
+        .orElse(null);
+  }
+}

@@ -1,0 +1,140 @@
+package dev.starling.speaker.doctor;
+
+import dev.starling.frr.commands.Needs;
+import dev.starling.frr.model.Daemon;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.ServiceOptions;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.core.address.AddressMode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Compares the capabilities of a process with what the settings need. */
+public final class CapabilityCheck {
+  private static final String DROP_IN = "/etc/systemd/system/starling.service.d";
+
+  private CapabilityCheck() {}
+
+  /**
+   * The privileges of a process.
+   *
+   * @param speaker whether it is the running speaker, and not the doctor itself
+   * @param effective the bits of {@code CapEff}
+   * @param realtimeLimit whether its {@code RLIMIT_RTPRIO} allows real-time priority
+   * @param unit whether it runs in the systemd unit {@code starling.service}
+   */
+  public record Privileges(
+      boolean speaker, boolean root, long effective, boolean realtimeLimit, boolean unit) {}
+
+  private enum Capability {
+    NET_BIND_SERVICE(10),
+    NET_ADMIN(12),
+    NET_RAW(13),
+    SYS_ADMIN(21),
+    SYS_NICE(23);
+
+    private final int bit;
+
+    Capability(int bit) {
+      this.bit = bit;
+    }
+  }
+
+  /** Returns one finding for all capabilities that are missing. */
+  public static List<Finding> judge(ExtendedConfig config, Privileges process) {
+    Map<Capability, String> needed = needed(config, process);
+    Map<Capability, String> missing = new TreeMap<>(needed);
+    missing.keySet().removeIf(each -> (process.effective() >> each.bit & 1) == 1);
+    String who = process.speaker() ? "The speaker" : "This process";
+    if (missing.isEmpty()) {
+      return List.of(
+          Topic.CAPABILITIES.pass(
+              needed.isEmpty()
+                  ? "The settings need no capability."
+                  : who + " has " + names(needed, ", ") + "."));
+    }
+    String lacks =
+        missing.entrySet().stream()
+            .map(each -> "CAP_" + each.getKey() + " (for " + each.getValue() + ")")
+            .collect(Collectors.joining(", ", who + " lacks ", "."));
+    if (!process.speaker() && !process.root()) {
+      return List.of(
+          Topic.CAPABILITIES.skipped(lacks + " systemd may give the speaker more; run as root."));
+    }
+    String remedy =
+        config.base().kubernetes() == null
+            ? "Start the speaker with " + names(missing, " and ") + "."
+            : "Add it to securityContext.capabilities.add of the speaker's container.";
+    Finding finding =
+        missing.keySet().equals(Set.of(Capability.SYS_NICE))
+            ? Topic.CAPABILITIES.warning(lacks, remedy)
+            : Topic.CAPABILITIES.failure(lacks, remedy);
+    return List.of(process.unit() ? finding.fixedBy(dropIn(needed, process.root())) : finding);
+  }
+
+  /** Returns the finding that libpcap cannot be loaded. */
+  public static Finding noLibrary() {
+    return Topic.CAPABILITIES
+        .failure("libpcap cannot be loaded, so no link can answer.", "Install libpcap.")
+        .fixedBy("apt-get install libpcap0.8 || dnf install libpcap");
+  }
+
+  /** Lines of one name add up. Root gets the full bounding set, which its commands may need. */
+  private static String dropIn(Map<Capability, String> needed, boolean root) {
+    String names = names(needed, " ");
+    String lines =
+        "'[Service]' 'AmbientCapabilities=%s' 'CapabilityBoundingSet=%s'"
+            .formatted(names, root ? "~" : names);
+    return String.join(
+        " && ",
+        "mkdir -p " + DROP_IN,
+        "printf '%s\\n' " + lines + " >" + DROP_IN + "/zz-capabilities.conf",
+        "systemctl daemon-reload",
+        "systemctl restart starling");
+  }
+
+  private static String names(Map<Capability, String> capabilities, String separator) {
+    return capabilities.keySet().stream()
+        .map(each -> "CAP_" + each)
+        .collect(Collectors.joining(separator));
+  }
+
+  private static Map<Capability, String> needed(ExtendedConfig config, Privileges process) {
+    SpeakerConfig base = config.base();
+    Map<Capability, String> needed = new TreeMap<>();
+    if (base.kubernetes() == null && !config.frr().external()) {
+      Set<Daemon> daemons = Needs.of(config.router(), "");
+      if (daemons.contains(Daemon.BFDD)) {
+        Stream.of(Capability.NET_BIND_SERVICE, Capability.NET_RAW, Capability.SYS_ADMIN)
+            .forEach(each -> needed.put(each, "bfdd"));
+      }
+      if (daemons.contains(Daemon.ZEBRA)) {
+        Stream.of(Capability.NET_ADMIN, Capability.NET_RAW, Capability.SYS_ADMIN)
+            .forEach(each -> needed.put(each, "zebra"));
+      }
+      int port = config.bgp().listenPort();
+      if (port > 0 && port < 1_024) {
+        needed.put(Capability.NET_BIND_SERVICE, "bgp.listenPort");
+      }
+    }
+    List<ServiceOptions> services =
+        base.services().stream()
+            .filter(service -> service.nodes() == null || service.nodes().contains(base.node()))
+            .map(config::of)
+            .toList();
+    if (base.kubernetes() != null || services.stream().anyMatch(each -> each.announce().l2())) {
+      needed.put(Capability.NET_RAW, "ARP and NDP");
+    }
+    if (services.stream().anyMatch(each -> each.address() != AddressMode.NONE)) {
+      needed.put(Capability.NET_ADMIN, "the setting address");
+    }
+    if (base.realtime() && !process.realtimeLimit()) {
+      needed.put(Capability.SYS_NICE, "the setting realtime");
+    }
+    return needed;
+  }
+}

@@ -1,0 +1,91 @@
+package dev.starling.speaker.doctor;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what keeps a speaker from running on time. */
+public final class CpuCheck {
+  private static final double PRESSURE_PERCENT_MAX = 60;
+
+  /** Every start is throttled for a few periods, which does no harm. */
+  private static final long THROTTLED_PERCENT_MAX = 1;
+
+  private static final String REMEDY =
+      "Raise the speaker's CPU request or weight, or set 'realtime: true'.";
+
+  private CpuCheck() {}
+
+  /**
+   * A CPU limit on the speaker's cgroup or on one above it.
+   *
+   * @param file {@code cpu.max} or {@code cpu.cfs_quota_us}
+   */
+  public record Quota(Path file, long periods, long throttled) {}
+
+  /**
+   * What the kernel says.
+   *
+   * @param quotas null if the speaker's cgroup cannot be read
+   * @param pressure the share of the last minute in which a task waited for a CPU, in percent
+   */
+  public record Load(@Nullable List<Quota> quotas, @Nullable Double pressure) {}
+
+  /** Judges the kernel's figures, and what the speakers say about themselves. */
+  public static List<Finding> judge(Load load, @Nullable SpeakerView view, boolean kubernetes) {
+    List<Finding> found = new ArrayList<>();
+    List<String> good = new ArrayList<>();
+    if (view != null) {
+      List<String> strained =
+          view.cluster().objects("nodes").stream()
+              .filter(node -> node.object("report").flag("strained"))
+              .map(node -> node.text("name"))
+              .toList();
+      if (!strained.isEmpty()) {
+        found.add(
+            Topic.CPU.warning(
+                "The speaker runs late on " + Phrases.some(strained) + ", so failovers are slower.",
+                REMEDY));
+      }
+      good.add("The speaker runs on time.");
+    }
+    if (load.quotas() != null) {
+      load.quotas().stream()
+          .filter(quota -> quota.throttled() * 100 > quota.periods() * THROTTLED_PERCENT_MAX)
+          .forEach(quota -> found.add(throttled(quota, kubernetes)));
+      good.add("No CPU limit throttles it.");
+    }
+    boolean realtime = view != null && view.report().text("scheduling").equals("realtime");
+    if (load.pressure() != null && !realtime) {
+      String waited =
+          "Tasks waited for a CPU during " + Math.round(load.pressure()) + "% of the last minute.";
+      if (load.pressure() > PRESSURE_PERCENT_MAX) {
+        found.add(Topic.CPU.warning(waited, REMEDY));
+      }
+      good.add(waited);
+    }
+    return good.isEmpty()
+        ? List.of(Topic.CPU.skipped("No speaker answers, and the kernel reports no CPU pressure."))
+        : Topic.CPU.orPass(found, String.join(" ", good));
+  }
+
+  private static Finding throttled(Quota quota, boolean kubernetes) {
+    Path file = quota.file();
+    String message =
+        "The CPU limit in %s has paused the speaker in %s of %s periods."
+            .formatted(file, quota.throttled(), quota.periods());
+    if (kubernetes) {
+      return Topic.CPU.warning(
+          message, "Remove resources.limits.cpu from the speaker's container.");
+    }
+    String group = String.valueOf(file.getName(Math.max(0, file.getNameCount() - 2)));
+    String none = file.endsWith("cpu.max") ? "max" : "-1";
+    return Topic.CPU
+        .warning(message, "Remove the limit.")
+        .fixedBy(
+            group.endsWith(".service") || group.endsWith(".slice")
+                ? "systemctl set-property " + Phrases.quoted(group) + " CPUQuota="
+                : "echo " + none + " >" + Phrases.quoted(file.toString()));
+  }
+}

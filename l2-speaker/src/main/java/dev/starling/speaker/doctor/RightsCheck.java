@@ -1,0 +1,57 @@
+package dev.starling.speaker.doctor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Reports the rights that the API server denies. */
+public final class RightsCheck {
+  private RightsCheck() {}
+
+  /**
+   * Judges the reviews.
+   *
+   * @param user who the API server takes this process for; empty if it does not say
+   * @param denied the denied verbs of each right that was reviewed
+   */
+  public static List<Finding> judge(String user, Map<Right, List<String>> denied) {
+    String who = user.isEmpty() ? "This account" : user;
+    List<Finding> found = new ArrayList<>();
+    denied.forEach(
+        (right, verbs) -> {
+          if (!verbs.isEmpty()) {
+            Finding finding = denial(who, right, verbs);
+            found.add(user.isEmpty() ? finding : finding.fixedBy(grant(user, right, verbs)));
+          }
+        });
+    return Topic.API_RIGHTS.orPass(found, who + " has every right that the settings need.");
+  }
+
+  private static Finding denial(String who, Right right, List<String> verbs) {
+    String message =
+        "%s may not %s %s in %s (for %s)."
+            .formatted(
+                who,
+                String.join(", ", verbs),
+                (right.spelled() + " " + right.name()).strip(),
+                right.namespace().isEmpty() ? "all namespaces" : right.namespace(),
+                right.purpose());
+    String remedy = "Apply the manifests or the chart again with that feature, or grant the right.";
+    return right.essential()
+        ? Topic.API_RIGHTS.failure(message, remedy)
+        : Topic.API_RIGHTS.warning(message, remedy);
+  }
+
+  private static String grant(String user, Right right, List<String> verbs) {
+    boolean everywhere = right.namespace().isEmpty();
+    String kubectl = everywhere ? "kubectl" : "kubectl -n " + Phrases.quoted(right.namespace());
+    String kind = everywhere ? "clusterrole" : "role";
+    String name = "starling-" + String.join("-", verbs) + "-" + right.resource().replace('/', '-');
+    String only = right.name().isEmpty() ? "" : " --resource-name=" + Phrases.quoted(right.name());
+    String role = "--verb=" + String.join(",", verbs) + " --resource=" + right.spelled() + only;
+    String binding = "--" + kind + "=" + name + " --user=" + Phrases.quoted(user);
+    return String.join(" ", kubectl, "create", kind, name, role)
+        + " && "
+        + String.join(" ", kubectl, "create", kind + "binding", name, binding);
+  }
+}

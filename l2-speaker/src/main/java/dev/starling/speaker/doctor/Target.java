@@ -1,0 +1,55 @@
+package dev.starling.speaker.doctor;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.ServiceOptions;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.core.address.AddressMode;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service IP, as far as it concerns this host.
+ *
+ * @param links where this host would answer for it; empty if it is only routed
+ * @param managed whether the speaker puts it on {@code lo}
+ */
+public record Target(ServiceIp ip, List<String> links, boolean managed) {
+  /** Returns the IPs that this node may own: from the file, or on Kubernetes from the speaker. */
+  public static List<Target> all(
+      ExtendedConfig config, @Nullable SpeakerView view, HostFacts host) {
+    SpeakerConfig base = config.base();
+    List<Target> targets = new ArrayList<>();
+    List<String> usual = usualLinks(config, view, host);
+    if (base.kubernetes() != null && view != null) {
+      view.owners().keySet().forEach(ip -> targets.add(new Target(ip, usual, false)));
+    }
+    for (SpeakerConfig.Service service : base.services()) {
+      if (service.nodes() == null || service.nodes().contains(base.node())) {
+        ServiceOptions options = config.of(service);
+        List<String> named =
+            service.interfaces().isEmpty() ? usual : List.copyOf(service.interfaces());
+        List<String> links = options.announce().l2() ? named : List.of();
+        boolean managed = options.address() != AddressMode.NONE;
+        service.ips().forEach(ip -> targets.add(new Target(ip, links, managed)));
+      }
+    }
+    return targets;
+  }
+
+  /** Returns the links for an IP whose service names none. */
+  public static List<String> usualLinks(
+      ExtendedConfig config, @Nullable SpeakerView view, HostFacts host) {
+    List<String> open = view == null ? List.of() : view.self().texts("usableLinks");
+    return config.base().kubernetes() == null || open.isEmpty()
+        ? host.linksWith(config.base().bind())
+        : open;
+  }
+
+  /** Returns the links on which clients ask for the IP: those in its subnet, or else all. */
+  public List<String> facingClients(HostFacts host) {
+    List<String> home = links.stream().filter(link -> host.isOnLink(ip, link)).toList();
+    return home.isEmpty() ? links : home;
+  }
+}

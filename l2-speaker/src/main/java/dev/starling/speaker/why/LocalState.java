@@ -1,0 +1,21 @@
+package dev.starling.speaker.why;
+
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.source.ClusterService;
+import java.util.List;
+
+/**
+ * What one speaker knows at one moment.
+ *
+ * @param status has its IPs in order, and ranks each only when it is read
+ * @param cluster empty on hosts
+ */
+public record LocalState(
+    SpeakerStatus status,
+    List<ServicePlan> services,
+    List<LinkState> links,
+    Findings findings,
+    List<ClusterService> cluster) {}

@@ -1,0 +1,26 @@
+package dev.starling.membership;
+
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/** Sends probes that a peer's kernel answers without its speaker. Thread-safe; never blocks. */
+@Internal
+public interface HostProber extends AutoCloseable {
+  /** Sends the probe {@code number}, and returns whether this host's kernel has taken it. */
+  boolean send(InetAddress host, long number);
+
+  /** Passes on the number of each reply that waits, and returns whether none is left. */
+  boolean read(LongConsumer replied);
+
+  @Override
+  void close();
+
+  /** Opens a prober. It is called again after a failure. */
+  @FunctionalInterface
+  interface Opener {
+    /** Returns a new prober, or none after a failure, which the opener reports itself. */
+    Optional<HostProber> open();
+  }
+}

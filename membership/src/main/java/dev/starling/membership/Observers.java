@@ -1,0 +1,57 @@
+package dev.starling.membership;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * How many observers each member of a view has.
+ *
+ * <p>A lease rests on all members computing the same observers, so the number must follow from the
+ * view alone. A member therefore states what it supports in the lower half of its incarnation,
+ * which older speakers draw at random and never interpret (decision 58).
+ *
+ * @param configured the setting {@code detection.observers}, or its default
+ */
+@Internal
+public record Observers(int configured) {
+  /** The observers of each member when all members allow the reduction. */
+  public static final int REDUCED = 4;
+
+  /** With fewer observers the members form one ring, which relays a quorum lease too slowly. */
+  public static final int RELAYING_MIN = 3;
+
+  private static final long MARK = 0xFFFF_FFFFL;
+  private static final long FIXED = 0x5351_4C30L;
+  private static final long REDUCIBLE = 0x5351_4C31L;
+
+  /**
+   * Returns an incarnation that declares support for quorum leases.
+   *
+   * @param reducible whether the operator left the number of observers to the speaker
+   */
+  public static long incarnation(long random, boolean reducible) {
+    return (random & ~MARK) | (reducible ? REDUCIBLE : FIXED);
+  }
+
+  /** Whether {@code member} supports quorum leases. */
+  public static boolean relays(MemberId member) {
+    return (member.incarnation() & MARK) == FIXED || isReducible(member);
+  }
+
+  private static boolean isReducible(MemberId member) {
+    return (member.incarnation() & MARK) == REDUCIBLE;
+  }
+
+  /** Returns the most observers that a member of {@code view} has. */
+  public int limit(List<MemberId> view) {
+    boolean reduced = view.stream().allMatch(Observers::isReducible);
+    return reduced ? Math.min(configured, REDUCED) : configured;
+  }
+
+  /** Returns the observers of each member of {@code view}. */
+  public SortedMap<MemberId, SortedSet<MemberId>> of(List<MemberId> view) {
+    return ObserverRings.of(view, limit(view));
+  }
+}

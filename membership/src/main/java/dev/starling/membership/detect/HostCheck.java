@@ -1,0 +1,247 @@
+package dev.starling.membership.detect;
+
+import dev.starling.membership.HostProbeStatus.Kernel;
+
+/**
+ * What one observer knows about the kernel of one member, and when it probes that kernel next.
+ *
+ * <pre>
+ * TESTING ─ all probes answered → IDLE ─ late heartbeat → GLANCING ─ no reply → CHECKING
+ * </pre>
+ *
+ * A reply ends a glance or a check. After any lost probe the kernel is tested again.
+ */
+final class HostCheck {
+  /** Between two probes, and how long a reply may take in a test. */
+  static final long GAP_NANOS = 10_000_000;
+
+  /** So many probes without a reply make a report. */
+  static final int MISSES = 3;
+
+  /** How long the first probe may stay unanswered before all observers check. */
+  private static final long GLANCE_NANOS = 2_000_000;
+
+  /** More than the usual burst of a firewall's rate limit, which is five. */
+  private static final int TEST_PROBES = 8;
+
+  /** A check ends after so many probes, and leaves the member to the timeout. */
+  private static final int CHECK_PROBES_MAX = 6 * MISSES;
+
+  private static final long RETEST_NANOS_MIN = 250_000_000;
+  private static final long RETEST_NANOS_MAX = 10_000_000_000L;
+
+  /** After so many failed tests in a row, which take four seconds, the status tells of it. */
+  private static final int FAILURES_TOLD = 5;
+
+  /** What is due. */
+  enum Step {
+    NOTHING,
+    /** Probe the kernel. */
+    PROBE,
+    /** Probe the kernel, a reference host and the speaker. */
+    CHECK,
+    /** Call the other observers, and go on as for {@link #CHECK}. */
+    CALL,
+    /** Report the kernel as silent, and go on as for {@link #CHECK}. */
+    REPORT
+  }
+
+  private enum Phase {
+    TESTING,
+    IDLE,
+    GLANCING,
+    CHECKING
+  }
+
+  private Phase phase = Phase.TESTING;
+  private long dueNanos;
+  private int failures;
+
+  /** Of this phase: the probes, and those that count as unanswered. */
+  private int probes;
+
+  private int misses;
+  private long lastProbe;
+  private boolean lastProbeLeft;
+  private long lastReply;
+
+  /** A reply to an older probe says nothing about the present silence. */
+  private long firstProbe;
+
+  /** The probe of the reference host that followed {@link #lastProbe}, or 0. */
+  private long referenceProbe;
+
+  private boolean referenceReplied;
+
+  /** The number of the last heartbeat before this check, and whether a later one was answered. */
+  private long heartbeatBefore;
+
+  private boolean speakerAnswered;
+
+  HostCheck(long nowNanos) {
+    dueNanos = nowNanos;
+  }
+
+  Kernel kernel() {
+    if (phase != Phase.TESTING) {
+      return Kernel.ANSWERS;
+    }
+    return failures < FAILURES_TOLD ? Kernel.TESTING : Kernel.UNANSWERED;
+  }
+
+  /** Whether the kernel is known to answer, and nothing is due. */
+  boolean isIdle() {
+    return phase == Phase.IDLE;
+  }
+
+  /** Whether the kernel is known to answer, and has missed no probe yet. */
+  boolean isTrusted() {
+    return phase == Phase.IDLE || phase == Phase.GLANCING;
+  }
+
+  /** When {@link #step} is due, unless {@link #isIdle}. */
+  long dueNanos() {
+    return dueNanos;
+  }
+
+  /** Whether the last step has made the first report of this check. */
+  boolean isFirstReport() {
+    return misses == MISSES;
+  }
+
+  /** Whether the reference host of the last probe has replied, or there was none. */
+  boolean isReferenceGood() {
+    return referenceProbe == 0 || referenceReplied;
+  }
+
+  /** A heartbeat is late, and the probe {@code number} is sent. Only if {@link #isIdle}. */
+  void glance(long number, long nowNanos) {
+    enter(Phase.GLANCING);
+    firstProbe = number;
+    probed(number, 0, nowNanos);
+  }
+
+  /**
+   * Another observer has had no reply. Returns whether a check begins, with the probe {@code
+   * number} and the heartbeat after {@code lastHeartbeat}.
+   */
+  boolean called(long number, long lastHeartbeat) {
+    if (phase != Phase.IDLE) {
+      return false;
+    }
+    firstProbe = number;
+    beginCheck(lastHeartbeat);
+    return true;
+  }
+
+  private void beginCheck(long lastHeartbeat) {
+    enter(Phase.CHECKING);
+    heartbeatBefore = lastHeartbeat;
+    speakerAnswered = false;
+  }
+
+  /** The probe {@code number} is to be sent, and then {@code reference}, unless that is 0. */
+  void probed(long number, long reference, long nowNanos) {
+    probes++;
+    lastProbe = number;
+    lastProbeLeft = false;
+    referenceProbe = reference;
+    referenceReplied = false;
+    await(nowNanos);
+  }
+
+  /** The probe {@code number} has left. The wait begins now, for the sender may have been late. */
+  void left(long number, long nowNanos) {
+    if (number == lastProbe) {
+      lastProbeLeft = true;
+      await(nowNanos);
+    }
+  }
+
+  private void await(long nowNanos) {
+    if (probes > 0) {
+      dueNanos = nowNanos + (phase == Phase.GLANCING ? GLANCE_NANOS : GAP_NANOS);
+    }
+  }
+
+  /** The kernel has replied to the probe {@code number}. */
+  void replied(long number, long nowNanos) {
+    lastReply = Math.max(lastReply, number);
+    if ((phase == Phase.GLANCING || phase == Phase.CHECKING) && number >= firstProbe) {
+      if (number == firstProbe) {
+        enter(Phase.IDLE);
+      } else {
+        test(nowNanos);
+      }
+    }
+  }
+
+  /** Some other kernel has replied to the probe {@code number}. */
+  void otherReplied(long number) {
+    referenceReplied |= number == referenceProbe;
+  }
+
+  /** The member's speaker has answered the heartbeat {@code number}. */
+  void speakerAnswered(long number) {
+    speakerAnswered |= number > heartbeatBefore;
+  }
+
+  /**
+   * Returns what is due.
+   *
+   * @param allRead whether each reply that came before {@code nowNanos} was passed on
+   */
+  Step step(long lastHeartbeat, boolean allRead, long nowNanos) {
+    if (nowNanos - dueNanos < 0) {
+      return Step.NOTHING;
+    }
+    return switch (phase) {
+      case IDLE -> Step.NOTHING;
+      case TESTING -> continueTest(nowNanos);
+      case GLANCING -> {
+        beginCheck(lastHeartbeat);
+        yield Step.CALL;
+      }
+      case CHECKING -> continueCheck(allRead, nowNanos);
+    };
+  }
+
+  private Step continueTest(long nowNanos) {
+    if (probes > 0 && lastReply < lastProbe) {
+      long pauseNanos = Math.min(RETEST_NANOS_MIN << Math.min(failures, 8), RETEST_NANOS_MAX);
+      failures = Math.min(failures + 1, Short.MAX_VALUE);
+      test(nowNanos + pauseNanos);
+      return Step.NOTHING;
+    }
+    if (probes < TEST_PROBES) {
+      return Step.PROBE;
+    }
+    failures = 0;
+    enter(Phase.IDLE);
+    return Step.NOTHING;
+  }
+
+  private Step continueCheck(boolean allRead, long nowNanos) {
+    if (speakerAnswered || probes >= CHECK_PROBES_MAX) {
+      test(nowNanos);
+      return Step.NOTHING;
+    }
+    if (!(allRead && lastProbeLeft && referenceReplied)) {
+      return Step.CHECK;
+    }
+    misses++;
+    return misses % MISSES == 0 ? Step.REPORT : Step.CHECK;
+  }
+
+  private void test(long startNanos) {
+    enter(Phase.TESTING);
+    dueNanos = startNanos;
+  }
+
+  private void enter(Phase next) {
+    phase = next;
+    probes = 0;
+    misses = 0;
+    referenceProbe = 0;
+  }
+}

@@ -1,0 +1,47 @@
+package dev.starling.membership.jgroups;
+
+import dev.starling.membership.HostProber;
+import java.net.InetAddress;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The prober of a speaker that has the setting. While it is not open, no probe leaves. */
+final class HostProbeSocket implements HostProber {
+  private final Opener opener;
+  private volatile @Nullable HostProber open;
+  private boolean closed;
+
+  HostProbeSocket(Opener opener) {
+    this.opener = opener;
+  }
+
+  /**
+   * Tries to open it, unless it is open. That may load native code, so no heartbeat waits for it.
+   */
+  synchronized void open() {
+    if (open == null && !closed) {
+      open = opener.open().orElse(null);
+    }
+  }
+
+  @Override
+  public boolean send(InetAddress host, long number) {
+    HostProber prober = open;
+    return prober != null && prober.send(host, number);
+  }
+
+  @Override
+  public boolean read(LongConsumer replied) {
+    HostProber prober = open;
+    return prober != null && prober.read(replied);
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    HostProber prober = open;
+    if (prober != null) {
+      prober.close();
+    }
+  }
+}

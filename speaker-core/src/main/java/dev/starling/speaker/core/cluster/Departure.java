@@ -1,0 +1,103 @@
+package dev.starling.speaker.core.cluster;
+
+import static dev.starling.speaker.core.time.Instants.NEVER;
+
+import dev.starling.membership.MemberId;
+import dev.starling.membership.ObserverRings;
+import dev.starling.membership.QuorumDemand;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/*
+ * Why the end is safe. The permit needs both leases, so it ends with the first of them.
+ *
+ * The quorum lease has ended QuorumDemand.TIMEOUTS after a majority confirmed the view without the
+ * member (detect.QuorumLease). That covers a partition that keeps it with its observers.
+ *
+ * The observers' lease has ended one timeout after a quorum of its observers last heard it, if
+ * they never confirm it again (detect.Lease). An observer that has installed the view without it
+ * never does. The member may be in any view of our chain since the last one that it confirmed, so
+ * that must hold for its observers in each of them. A new observer vouches in advance for less than
+ * a timeout, hence one more timeout for each such view. In a view outside the chain its permit
+ * does not grow.
+ */
+
+/** A member that has left the view, and may still hold a permit for a unique IP. */
+final class Departure {
+  final MemberId member;
+  final ViewChain.Link without;
+  private final List<ViewChain.Link> possible = new ArrayList<>();
+  private final long timeoutNanos;
+  private boolean traced;
+  private long quorumEndsNanos = NEVER;
+
+  /** {@code links} ends with the first view without the member. */
+  Departure(MemberId member, List<ViewChain.Link> links, long timeoutNanos) {
+    this.member = member;
+    this.timeoutNanos = timeoutNanos;
+    without = links.getLast();
+    for (int i = links.size() - 2; i >= 0 && !traced; i--) {
+      ViewChain.Link link = links.get(i);
+      if (!link.view.members().contains(member)) {
+        // It came from outside the chain, where it held no permit or has a departure of its own.
+        traced = true;
+      } else {
+        possible.add(link);
+        traced = link.confirmedNanos.containsKey(member);
+      }
+    }
+  }
+
+  /** Whether the member may still be in a view that matches. */
+  boolean mayBeIn(Predicate<ViewChain.Link> views) {
+    return !traced || possible.stream().anyMatch(views);
+  }
+
+  /** A majority has confirmed the view without the member. */
+  void outvoted(long nowNanos) {
+    if (quorumEndsNanos == NEVER) {
+      quorumEndsNanos = nowNanos + QuorumDemand.TIMEOUTS * timeoutNanos;
+    }
+  }
+
+  /**
+   * Returns when its permit has surely ended, or NEVER if that is not known yet.
+   *
+   * @param heardNanos when an observer last heard it by its own report, or NEVER
+   */
+  long endNanos(ToLongFunction<MemberId> heardNanos) {
+    return Instants.earlier(quorumEndsNanos, traced ? observersEndNanos(heardNanos) : NEVER);
+  }
+
+  private long observersEndNanos(ToLongFunction<MemberId> heardNanos) {
+    // The advance for the view that it confirmed began before its confirmation arrived.
+    long lastNanos = possible.getLast().confirmedNanos.getOrDefault(member, NEVER);
+    for (ViewChain.Link link : possible) {
+      long nanos = quorumNanos(link.observersOf(member), heardNanos);
+      if (nanos == NEVER) {
+        return NEVER;
+      }
+      lastNanos = lastNanos == NEVER || nanos - lastNanos > 0 ? nanos : lastNanos;
+    }
+    return lastNanos + possible.size() * timeoutNanos;
+  }
+
+  /** Returns the time after which a quorum of {@code observers} has not heard the member. */
+  private long quorumNanos(Set<MemberId> observers, ToLongFunction<MemberId> heardNanos) {
+    List<Long> times = new ArrayList<>();
+    for (MemberId observer : observers) {
+      long leftNanos = without.confirmedNanos.getOrDefault(observer, NEVER);
+      long nanos = Instants.earlier(leftNanos, heardNanos.applyAsLong(observer));
+      if (nanos != NEVER) {
+        times.add(nanos);
+      }
+    }
+    int quorum = ObserverRings.quorum(observers.size());
+    times.sort((one, other) -> Long.signum(one - other));
+    return times.size() < quorum ? NEVER : times.get(quorum - 1);
+  }
+}

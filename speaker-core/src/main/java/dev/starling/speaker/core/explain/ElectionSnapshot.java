@@ -1,0 +1,29 @@
+package dev.starling.speaker.core.explain;
+
+import dev.starling.election.NodeFacts;
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.restart.Grace;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * The inputs and the result of the last election. Immutable.
+ *
+ * @param status its IPs are in the order of {@code outcome.wanted()}, and are ranked when read
+ * @param facts by node; only members have facts
+ * @param expected the nodes of the plan
+ * @param reporters the members that exchange reports, this one included, oldest first
+ * @param graces the nodes that keep their IPs while their speakers restart
+ */
+public record ElectionSnapshot(
+    SpeakerStatus status,
+    OwnerTable.Outcome outcome,
+    SortedMap<String, NodeFacts> facts,
+    List<String> expected,
+    List<Reporter> reporters,
+    List<Grace> graces) {
+  /** A member and the name of its node. */
+  public record Reporter(MemberId member, String node) {}
+}

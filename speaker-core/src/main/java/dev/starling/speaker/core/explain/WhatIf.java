@@ -1,0 +1,68 @@
+package dev.starling.speaker.core.explain;
+
+import dev.starling.election.Election;
+import dev.starling.election.NodeFacts;
+import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.restart.Grace;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the election of a snapshot again, as if some nodes had died or were drained. */
+public final class WhatIf {
+  private final SortedMap<String, NodeFacts> facts;
+  private final QuorumStatus quorum;
+  private final List<Grace> graces;
+
+  /**
+   * Takes {@code nodes} out. A node that is left alone is assumed to reach its witness.
+   *
+   * @param drained whether they stay members, and so count for the quorum
+   */
+  public WhatIf(ElectionSnapshot snapshot, Set<String> nodes, boolean drained) {
+    facts = new TreeMap<>(snapshot.facts());
+    for (String node : nodes) {
+      facts.computeIfPresent(node, (_, now) -> drained ? draining(now) : null);
+    }
+    graces = snapshot.graces().stream().filter(grace -> !nodes.contains(grace.node())).toList();
+    int members = facts.size();
+    quorum =
+        new QuorumStatus(
+            members, members, snapshot.expected().size(), true, false, false, false, false);
+  }
+
+  private static NodeFacts draining(NodeFacts now) {
+    return new NodeFacts(
+        now.node(), true, now.settled(), true, now.usableLinks(), now.lostSubnets());
+  }
+
+  /** Returns the quorum of the remaining members. */
+  public QuorumStatus quorum() {
+    return quorum;
+  }
+
+  /** Returns the node that would own the IP, or null. */
+  public @Nullable String owner(OwnerTable.Wanted ip) {
+    if (quorum.silence(ip.service().unique()) != null) {
+      return null;
+    }
+    for (Grace grace : graces) {
+      // Any remaining member can answer in the name of a restarting node.
+      if (grace.holders().containsKey(ip.ip()) && !facts.isEmpty()) {
+        return grace.node();
+      }
+    }
+    return Election.owner(ip.demand(), ip.order(), facts);
+  }
+
+  /** Returns why an IP would have no owner. */
+  public Silence silence(OwnerTable.Wanted ip) {
+    return Election.owner(ip.demand(), ip.order(), facts) == null
+        ? Silence.NO_CANDIDATE
+        : Silence.NO_MAJORITY;
+  }
+}

@@ -1,0 +1,73 @@
+package dev.starling.speaker.core.restart;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A node whose speaker is gone for a restart, while its grace runs. */
+final class AbsentNode {
+  /**
+   * What the node's speaker had told its peers.
+   *
+   * @param planned false after a crash
+   * @param addresses the node's address on the segment of each local link that it shares
+   * @param sticky the IPs that it held by a failback time
+   */
+  record Departure(
+      String node,
+      MemberId member,
+      boolean planned,
+      int graceMillis,
+      Set<MacAddress> macs,
+      SortedMap<String, ServiceIp> addresses,
+      List<ServiceIp> sticky) {}
+
+  final Departure departure;
+  final long endNanos;
+
+  /** The IPs that another host has announced since. */
+  final Set<ServiceIp> moved = new HashSet<>();
+
+  /** By link; only where this speaker answers for the node. */
+  final SortedMap<String, HostMonitor> monitors = new TreeMap<>();
+
+  /** When the peers must have declared that they honour the grace too; then never. */
+  long declaredByNanos;
+
+  /** The node that answers for each IP in the absent node's name, by the last election. */
+  SortedMap<ServiceIp, String> holders = new TreeMap<>();
+
+  /** Of those IPs, the ones that this speaker answers for. Replaced, never changed. */
+  Set<ServiceIp> answered = Set.of();
+
+  /** When its kernel last answered this speaker; 0 if never. */
+  long lastHeardNanos;
+
+  AbsentNode(Departure departure, long declaredByNanos, long nowNanos) {
+    this.departure = departure;
+    this.declaredByNanos = declaredByNanos;
+    endNanos = Instants.after(nowNanos, departure.graceMillis);
+  }
+
+  /** Probes on exactly these links from now on. */
+  void monitor(Set<String> links, long listeningNanos) {
+    monitors.keySet().retainAll(links);
+    departure.addresses.forEach(
+        (link, target) -> {
+          if (links.contains(link)) {
+            monitors.computeIfAbsent(
+                link, _ -> new HostMonitor(link, target, departure.macs, listeningNanos));
+          }
+        });
+  }
+
+  boolean hasMac(String mac) {
+    return MacAddress.parse(mac).filter(departure.macs::contains).isPresent();
+  }
+}

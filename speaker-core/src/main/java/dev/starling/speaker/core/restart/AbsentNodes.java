@@ -1,0 +1,172 @@
+package dev.starling.speaker.core.restart;
+
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when the grace of a peer begins and ends. */
+final class AbsentNodes {
+  /** A view follows a crash hint within milliseconds, or within the longest timeout of a peer. */
+  private static final long HINT_NANOS = 1_000_000_000L;
+
+  private static final long DECLARE_NANOS = 500_000_000L;
+
+  private final MemberTable members;
+  private final PeerDeclarations peers;
+  private final SortedMap<String, AbsentNode> byNode = new TreeMap<>();
+  private final Map<MemberId, Long> portClosedNanos = new HashMap<>();
+  private long revision;
+
+  AbsentNodes(MemberTable members, PeerDeclarations peers) {
+    this.members = members;
+    this.peers = peers;
+  }
+
+  /** Returns a counter that grows whenever a grace begins or ends. */
+  long revision() {
+    return revision;
+  }
+
+  @Nullable AbsentNode get(String node) {
+    return byNode.get(node);
+  }
+
+  Collection<AbsentNode> all() {
+    return byNode.values();
+  }
+
+  void portClosed(MemberId member, long nowNanos) {
+    if (members.members().contains(member)) {
+      portClosedNanos.put(member, nowNanos);
+    }
+  }
+
+  void signOfLife(MemberId member, StepEffects out) {
+    portClosedNanos.remove(member);
+    // The last heartbeats before a planned restart may arrive after the view.
+    end(
+        each -> !each.departure.planned() && each.departure.member().equals(member),
+        Grace.End.SPEAKER_ALIVE,
+        out);
+  }
+
+  /**
+   * Handles a view before the member table forgets the members that it lacks.
+   *
+   * @param addresses finds a node's address on each local link
+   * @param sticky finds the IPs that a node holds by a failback time
+   */
+  void beforeView(
+      View next,
+      Function<String, SortedMap<String, ServiceIp>> addresses,
+      Function<String, List<ServiceIp>> sticky,
+      long nowNanos,
+      StepEffects out) {
+    if (next.isMerge() && !bringsOnlyAbsentNodes(next)) {
+      end(_ -> true, Grace.End.MERGED, out);
+      return;
+    }
+    for (MemberId member : members.others()) {
+      String node = members.nodeOf(member);
+      if (node == null || next.members().contains(member) || !isGranted(member, node, nowNanos)) {
+        continue;
+      }
+      RestartField field = peers.of(node);
+      var departure =
+          new AbsentNode.Departure(
+              node,
+              member,
+              field.restarting(),
+              field.graceMillis(),
+              members.macsByNode().getOrDefault(node, Collections.emptySortedSet()),
+              addresses.apply(node),
+              sticky.apply(node));
+      byNode.put(node, new AbsentNode(departure, nowNanos + DECLARE_NANOS, nowNanos));
+      revision++;
+      out.note(new Note.GraceBegan(node, field.restarting(), field.graceMillis()));
+    }
+    portClosedNanos.keySet().retainAll(next.members());
+  }
+
+  private boolean bringsOnlyAbsentNodes(View merged) {
+    return merged.members().stream()
+        .filter(member -> !members.members().contains(member))
+        .allMatch(
+            member -> {
+              AbsentNode absent = byNode.get(members.nameOf(member));
+              return absent != null && !absent.departure.member().equals(member);
+            });
+  }
+
+  private boolean isGranted(MemberId member, String node, long nowNanos) {
+    RestartField field = peers.of(node);
+    Description last = members.descriptionOf(member);
+    Long closedNanos = portClosedNanos.get(member);
+    return field.graceMillis() > 0
+        && (field.restarting() || (closedNanos != null && nowNanos - closedNanos < HINT_NANOS))
+        && last.settled()
+        && !last.draining()
+        && !byNode.containsKey(node)
+        && byNode.size() < RestartField.ABSENT_MAX
+        && members.nodesKnownToLack(Capability.RESTART_GRACE).isEmpty();
+  }
+
+  /**
+   * Ends each grace that is over.
+   *
+   * @param probes how many unanswered probes in a row mean a dead host
+   */
+  void update(int probes, long listeningNanos, long nowNanos, StepEffects out) {
+    if (byNode.isEmpty()) {
+      return;
+    }
+    SortedMap<String, NodeFacts> facts = members.facts(Description.UNKNOWN);
+    Function<AbsentNode, Optional<NodeFacts>> returned =
+        each -> Optional.ofNullable(facts.get(each.departure.node()));
+    end(
+        each -> returned.apply(each).filter(NodeFacts::draining).isPresent(),
+        Grace.End.DRAINED,
+        out);
+    end(
+        each -> returned.apply(each).filter(NodeFacts::settled).isPresent(),
+        Grace.End.RETURNED,
+        out);
+    end(each -> Instants.hasCome(each.endNanos, nowNanos), Grace.End.EXPIRED, out);
+    end(
+        each -> each.monitors.values().stream().anyMatch(on -> on.isSilent(probes, listeningNanos)),
+        Grace.End.HOST_SILENT,
+        out);
+    for (AbsentNode each : all()) {
+      if (Instants.hasCome(each.declaredByNanos, nowNanos)) {
+        each.declaredByNanos = Instants.NEVER;
+        revision++;
+      }
+    }
+  }
+
+  private void end(Predicate<AbsentNode> over, Grace.End why, StepEffects out) {
+    for (AbsentNode each : all().stream().filter(over).toList()) {
+      byNode.remove(each.departure.node());
+      revision++;
+      out.note(new Note.GraceEnded(each.departure.node(), why, each.holders.size()));
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package dev.starling.speaker.core.restart;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * A grace that is running, for the status. Immutable.
+ *
+ * @param planned false if the node's speaker has crashed
+ * @param holders the node that holds each IP in the absent node's name
+ * @param answered the IPs for which this speaker answers with the absent node's MAC address
+ */
+public record Grace(
+    String node,
+    boolean planned,
+    long endNanos,
+    SortedMap<ServiceIp, String> holders,
+    Set<ServiceIp> answered) {
+
+  /** Returns how long the grace lasts at most. */
+  public long leftMillis(long nowNanos) {
+    return Math.max(0, Instants.millisBetween(nowNanos, endNanos));
+  }
+
+  /** Why a grace has ended. */
+  public enum End {
+    /** The node's next speaker has settled. */
+    RETURNED,
+    /** The node's next speaker is draining. */
+    DRAINED,
+    EXPIRED,
+    /** The node's kernel has stopped answering. */
+    HOST_SILENT,
+    /** The speaker has not crashed: a firewall rejects its peers' datagrams. */
+    SPEAKER_ALIVE,
+    /** Two groups have merged, and the other may have moved the IPs. */
+    MERGED
+  }
+}

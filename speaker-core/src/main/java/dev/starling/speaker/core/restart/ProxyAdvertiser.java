@@ -1,0 +1,223 @@
+package dev.starling.speaker.core.restart;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.ownership.Advertiser;
+import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.ownership.ClaimRequest;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.ListeningClock;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the IPs of an absent node: answers ARP and NDP for them with that node's MAC address, and
+ * probes its kernel. The holder of an IP is the node that the election would give it to, so the
+ * rules that allow one owner also allow one holder, and each holder decides alone when to give up.
+ */
+public final class ProxyAdvertiser implements Advertiser {
+  private final String node;
+  private final RestartGrace grace;
+  private final LinkTable links;
+  private final ListeningClock listening;
+
+  /** The holds of the election that is running, by absent node. */
+  private final Map<String, SortedMap<ServiceIp, String>> holders = new HashMap<>();
+
+  /** Of those, the IPs that this node answers for, with the links. */
+  private final Map<ServiceIp, List<String>> elected = new HashMap<>();
+
+  /** Only a running speaker can announce the one route of such an IP. */
+  private Set<ServiceIp> routedByOwner = Set.of();
+
+  private Map<ServiceIp, List<String>> answered = Map.of();
+  private SortedMap<String, SortedSet<String>> usable = Collections.emptySortedMap();
+  private SortedMap<String, Map<ServiceIp, MacAddress>> published = Collections.emptySortedMap();
+  private long election;
+  private long revision;
+  private boolean stale;
+
+  public ProxyAdvertiser(
+      String node, RestartGrace grace, LinkTable links, ListeningClock listening) {
+    this.node = node;
+    this.grace = grace;
+    this.links = links;
+    this.listening = listening;
+  }
+
+  @Override
+  public void handle(Event event, long nowNanos, StepEffects out) {
+    if (event instanceof Event.PlanChanged changed) {
+      routedByOwner =
+          changed.bgp().services().stream()
+              .filter(RoutedService::ownerOnly)
+              .flatMap(each -> each.ips().stream())
+              .collect(Collectors.toSet());
+    }
+    for (AbsentNode each : grace.absent.all()) {
+      if (event instanceof Event.ProbeAnswered reply) {
+        HostMonitor monitor = each.monitors.get(reply.link());
+        boolean first = monitor != null && monitor.mac() == null;
+        if (monitor != null && monitor.answered(reply, listening.at(nowNanos))) {
+          each.lastHeardNanos = nowNanos;
+          stale |= first;
+        }
+      } else if (event instanceof Event.ForeignClaim claim
+          && claim.states()
+          && each.holders.containsKey(claim.ip())
+          && !each.hasMac(claim.mac())
+          && each.moved.add(claim.ip())) {
+        // The clients have followed that announcement.
+        revision++;
+      }
+    }
+  }
+
+  @Override
+  public void prepare(Conditions conditions, long nowNanos) {
+    if (!grace.absent.all().isEmpty()) {
+      var next = links.resolve(conditions.usableLinks());
+      revision += next.equals(usable) ? 0 : 1;
+      usable = next;
+    }
+  }
+
+  @Override
+  public long revision() {
+    return revision + grace.revision();
+  }
+
+  @Override
+  public boolean admits(ClaimRequest request, long nowNanos) {
+    return true;
+  }
+
+  @Override
+  public boolean holds(HoldRequest request) {
+    AbsentNode absent = grace.absent.get(request.previous());
+    ServicePlan service = request.wanted().service();
+    ServiceIp ip = request.wanted().ip();
+    if (absent == null
+        || routedByOwner.contains(ip)
+        || service.eligibility().of(request.previous()) == null
+        || absent.moved.contains(ip)) {
+      return false;
+    }
+    String holder = request.winner() == null ? standIn(request) : request.winner();
+    if (holder == null) {
+      return false;
+    }
+    if (holder.equals(node)) {
+      List<String> shared = sharedLinks(absent, service);
+      if (shared.isEmpty()) {
+        return false;
+      }
+      elected.put(ip, request.mayAnswer() ? shared : List.of());
+    } else if (absent.declaredByNanos == Instants.NEVER && !honours(holder, absent)) {
+      return false;
+    }
+    holders.computeIfAbsent(request.previous(), _ -> new TreeMap<>()).put(ip, holder);
+    return true;
+  }
+
+  /* No other node may own the IP, as with one endpoint and the traffic policy Local. */
+  private static @Nullable String standIn(HoldRequest request) {
+    SortedSet<String> names = request.wanted().service().linksOf(request.previous());
+    for (String name : request.wanted().hashed()) {
+      NodeFacts facts = request.facts().get(name);
+      if (facts != null && facts.settled() && !Collections.disjoint(facts.usableLinks(), names)) {
+        return name;
+      }
+    }
+    return null;
+  }
+
+  private boolean honours(String peer, AbsentNode absent) {
+    return grace.peers.of(peer).absent().containsKey(absent.departure.member().node());
+  }
+
+  private List<String> sharedLinks(AbsentNode absent, ServicePlan service) {
+    SortedSet<String> names = service.linksOf(node);
+    return (names.isEmpty() ? service.linksOf(absent.departure.node()) : names)
+        .stream()
+            .flatMap(name -> usable.getOrDefault(name, Collections.emptySortedSet()).stream())
+            .filter(link -> absent.departure.addresses().containsKey(link))
+            .distinct()
+            .toList();
+  }
+
+  @Override
+  public void reconcile(Assignment assignment, long nowNanos, StepEffects out) {
+    if (assignment.election() != election) {
+      election = assignment.election();
+      adopt(listening.at(nowNanos));
+    }
+    if (stale) {
+      stale = false;
+      publish(out);
+    }
+    for (AbsentNode each : grace.absent.all()) {
+      each.monitors.values().forEach(monitor -> monitor.probe(listening.at(nowNanos), out));
+    }
+  }
+
+  private void adopt(long listeningNanos) {
+    stale |= !elected.isEmpty() || !answered.isEmpty();
+    answered = Map.copyOf(elected);
+    for (AbsentNode each : grace.absent.all()) {
+      each.holders = holders.getOrDefault(each.departure.node(), Collections.emptySortedMap());
+      Set<String> used = new HashSet<>();
+      each.holders.keySet().forEach(ip -> used.addAll(answered.getOrDefault(ip, List.of())));
+      each.monitor(used, listeningNanos);
+    }
+    elected.clear();
+    holders.clear();
+  }
+
+  private void publish(StepEffects out) {
+    SortedMap<String, Map<ServiceIp, MacAddress>> next = new TreeMap<>();
+    for (AbsentNode each : grace.absent.all()) {
+      each.answered = new HashSet<>();
+      for (ServiceIp ip : each.holders.keySet()) {
+        for (String link : answered.getOrDefault(ip, List.of())) {
+          HostMonitor monitor = each.monitors.get(link);
+          MacAddress mac = monitor == null ? null : monitor.mac();
+          if (mac != null) {
+            next.computeIfAbsent(link, _ -> new TreeMap<>()).put(ip, mac);
+            each.answered.add(ip);
+          }
+        }
+      }
+    }
+    if (!next.equals(published)) {
+      published = next;
+      out.frame(new Effect.PublishProxies(next));
+    }
+  }
+
+  @Override
+  public Status status() {
+    return new Status(_ -> false, Collections.emptySortedMap());
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return grace.deadlineNanos();
+  }
+}

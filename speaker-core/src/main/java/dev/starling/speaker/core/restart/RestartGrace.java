@@ -1,0 +1,195 @@
+package dev.starling.speaker.core.restart;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.cluster.DescriptionExchange;
+import dev.starling.speaker.core.cluster.DrainState;
+import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.placement.Placement;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.ListeningClock;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Declares this speaker's grace and restart to its peers, and follows theirs. The {@link
+ * ProxyAdvertiser} acts on the result.
+ */
+public final class RestartGrace {
+  /** Unanswered probes that mean a dead host with {@code detection.hostProbe}. */
+  private static final int PROBES_MIN = 4;
+
+  private final long nodeHash;
+  private final DrainState drain;
+  private final LinkChecks linkChecks;
+  private final Placement placement;
+  private final ListeningClock listening;
+  private final int patientProbes;
+  private final OwnRestart own;
+  final PeerDeclarations peers;
+  final AbsentNodes absent;
+
+  private int probes;
+  private long peersRevision;
+  private boolean heldForUs;
+  private boolean resuming;
+  private RestartField wanted = RestartField.NONE;
+  private RestartField declared = RestartField.NONE;
+  private int bytesMax;
+  private @Nullable List<Byte> field;
+
+  /** The parts of the speaker that a restart depends on. */
+  public record Parts(
+      MemberTable members,
+      DrainState drain,
+      LinkChecks linkChecks,
+      Placement placement,
+      ListeningClock listening) {}
+
+  public RestartGrace(String node, long leaseNanos, Parts parts) {
+    nodeHash = MemberId.hash(node);
+    MemberTable members = parts.members;
+    drain = parts.drain;
+    linkChecks = parts.linkChecks;
+    placement = parts.placement;
+    listening = parts.listening;
+    own = new OwnRestart(members, drain);
+    peers = new PeerDeclarations(members);
+    absent = new AbsentNodes(members, peers);
+    // A third of the timeout is left for the wait until the first probe and for the claim.
+    patientProbes = Math.clamp(leaseNanos * 2 / 3 / HostMonitor.RETRY_NANOS, PROBES_MIN, 1_000);
+    probes = patientProbes;
+  }
+
+  /** Handles an event before the speaker does, which forgets the members that a view lacks. */
+  public void handle(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.RestartConfigured(long graceNanos, boolean hostProbe) -> {
+        own.configure(graceNanos);
+        probes = hostProbe ? PROBES_MIN : patientProbes;
+      }
+      case Event.RestartRequested _ -> own.request(nowNanos, out);
+      case Event.PortClosed(MemberId member) -> absent.portClosed(member, nowNanos);
+      case Event.SignOfLife(MemberId member) -> absent.signOfLife(member, out);
+      case Event.ViewInstalled(View view) ->
+          absent.beforeView(view, linkChecks::addressesOf, placement::heldBy, nowNanos, out);
+      default -> {}
+    }
+  }
+
+  /** Brings the graces up to date, before the speaker describes itself. */
+  public void update(LocalMemberState local, long nowNanos, StepEffects out) {
+    if (peers.update()) {
+      peersRevision += absent.all().isEmpty() ? 0 : 1;
+      List<List<ServiceIp>> ours =
+          peers.all().map(each -> each.absent().get(nodeHash)).filter(Objects::nonNull).toList();
+      heldForUs = !ours.isEmpty();
+      placement.inherit(ours.stream().flatMap(List::stream).collect(Collectors.toSet()));
+    }
+    // The peers end the grace when they learn that this speaker has settled, before it claims.
+    resuming = local.wanted().settled() ? resuming && !local.effective().settled() : heldForUs;
+    absent.update(probes, listening.at(nowNanos), nowNanos, out);
+    SortedMap<Long, List<ServiceIp>> honoured = new TreeMap<>();
+    absent
+        .all()
+        .forEach(each -> honoured.put(each.departure.member().node(), each.departure.sticky()));
+    wanted = new RestartField(own.graceMillis(), own.isRestarting(), honoured);
+  }
+
+  /** Encodes the field into at most half of {@code room} bytes, and returns how many are left. */
+  public int fit(int room) {
+    int bytes = Math.min(room / 2, RestartField.BYTES_MAX);
+    if (!wanted.equals(declared) || bytes != bytesMax) {
+      declared = wanted;
+      bytesMax = bytes;
+      field = wanted.equals(RestartField.NONE) ? null : wanted.encode(bytes);
+    }
+    return room - (field == null ? 0 : field.size());
+  }
+
+  /** Returns this speaker's field of a description; null if it has nothing to declare. */
+  public @Nullable List<Byte> field() {
+    return field;
+  }
+
+  /** Whether the peers have held this node's IPs, so that its first claims are no failover. */
+  public boolean isResuming() {
+    return resuming;
+  }
+
+  /** Whether a member has announced its restart. */
+  public boolean isAnyPeerRestarting() {
+    return peers.all().anyMatch(RestartField::restarting);
+  }
+
+  /** Whether the node's speaker has announced a restart; valid until the next {@link #update}. */
+  public boolean isRestarting(String node) {
+    return peers.of(node).restarting();
+  }
+
+  /** Whether the node is within the grace of a planned restart. */
+  public boolean isAwaited(String node) {
+    AbsentNode known = absent.get(node);
+    return known != null && known.departure.planned();
+  }
+
+  /** Whether this speaker is to end now, and to leave its addresses and routes in place. */
+  public boolean leaveIfDue(DescriptionExchange exchange, long nowNanos) {
+    return own.leaveIfDue(exchange.isAcknowledged(FieldCodec.RESTART, field), nowNanos);
+  }
+
+  /** The same for a speaker that has no plan or no view yet, and so no peer to inform. */
+  public boolean leaveAtOnce() {
+    return own.isRestarting() && drain.leaveAtOnce();
+  }
+
+  /** Tells when each absent node's kernel last answered, if it has. */
+  public void forEachHeard(BiConsumer<String, Long> action) {
+    for (AbsentNode each : absent.all()) {
+      if (each.lastHeardNanos != 0) {
+        action.accept(each.departure.node(), each.lastHeardNanos);
+      }
+    }
+  }
+
+  /** Returns the graces that this speaker honours. */
+  public List<Grace> graces() {
+    return absent.all().stream()
+        .map(
+            each ->
+                new Grace(
+                    each.departure.node(),
+                    each.departure.planned(),
+                    each.endNanos,
+                    each.holders,
+                    each.answered))
+        .toList();
+  }
+
+  /** Returns a counter that grows whenever the holder of an IP may change. */
+  long revision() {
+    return absent.revision() + peersRevision;
+  }
+
+  long deadlineNanos() {
+    long next = own.deadlineNanos();
+    for (AbsentNode each : absent.all()) {
+      next = Instants.earlier(next, Instants.earlier(each.endNanos, each.declaredByNanos));
+      for (HostMonitor monitor : each.monitors.values()) {
+        next = Instants.earlier(next, listening.when(monitor.deadlineNanos()));
+      }
+    }
+    return next;
+  }
+}

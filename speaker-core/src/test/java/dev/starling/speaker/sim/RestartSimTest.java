@@ -1,0 +1,377 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** The setting {@code restartGrace}: which MAC address the clients are given, and when. */
+class RestartSimTest {
+  private static final long GRACE_MILLIS = 10_000;
+
+  @Test
+  void aRollingRestartMovesNoIpAndKeepsTheAddresses() {
+    simulate(
+        2,
+        run -> {
+          for (int node = 0; node < run.placed.size; node++) {
+            run.restart(node);
+            run.expectUnmoved(400);
+            assertThat(run.cluster.nodes.get(node).alive).isFalse();
+            run.expectServed();
+            run.expectUnmoved(run.placed.random.nextLong(7_000));
+            run.placed.start(node);
+            run.expectUnmoved(2_500);
+            assertThat(run.placed.agreedOwners()).isEqualTo(run.owners);
+          }
+          run.expectUnmoved(GRACE_MILLIS);
+          assertThat(run.cluster.nodes).allMatch(node -> node.proxied.isEmpty());
+          assertThat(run.cluster.conflicts).isZero();
+          for (SimNode node : run.cluster.nodes) {
+            assertThat(
+                    node.speaker.status(Long.MAX_VALUE, run.cluster.nowNanos()).get().failovers())
+                .allMatch(flight -> flight.from().isEmpty());
+          }
+        });
+  }
+
+  @Test
+  void anOwnerWhoseLeaseLapsesWhileAPeerLeavesKeepsItsIps() {
+    simulate(
+        4,
+        run -> {
+          run.restart((run.victim + 1) % run.placed.size);
+          run.cluster.runMillis(20);
+          SimNode owner = run.cluster.nodes.get(run.victim);
+          run.cluster.step(owner, new Event.PermitChanged(false));
+          run.expectUnmoved(200);
+          run.cluster.step(owner, new Event.PermitChanged(true));
+          run.expectUnmoved(2_000);
+          assertThat(run.placed.answering(run.ip)).containsExactly(run.name);
+        });
+  }
+
+  @Test
+  void aCrashMovesNoIp() {
+    simulate(
+        2,
+        run -> {
+          run.crash(run.victim);
+          run.expectUnmoved(3_000);
+          run.expectServed();
+          run.placed.start(run.victim);
+          run.expectUnmoved(3_000);
+          assertThat(run.placed.agreedOwners()).isEqualTo(run.owners);
+        });
+  }
+
+  @Test
+  void aPowerCutDuringTheGraceCostsNoMoreThanAnyOther() {
+    simulate(
+        2,
+        run -> {
+          run.restart(run.victim);
+          run.expectUnmoved(run.placed.random.nextLong(1_000, 3_000));
+          run.cluster.faults.cut(run.victim);
+          run.cluster.runMillis(200);
+          run.expectMoved();
+          SimNode next = run.cluster.nodes.get(run.ownerOf(run.ip));
+          FlightRecord flight =
+              next.speaker
+                  .status(Long.MAX_VALUE, run.cluster.nowNanos())
+                  .get()
+                  .failovers()
+                  .getFirst();
+          assertThat(flight.from()).isEqualTo(run.name);
+          assertThat(flight.claimedNanos() - flight.lastHeardNanos())
+              .as("without the grace")
+              .isBetween(100_000_000L, 220_000_000L);
+          assertThat(flight.viewNanos()).isBetween(flight.lastHeardNanos(), flight.claimedNanos());
+        });
+  }
+
+  @Test
+  void theIpsMoveWhenTheGraceEnds() {
+    simulate(
+        2,
+        run -> {
+          run.crash(run.victim);
+          run.expectUnmoved(GRACE_MILLIS);
+          run.cluster.runMillis(400);
+          run.expectMoved();
+          run.cluster.runMillis(6_000);
+          assertThat(run.cluster.addresses.has(run.victim, run.ip)).isFalse();
+        });
+  }
+
+  @Test
+  void silenceAndAStopGetNoGrace() {
+    simulate(
+        3,
+        run -> {
+          switch (run.placed.random.nextInt(3)) {
+            case 0 -> run.cluster.pause(run.victim, 5_000);
+            case 1 -> run.cluster.terminate(run.victim);
+            default -> {
+              run.restart(run.victim);
+              run.cluster.terminate(run.victim);
+            }
+          }
+          run.cluster.runMillis(400);
+          assertThat(run.placed.answering(run.ip)).hasSize(1).doesNotContain(run.name);
+          assertThat(run.cluster.nodes).allMatch(node -> node.proxied.isEmpty());
+        });
+  }
+
+  @Test
+  void aSpeakerThatWasTakenForCrashedButStillSendsLosesItsGrace() {
+    simulate(
+        3,
+        run -> {
+          run.crash(run.victim);
+          run.expectUnmoved(500);
+          var alive = new Event.SignOfLife(run.cluster.nodes.get(run.victim).id);
+          run.cluster.nodes.forEach(node -> run.cluster.step(node, alive));
+          run.cluster.runMillis(100);
+          run.expectMoved();
+        });
+  }
+
+  @Test
+  void theNextNodeHoldsAnIpWhenItsHolderDies() {
+    simulate(
+        5,
+        run -> {
+          run.restart(run.victim);
+          run.expectUnmoved(1_000);
+          SimNode holder =
+              run.cluster.nodes.stream()
+                  .filter(node -> node.proxied.containsKey(run.ip))
+                  .findFirst()
+                  .orElseThrow();
+          run.cluster.faults.cut(holder.index);
+          holder.alive = false;
+          run.cluster.runMillis(1_000);
+          assertThat(run.given(run.ip)).containsExactly(run.macOf(run.name));
+        });
+  }
+
+  @Test
+  void aNodeHoldsAnIpThatItCouldNotOwnUntilThePlanDropsTheOwner() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.allow(new TreeSet<>(Set.of(run.name)), 1);
+          run.cluster.runMillis(4_000);
+          run.restart(run.victim);
+          run.cluster.runMillis(1_000);
+          assertThat(run.given(run.ip)).containsExactly(run.macOf(run.name));
+
+          SortedSet<String> others = new TreeSet<>();
+          run.cluster.nodes.forEach(node -> others.add(node.name));
+          others.remove(run.name);
+          run.cluster.allow(others, 1);
+          run.cluster.runMillis(1_500);
+          run.expectMoved();
+        });
+  }
+
+  @Test
+  void aNodeThatReturnsUnhealthyLosesItsIps() {
+    simulate(
+        3,
+        run -> {
+          run.restart(run.victim);
+          run.expectUnmoved(1_000);
+          run.placed.setHealth(run.victim, ServiceHealth.DEMOTED);
+          run.placed.start(run.victim);
+          run.cluster.runMillis(3_000);
+          assertThat(run.name.equals(run.placed.agreedOwners().get(run.ip)))
+              .isEqualTo(!run.cluster.fromFiles);
+        });
+  }
+
+  @Test
+  void aSpeakerDrainsWhileAnOlderOneIsAMember() {
+    simulate(
+        3,
+        run -> {
+          int older = (run.victim + 1) % run.placed.size;
+          run.cluster.terminate(older);
+          run.cluster.runMillis(1_000);
+          run.placed.start(older);
+          run.cluster.nodes.get(older).legacy = true;
+          run.placed.reload(older);
+          run.cluster.runMillis(4_000);
+          int owner = run.ownerOf(run.ip);
+          if (owner != older) {
+            run.cluster.nodes.get(owner).drainUntilNanos = run.cluster.nowNanos() + 1_000_000_000L;
+            run.restart(owner);
+            for (int millis = 0; millis < 500; millis++) {
+              run.cluster.runMillis(1);
+              assertThat(run.placed.answering(run.ip)).isNotEmpty();
+            }
+            assertThat(run.cluster.nodes.get(owner).alive).isFalse();
+          }
+        });
+  }
+
+  @Test
+  void clientsAreNeverGivenTwoHostsForTheUniqueIpAndOneOwnerIsLeftAfterAnyFaults() {
+    simulate(
+        3,
+        run -> {
+          SplittableRandom random = run.placed.random;
+          for (int faults = 0; faults < 6; faults++) {
+            int node = random.nextInt(run.placed.size);
+            boolean alive = run.cluster.nodes.get(node).alive;
+            switch (alive ? random.nextInt(6) : 6) {
+              case 0, 1 -> run.restart(node);
+              case 2 -> run.cluster.kill(node);
+              case 3 -> run.cluster.faults.cut(node);
+              case 4 -> run.cluster.pause(node, random.nextLong(100, 1_500));
+              case 5 -> run.cluster.faults.heal();
+              default -> run.placed.start(node);
+            }
+            for (long left = random.nextLong(1_500); left > 0; left--) {
+              run.cluster.runMillis(1);
+              assertThat(run.given(run.cluster.uniqueIp)).hasSizeLessThan(2);
+            }
+          }
+          run.cluster.faults.heal();
+          run.cluster.runMillis(GRACE_MILLIS + 2_000);
+          run.cluster.nodes.stream()
+              .filter(node -> !node.alive)
+              .toList()
+              .forEach(node -> run.placed.start(node.index));
+          run.cluster.runMillis(6_000);
+          run.placed.agreedOwners();
+          assertThat(run.cluster.nodes).allMatch(node -> node.proxied.isEmpty());
+        });
+  }
+
+  private static void simulate(int sizeMin, Consumer<Run> history) {
+    Consumer<PlacedCluster> prepared = placed -> history.accept(new Run(placed));
+    assertThat(
+            Histories.firstFailure(
+                Math.max(2, Histories.COUNT / 125),
+                seed -> PlacedCluster.run(seed, sizeMin, prepared)))
+        .isEmpty();
+  }
+
+  /** A settled cluster, in which some IPs are not on the node that their hash prefers. */
+  private static final class Run {
+    final PlacedCluster placed;
+    final Cluster cluster;
+    final SortedMap<ServiceIp, String> owners;
+    final ServiceIp ip;
+    final int victim;
+    final String name;
+
+    Run(PlacedCluster placed) {
+      this.placed = placed;
+      cluster = placed.cluster;
+      cluster.graceNanos = GRACE_MILLIS * 1_000_000;
+      cluster.configuration.addresses = Map.of("web", AddressMode.OWNER, "lock", AddressMode.OWNER);
+      ip = cluster.ips.getFirst();
+      placed.startAll();
+      int first = ownerOf(ip);
+      cluster.drain(first, true);
+      cluster.runMillis(1_000);
+      cluster.drain(first, false);
+      cluster.runMillis(PlacedCluster.DELAY.toMillis() + 2_000);
+      owners = placed.agreedOwners();
+      victim = ownerOf(ip);
+      name = SimNode.nameOf(victim);
+    }
+
+    int ownerOf(ServiceIp which) {
+      return indexOf(placed.answering(which).getFirst());
+    }
+
+    private static int indexOf(String node) {
+      return Integer.parseInt(node.substring(1)) - 1;
+    }
+
+    String macOf(String node) {
+      return cluster.segment.macOf(indexOf(node));
+    }
+
+    void restart(int index) {
+      SimNode node = cluster.nodes.get(index);
+      cluster.say("restart " + node.name);
+      cluster.whenAwake(node, () -> cluster.step(node, new Event.RestartRequested()));
+    }
+
+    /** The kernel's hint reaches at least one peer. */
+    void crash(int index) {
+      cluster.kill(index);
+      cluster.portClosed(cluster.nodes.get((index + 1) % placed.size), cluster.nodes.get(index).id);
+    }
+
+    /** Returns the MAC addresses that a new client is given. */
+    Set<String> given(ServiceIp which) {
+      Set<String> macs = new TreeSet<>();
+      for (SimNode node : cluster.nodes) {
+        MacAddress proxied = node.proxied.get(which);
+        if (node.answers(which, cluster.nowNanos())) {
+          macs.add(macOf(node.name));
+        } else if (proxied != null
+            && node.isAwake(cluster.nowNanos())
+            && node.hasPermit(cluster.nowNanos())) {
+          macs.add(proxied.toString());
+        }
+      }
+      return macs;
+    }
+
+    void expectUnmoved(long millis) {
+      for (long left = millis; left > 0; left -= 5) {
+        cluster.runMillis(5);
+        owners.forEach(
+            (each, owner) -> {
+              assertThat(Set.of(macOf(owner)).containsAll(given(each)))
+                  .as("only %s for %s", owner, each)
+                  .isTrue();
+              // The last of two nodes has no quorum, and releases a unique IP.
+              boolean lapses = placed.size == 2 && each.equals(cluster.uniqueIp);
+              assertThat(lapses || cluster.addresses.has(indexOf(owner), each))
+                  .as("%s on %s", each, owner)
+                  .isTrue();
+            });
+      }
+    }
+
+    void expectServed() {
+      for (ServiceIp each : cluster.ips.subList(0, placed.size == 2 ? 3 : 4)) {
+        assertThat(given(each))
+            .as(each.text())
+            .containsExactly(macOf(Objects.requireNonNull(owners.get(each))));
+        cluster.nodes.stream()
+            .filter(node -> node.alive)
+            .forEach(
+                node ->
+                    assertThat(Objects.requireNonNull(node.speaker.owners()).byIp())
+                        .containsEntry(each, owners.get(each)));
+      }
+    }
+
+    void expectMoved() {
+      assertThat(placed.answering(ip)).hasSize(1).doesNotContain(name);
+      assertThat(given(ip)).hasSize(1);
+    }
+  }
+}

@@ -1,0 +1,133 @@
+// The page with 100 nodes and 20,000 IPs. The tests share one tab and run in order.
+
+import assert from "node:assert/strict";
+import { after, afterEach, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import {
+  assertAccessible,
+  focused,
+  launch,
+  MARKUP,
+  open,
+  screenshot,
+  sees,
+  tabTo,
+} from "./browser.js";
+import { startStandIn } from "./stand-in.js";
+
+const { state, url, stop } = await startStandIn();
+const browser = await launch();
+const { page, faults } = await open(browser, url);
+const ROWS = "#ip-list tbody";
+
+afterEach(() => assert.deepEqual(faults, []));
+after(async () => {
+  stop();
+  await browser.close();
+});
+
+test("troubled nodes come first, and healthy ones are compact", async () => {
+  await sees(page, "#nodes tbody", /worker-42.*Down.*Last heard 64 s ago/);
+  await sees(page, "#nodes tbody", /worker-77.*older release/);
+  const rows = await page.locator("#nodes .disclosure").allTextContents();
+  assert.deepEqual(rows, ["worker-42", "worker-7", "worker-77"]);
+  assert.equal(await page.locator(".chips li").count(), 97);
+  await sees(page, "#pools tbody", "250 assigned, 4 free");
+  await sees(page, ".pager", "1–25 of 20,000");
+  assert.ok((await page.locator("*").count()) < 2000);
+});
+
+test("the records of one event share a row", async () => {
+  const events = await page.locator("#failovers .disclosure").allTextContents();
+  assert.deepEqual(
+    events,
+    ["failed", "came into service", "failed"].map((what) => `worker-42 ${what}`),
+  );
+  await sees(page, "#failovers tbody", /198 IPs to .* and 97 more.*231 ms/);
+  const phases = await page.locator(".phases").first().getAttribute("aria-label");
+  assert.equal(
+    phases,
+    "Detection 203 ms, New membership 16 ms, Election 5.0 ms, Announcement 7.0 ms",
+  );
+});
+
+test("markup in a name stays text", async () => {
+  await page.click("#nodes .disclosure:text-is('worker-7')");
+  await page.click(".disclosure:text-is('198.18.0.1')");
+  for (const place of ["#verdict", "#nodes .detail", "#ip-list td", ".why", "#pools"]) {
+    await sees(page, place, MARKUP);
+  }
+  assert.equal(await page.locator("img").count(), 0);
+});
+
+test("light, dark and narrow pages are accessible", async () => {
+  await screenshot(page, "large");
+  await assertAccessible(page);
+  await page.emulateMedia({ colorScheme: "dark" });
+  await page.setViewportSize({ width: 360, height: 700 });
+  await screenshot(page, "large-dark-narrow");
+  await assertAccessible(page);
+  await page.setViewportSize({ width: 1200, height: 700 });
+});
+
+test("an update keeps the focus, the selection and the open detail", async () => {
+  await page.locator(".why p").first().selectText();
+  state.ips.unshift(...state.ips.splice(2, 10).reverse());
+  await sees(page, `${ROWS}:first-of-type`, "198.18.0.11");
+  state.ips.reverse();
+  await sees(page, `${ROWS}:first-of-type`, "Not on this page");
+  assert.equal(await page.evaluate(() => String(getSelection())), "worker-1 announces 198.18.0.1.");
+  assert.equal(await focused(page), "198.18.0.1");
+  await page.keyboard.press("Enter");
+  await page.locator(".why").waitFor({ state: "detached" });
+});
+
+test("the keyboard searches and pages, and a link keeps the filters", async () => {
+  await page.keyboard.press("/");
+  await page.keyboard.type("web-123");
+  await sees(page, ".pager", "1–25 of 111 (20,000 in all)");
+  await tabTo(page, "Next");
+  await page.keyboard.press("Enter");
+  await sees(page, ".pager", "26–50 of 111");
+  await page.reload();
+  await sees(page, ".pager", "26–50 of 111");
+  assert.equal(await page.inputValue("#search"), "web-123");
+  await page.check("#problem");
+  await sees(page, ".pager", "No IP matches");
+  await page.goto(`${url}#node=worker-2&offset=9000`);
+  await sees(page, ".pager", "476–500 of 500");
+});
+
+test("a hidden tab sends no request", async () => {
+  /** @param {boolean} hidden */
+  const hide = (hidden) =>
+    page.evaluate((value) => {
+      Object.defineProperty(document, "hidden", { value, configurable: true });
+      document.dispatchEvent(new Event("visibilitychange"));
+    }, hidden);
+  await hide(true);
+  await pause(300);
+  const before = state.requests;
+  state.cluster.verdict.summary = "Changed meanwhile.";
+  await pause(1200);
+  assert.equal(state.requests, before);
+  await hide(false);
+  await sees(page, "#verdict", "Changed meanwhile.");
+});
+
+test("an answer that never changes is stale", async () => {
+  state.time = new Date().toISOString();
+  await sees(page, "#stale", /Stale.*The data is \d+ s old/s);
+});
+
+test("a speaker without a key shows the cause", async () => {
+  state.refusal = "waiting for a key: the Secret is empty. Remedy: Fill it.\n";
+  await sees(page, "#verdict", /Waiting for a key.*The Secret is empty.What to do: Fill it/);
+  assert.ok(await page.isHidden("#stale"));
+  await screenshot(page, "waiting");
+});
+
+test("a speaker that is gone is stale", async () => {
+  stop();
+  await sees(page, "#stale", "cannot be reached");
+});
