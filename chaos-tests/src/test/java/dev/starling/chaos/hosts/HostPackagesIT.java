@@ -300,7 +300,7 @@ class HostPackagesIT {
       assertThat(isServedBy(client, since, plan.nextOwner())).as("a handover").isFalse();
     }
     assertThat(deb.run("systemctl show -P InvocationID app"))
-        .as("no onRelease has stopped the application")
+        .as(() -> "no onRelease has stopped the application\n" + journals())
         .isEqualTo(application);
     assertThat(deb.unit("ActiveState")).isEqualTo("active");
     awaitServedBy(plan.firstOwner());
@@ -353,8 +353,12 @@ class HostPackagesIT {
           "a TCP request that " + node + " serves",
           Duration.ofSeconds(20),
           () -> isServedBy(client, since, node),
-          () -> deb.journal() + "\n\n" + archive.journal());
+          this::journals);
     }
+  }
+
+  private String journals() {
+    return deb.journal() + "\n\n" + archive.journal();
   }
 
   private static boolean isServedBy(Connections client, long since, String node) {
