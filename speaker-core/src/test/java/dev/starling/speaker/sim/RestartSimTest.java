@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,39 @@ class RestartSimTest {
           run.cluster.step(owner, new Event.PermitChanged(true));
           run.expectUnmoved(2_000);
           assertThat(run.placed.answering(run.ip)).containsExactly(run.name);
+        });
+  }
+
+  @Test
+  void aPeerThatStallsAndMergesBackDuringTheGraceMovesNoneOfTheHeldIps() {
+    simulate(
+        3,
+        run -> {
+          run.owners.values().removeIf(owner -> !owner.equals(run.name));
+          run.restart(run.victim);
+          run.expectUnmoved(run.placed.random.nextLong(500, 1_500));
+          run.cluster.pause(run.anyPeer(), run.placed.random.nextLong(220, 900));
+          run.expectUnmoved(4_000);
+          assertThat(run.given(run.ip)).containsExactly(run.macOf(run.name));
+          run.placed.start(run.victim);
+          run.expectUnmoved(2_500);
+          assertThat(run.placed.answering(run.ip)).containsExactly(run.name);
+        });
+  }
+
+  @Test
+  void theGraceEndsInAMergeWithAPeerThatHasEndedIt() {
+    simulate(
+        3,
+        run -> {
+          run.restart(run.victim);
+          run.expectUnmoved(1_000);
+          run.cluster.faults.cut(run.anyPeer());
+          run.cluster.runMillis(1_500);
+          run.cluster.faults.heal();
+          run.cluster.runMillis(4_000);
+          run.expectMoved();
+          assertThat(run.cluster.nodes).allMatch(node -> node.proxied.isEmpty());
         });
   }
 
@@ -293,13 +327,17 @@ class RestartSimTest {
       cluster.runMillis(1_000);
       cluster.drain(first, false);
       cluster.runMillis(PlacedCluster.DELAY.toMillis() + 2_000);
-      owners = placed.agreedOwners();
+      owners = new TreeMap<>(placed.agreedOwners());
       victim = ownerOf(ip);
       name = SimNode.nameOf(victim);
     }
 
     int ownerOf(ServiceIp which) {
       return indexOf(placed.answering(which).getFirst());
+    }
+
+    int anyPeer() {
+      return (victim + placed.random.nextInt(1, placed.size)) % placed.size;
     }
 
     private static int indexOf(String node) {

@@ -31,6 +31,12 @@ final class AbsentNode {
   final Departure departure;
   final long endNanos;
 
+  /** The members that saw the node leave, and so may honour its grace too. */
+  final Set<MemberId> witnesses;
+
+  /** Those of them that a merge has brought back, until they have declared the grace. */
+  final Set<MemberId> rejoined = new HashSet<>();
+
   /** The IPs that another host has announced since. */
   final Set<ServiceIp> moved = new HashSet<>();
 
@@ -49,7 +55,8 @@ final class AbsentNode {
   /** When its kernel last answered this speaker; 0 if never. */
   long lastHeardNanos;
 
-  AbsentNode(Departure departure, long declaredByNanos, long nowNanos) {
+  AbsentNode(Departure departure, Set<MemberId> witnesses, long declaredByNanos, long nowNanos) {
+    this.witnesses = witnesses;
     this.departure = departure;
     this.declaredByNanos = declaredByNanos;
     endNanos = Instants.after(nowNanos, departure.graceMillis);

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -80,10 +81,10 @@ final class AbsentNodes {
       Function<String, List<ServiceIp>> sticky,
       long nowNanos,
       StepEffects out) {
-    if (next.isMerge() && !bringsOnlyAbsentNodes(next)) {
-      end(_ -> true, Grace.End.MERGED, out);
+    if (next.isMerge() && !merge(next, nowNanos, out)) {
       return;
     }
+    Set<MemberId> witnesses = Set.copyOf(next.members());
     for (MemberId member : members.others()) {
       String node = members.nodeOf(member);
       if (node == null || next.members().contains(member) || !isGranted(member, node, nowNanos)) {
@@ -99,21 +100,47 @@ final class AbsentNodes {
               members.macsByNode().getOrDefault(node, Collections.emptySortedSet()),
               addresses.apply(node),
               sticky.apply(node));
-      byNode.put(node, new AbsentNode(departure, nowNanos + DECLARE_NANOS, nowNanos));
+      byNode.put(node, new AbsentNode(departure, witnesses, nowNanos + DECLARE_NANOS, nowNanos));
       revision++;
       out.note(new Note.GraceBegan(node, field.restarting(), field.graceMillis()));
     }
     portClosedNanos.keySet().retainAll(next.members());
   }
 
-  private boolean bringsOnlyAbsentNodes(View merged) {
-    return merged.members().stream()
-        .filter(member -> !members.members().contains(member))
-        .allMatch(
-            member -> {
-              AbsentNode absent = byNode.get(members.nameOf(member));
-              return absent != null && !absent.departure.member().equals(member);
-            });
+  /**
+   * Ends each grace that the other group cannot know of, because that group may have claimed the
+   * IPs. A peer that was dropped for a stall does know, and is asked whether it still honours it.
+   *
+   * @return whether the merge brings only the new speakers of absent nodes
+   */
+  private boolean merge(View merged, long nowNanos, StepEffects out) {
+    List<MemberId> arrivals =
+        merged.members().stream()
+            .filter(member -> !members.members().contains(member) && !isNewSpeaker(member))
+            .toList();
+    end(each -> !each.witnesses.containsAll(arrivals), Grace.End.MERGED, out);
+    for (AbsentNode each : all()) {
+      each.rejoined.addAll(arrivals);
+      each.declaredByNanos = nowNanos + DECLARE_NANOS;
+    }
+    return arrivals.isEmpty();
+  }
+
+  private boolean isNewSpeaker(MemberId member) {
+    AbsentNode absent = byNode.get(members.nameOf(member));
+    return absent != null && !absent.departure.member().equals(member);
+  }
+
+  /** Whether a peer has declared that it honours the grace. */
+  boolean honours(String peer, AbsentNode absent) {
+    return peers.of(peer).absent().containsKey(absent.departure.member().node());
+  }
+
+  private boolean isDeniedAfterMerge(AbsentNode absent, long nowNanos) {
+    return Instants.hasCome(absent.declaredByNanos, nowNanos)
+        && absent.rejoined.stream()
+            .filter(members.members()::contains)
+            .anyMatch(member -> !honours(members.nameOf(member), absent));
   }
 
   private boolean isGranted(MemberId member, String node, long nowNanos) {
@@ -154,8 +181,10 @@ final class AbsentNodes {
         each -> each.monitors.values().stream().anyMatch(on -> on.isSilent(probes, listeningNanos)),
         Grace.End.HOST_SILENT,
         out);
+    end(each -> isDeniedAfterMerge(each, nowNanos), Grace.End.MERGED, out);
     for (AbsentNode each : all()) {
       if (Instants.hasCome(each.declaredByNanos, nowNanos)) {
+        each.rejoined.clear();
         each.declaredByNanos = Instants.NEVER;
         revision++;
       }

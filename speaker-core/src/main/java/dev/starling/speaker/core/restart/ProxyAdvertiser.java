@@ -129,7 +129,7 @@ public final class ProxyAdvertiser implements Advertiser {
         return false;
       }
       elected.put(ip, request.mayAnswer() ? shared : List.of());
-    } else if (absent.declaredByNanos == Instants.NEVER && !honours(holder, absent)) {
+    } else if (absent.declaredByNanos == Instants.NEVER && !grace.absent.honours(holder, absent)) {
       return false;
     }
     holders.computeIfAbsent(request.previous(), _ -> new TreeMap<>()).put(ip, holder);
@@ -146,10 +146,6 @@ public final class ProxyAdvertiser implements Advertiser {
       }
     }
     return null;
-  }
-
-  private boolean honours(String peer, AbsentNode absent) {
-    return grace.peers.of(peer).absent().containsKey(absent.departure.member().node());
   }
 
   private List<String> sharedLinks(AbsentNode absent, ServicePlan service) {

@@ -37,7 +37,7 @@ public final class RestartGrace {
   private final ListeningClock listening;
   private final int patientProbes;
   private final OwnRestart own;
-  final PeerDeclarations peers;
+  private final PeerDeclarations peers;
   final AbsentNodes absent;
 
   private int probes;
