@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * Which datagrams the probes and their answers take. Two that observe each other need two in each
  * interval, not four: one of them asks; the other asks back with its answer, and is answered with
- * the next question. Whoever waits too long for that asks by itself, and goes on doing so for a
- * while: where the processors are short, two that ask have twice the chances.
+ * the next question. A member that waits too long for that asks by itself. After a lost or very late
+ * question it goes on doing so for a while: on a busy host, two that ask have twice the chances.
  */
 final class Probing {
   private final MemberId self;
@@ -30,6 +30,9 @@ final class Probing {
   /** Answers a probe: at once, with a question of our own, or with our next one. */
   void answer(MemberId from, Signal.Probe probe, long nowNanos, List<Effect> effects) {
     Subject subject = subjects.get(from);
+    if (subject != null && !probe.patient()) {
+      subject.questionArrived(settings.intervalNanos() / 2, nowNanos);
+    }
     if (subject == null
         || subject.borrowed
         || !(probe.patient() || mayAskBack(from, subject, nowNanos))) {

@@ -35,6 +35,9 @@ final class Subject {
 
   private boolean hasBeenLate;
 
+  /** Whether its question is overdue, and has not come. */
+  private boolean awaited;
+
   /** Its own last probe that our next one is to answer, or 0. */
   private long owed;
 
@@ -124,9 +127,20 @@ final class Subject {
       return false;
     }
     regular = false;
-    hasBeenLate = true;
-    reliedOnNanos = nowNanos + DOUBT_NANOS;
+    awaited = true;
     return true;
+  }
+
+  /**
+   * Takes the time of its question. One that was lost, or is more than {@code toleranceNanos}
+   * overdue, makes it unreliable. Ordinary scheduling jitter must not double the heartbeats.
+   */
+  void questionArrived(long toleranceNanos, long nowNanos) {
+    if (awaited && nowNanos - askedAgainNanos > toleranceNanos) {
+      hasBeenLate = true;
+      reliedOnNanos = nowNanos + DOUBT_NANOS;
+    }
+    awaited = false;
   }
 
   /** Whether it has asked in time lately. On a busy host each side had better ask by itself. */

@@ -39,20 +39,23 @@ class DetectorCrowdTest {
 
   /** The members of one JVM share its pauses, whatever the size of their view. */
   @Test
-  void aShortCommonPauseDoublesTheHeartbeatsOfFiveAsOfAHundred() {
+  void onlyALongCommonPauseDoublesTheHeartbeatsOfFiveAsOfAHundred() {
     for (int size : new int[] {FEW, MANY}) {
-      var net = new DetectorNet(size, 7);
-      // The pause lasts 10 ms, and delays the round at 350 ms by 7 ms.
-      net.runForMillis(347);
-      net.members.forEach(member -> net.pausedUntilNanos.put(member, net.nowNanos + 10_000_000));
-      net.runForMillis(300);
-      long before = net.sent;
-      net.runForMillis(1_000);
-      double rate = (double) (net.sent - before) / size;
-
-      System.out.printf(Locale.ROOT, "MEASURED after a pause: %d %.0f a second%n", size, rate);
-      assertThat(rate).isBetween(140.0, 165.0);
+      assertThat(rateAfterAPause(size, 10)).isBetween(75.0, 85.0);
+      assertThat(rateAfterAPause(size, 40)).isBetween(140.0, 165.0);
     }
+  }
+
+  /** The pause delays the round at 350 ms by 3 ms less than its length. */
+  private static double rateAfterAPause(int size, long millis) {
+    var net = new DetectorNet(size, 7);
+    net.runForMillis(347);
+    long endNanos = net.nowNanos + millis * 1_000_000;
+    net.members.forEach(member -> net.pausedUntilNanos.put(member, endNanos));
+    net.runForMillis(300);
+    long before = net.sent;
+    net.runForMillis(1_000);
+    return (double) (net.sent - before) / size;
   }
 
   @Test

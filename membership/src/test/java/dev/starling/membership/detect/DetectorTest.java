@@ -142,11 +142,22 @@ class DetectorTest {
     var net = new DetectorNet(2, 3);
     long calm = signalsInASecond(net);
     for (MemberId member : net.members) {
-      net.pausedUntilNanos.put(member, net.nowNanos + 70 * MS);
-      net.runForMillis(100);
+      net.pausedUntilNanos.put(member, net.nowNanos + 85 * MS);
+      net.runForMillis(150);
     }
     assertThat(signalsInASecond(net)).isGreaterThan(calm * 3 / 2);
     net.runForMillis(10_000);
+    assertThat(signalsInASecond(net)).isLessThan(calm * 5 / 4);
+  }
+
+  @Test
+  void schedulingJitterDoesNotDoubleTheHeartbeats() {
+    var net = new DetectorNet(2, 3);
+    long calm = signalsInASecond(net);
+    for (int i = 0; i < 40; i++) {
+      net.pausedUntilNanos.put(net.member(i % 2), net.nowNanos + 15 * MS);
+      net.runForMillis(37);
+    }
     assertThat(signalsInASecond(net)).isLessThan(calm * 5 / 4);
   }
 
