@@ -347,6 +347,11 @@ final class DetectorProtocol extends Protocol {
     sendToOthers(SignalHeader.keysChanged());
   }
 
+  /** Asks for one datagram. Every release answers a probe, and number 0 confirms nothing. */
+  void ping(MemberId member) {
+    send(member, SignalHeader.of(new Signal.Probe(0, 0, false, 0, false, false)));
+  }
+
   private void sendToOthers(SignalHeader header) {
     for (MemberId member : locked(() -> members)) {
       if (!Addresses.address(member).equals(local_addr)) {

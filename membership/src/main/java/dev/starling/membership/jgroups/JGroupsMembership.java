@@ -1,5 +1,7 @@
 package dev.starling.membership.jgroups;
 
+import static java.util.function.Predicate.not;
+
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.HostProber;
 import dev.starling.membership.Keyring;
@@ -426,9 +428,7 @@ public final class JGroupsMembership implements Membership {
     try {
       StatusReport report = report();
       NavigableMap<MemberId, Integer> newest = report.newestByMember();
-      if (gate.isChangingKeys(newest)) {
-        announceKeys();
-      }
+      exchangeKeyIds(newest);
       keyWatch.look(report.keys(), report::peers, System.nanoTime());
       if (gate.expire(newest, config.policy().keyLinger().toNanos())) {
         LOG.info("every member has moved to key {}; older keys are dropped", newestKeyName());
@@ -439,6 +439,19 @@ public final class JGroupsMembership implements Membership {
       Optional.ofNullable(stack).ifPresent(ProtocolStack::correctAddresses);
     } catch (RuntimeException e) {
       LOG.error("keeping the membership in order has failed", e);
+    }
+  }
+
+  /* A member that has sent nothing yet has no reason to, unless it is asked. */
+  private void exchangeKeyIds(NavigableMap<MemberId, Integer> newest) {
+    NavigableMap<MemberId, Integer> heard = new TreeMap<>(newest);
+    heard.values().removeIf(id -> id == StatusReport.NONE_ANNOUNCED);
+    if (gate.isChangingKeys(heard)) {
+      announceKeys();
+    }
+    ProtocolStack current = stack;
+    if (current != null) {
+      newest.keySet().stream().filter(not(heard::containsKey)).forEach(current.detector()::ping);
     }
   }
 

@@ -16,7 +16,7 @@ import org.jgroups.PhysicalAddress;
 
 /** Puts together what the status says of keys and peers. */
 final class StatusReport {
-  private static final int NONE_ANNOUNCED = 0;
+  static final int NONE_ANNOUNCED = 0;
 
   private final Gate gate;
   private final Hosts hosts;

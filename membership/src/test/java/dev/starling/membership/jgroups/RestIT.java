@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
+import dev.starling.membership.detect.DetectorSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Arrays;
 import org.jgroups.protocols.TP;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,29 @@ class RestIT {
               () ->
                   transport.getMessageStats().getNumMsgsReceived() > parsed
                       && timerSleeps(speaker) > sleeps);
+    }
+  }
+
+  @Test
+  void aMemberAsksAPeerThatItHasNeverHeardForItsKey() {
+    var oneObserver = DetectorSettings.of(Duration.ofMillis(50), Duration.ofSeconds(2), 1);
+    try (Cluster cluster = Cluster.expecting("unheard", 6, oneObserver)) {
+      for (int index = 1; index <= 6; index++) {
+        List<Speaker> deaf = cluster.speakers.stream().skip(1).toList();
+        Speaker next = cluster.prepare(index, Cluster.KEYS, Config.Policy.standard());
+        // The coordinator alone hears the greeting of a newcomer.
+        deaf.forEach(each -> each.faults.loseFrom(List.of(next)));
+        next.start();
+        cluster.awaitViewOf(cluster.speakers);
+        deaf.forEach(each -> each.faults.heal());
+      }
+      await()
+          .atMost(Duration.ofSeconds(10))
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.speakers)
+                      .flatExtracting(each -> each.membership.status().peers())
+                      .noneMatch(peer -> peer.member() && peer.newestKeyId().isEmpty()));
     }
   }
 
