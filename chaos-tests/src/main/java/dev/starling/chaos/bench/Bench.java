@@ -41,6 +41,9 @@ public final class Bench implements AutoCloseable {
   private static final int FAILURES_LIMIT = 10;
   private static final int BED_ATTEMPTS = 2;
 
+  /** A host spends its budget of ICMP errors while its daemon is down, as in the last fault. */
+  private static final int ICMP_RECOVERY_MILLIS = 3_000;
+
   /** The client remembers ten minutes of probes. */
   private static final double PART_MINUTES = 5;
 
@@ -283,6 +286,9 @@ public final class Bench implements AutoCloseable {
       Bed bed, Product product, int round, List<BenchFault> cycle, Set<BenchFault> faults) {
     Trial trial = new Trial(bed, product.name(), round);
     for (BenchFault fault : cycle) {
+      if (fault == BenchFault.KILL && bed.holds()) {
+        Patience.pause(ICMP_RECOVERY_MILLIS);
+      }
       Sample sample = trial.run(fault, delayMillis(round, fault));
       if (faults.contains(fault)) {
         samples.add(sample);
