@@ -89,6 +89,11 @@ public final class KubeCluster implements AutoCloseable {
     return node;
   }
 
+  /** Gives the Pods most of the CPU time, for a timed test. Repeat it after a node has booted. */
+  public void favourPods() {
+    CpuWeights.favourPods(plane(), nodes().keySet());
+  }
+
   /** Takes the power from a node and its cable from the switch; returns the moment before. */
   public long powerOff(String name) {
     long nanos = network.onSwitch(Network.cut(name));

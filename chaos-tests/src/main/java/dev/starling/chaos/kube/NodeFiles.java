@@ -80,14 +80,14 @@ final class NodeFiles {
         network=%s
         addresses=%s
         assets='%s'
-        cgroup=starling-%s/%1$s
+        cgroup=%s/%1$s
         """
         .formatted(
             setup.name(),
             setup.namespace().name(),
             String.join(",", setup.addresses()),
             plane.setup().tools().folder(),
-            plane.folder().path().getFileName());
+            CpuWeights.cgroupOf(plane));
   }
 
   /** Where root may not lower an oom score, runc fails unless it is told to leave it. */

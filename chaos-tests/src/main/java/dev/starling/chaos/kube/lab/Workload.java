@@ -127,6 +127,8 @@ final class Workload {
                   command: [/opt/java/bin/java, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -Xmx16m]
                   args: [-XX:-UsePerfData, -cp, /echo, %2$s, $(NODE)]
                   env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
+                  # Without a request the Pod gets almost no CPU time on a busy node.
+                  resources: {requests: {cpu: 250m}}
                   readinessProbe: {tcpSocket: {port: 7777}, periodSeconds: 1}
                   volumeMounts: [{name: echo, mountPath: /echo}]
               volumes:

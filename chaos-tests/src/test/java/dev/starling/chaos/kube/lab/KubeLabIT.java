@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -38,7 +39,7 @@ class KubeLabIT {
   /** A node boots, its Pods start, its speaker joins and settles; measured 5,300. */
   private static final double HOME_LIMIT_MILLIS = 20_000;
 
-  /** With kubectl's own start in it; measured 550. */
+  /** From the end of kubectl, whose own time depends on the machine's disk and load. */
   private static final double ROTATION_LIMIT_MILLIS = 2_000;
 
   private @Nullable KubeLab started;
@@ -60,6 +61,11 @@ class KubeLabIT {
     lab.deployEcho();
     assigned = lab.assign();
     lab.awaitSteadyAnew();
+  }
+
+  @BeforeEach
+  void favourPods() {
+    lab.cluster().favourPods();
   }
 
   @AfterAll
@@ -133,7 +139,7 @@ class KubeLabIT {
     KubeFigures.Rotation rotation = new KeyChange(lab).run();
 
     assertThat(rotation.to()).isNotEqualTo(rotation.from());
-    assertThat(rotation.millis()).isLessThan(ROTATION_LIMIT_MILLIS);
+    assertThat(rotation.millis() - rotation.kubectlMillis()).isLessThan(ROTATION_LIMIT_MILLIS);
     assertThat(rotation.views()).isZero();
     assertThat(rotation.lostProbes()).containsOnly(0);
   }
@@ -150,13 +156,12 @@ class KubeLabIT {
     assertThat(lab.ipsOf(Workload.BALANCED)).containsExactly(lab.balancedIp());
     assertThat(rollout.speakers()).isEqualTo(KubeLabSetup.NODES);
     assertThat(rollout.connections()).isEqualTo(200);
-    assertThat(rollout.broken()).isZero();
+    assertThat(rollout.broken()).as("%s", rollout).isZero();
     assertThat(rollout.moves())
         .allSatisfy(
             each -> {
               assertThat(each.standIn()).isNull();
-              // Mostly none; see "Open TCP connections" in docs/measurements.md.
-              assertThat(each.lostProbes()).isLessThan(3 * 47);
+              assertThat(each.lostProbes()).isZero();
             });
   }
 
