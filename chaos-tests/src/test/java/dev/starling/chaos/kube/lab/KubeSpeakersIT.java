@@ -12,6 +12,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.nodes.LogEvent;
 import dev.starling.chaos.observe.WireFrame;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -221,12 +222,26 @@ class KubeSpeakersIT extends SpeakersCase {
     Patience.pause(AFTERMATH_MILLIS);
 
     watch.noViewChange().nothingLost().onlyFrom(owner);
+    List<LogEvent> events = watch.events(owner);
+    assertThat(events).extracting(LogEvent::name).doesNotContain("released", "claimed");
+    // The API server's start may stall the speakers, and an owner announces after a lost lease.
+    List<Long> lapses =
+        events.stream()
+            .filter(event -> event.name().equals("permit-changed"))
+            .map(LogEvent::nanos)
+            .toList();
     for (String ip : lab.plan().serviceIps()) {
-      // One may be the refresh that comes each minute; announced anew it would be five.
+      // The refresh that comes each minute has two ARP frames; a new claim has five times as many.
       assertThat(watch.claims())
           .filteredOn(frame -> frame.gratuitous() && frame.ip().equals(ip))
-          .hasSizeLessThanOrEqualTo(1);
+          .filteredOn(frame -> lapses.stream().noneMatch(lapse -> follows(frame, lapse)))
+          .hasSizeLessThanOrEqualTo(2);
     }
+  }
+
+  private static boolean follows(WireFrame frame, long eventNanos) {
+    long millis = (frame.nanos() - eventNanos) / 1_000_000;
+    return millis >= -100 && millis < AFTERMATH_MILLIS;
   }
 
   @Test
