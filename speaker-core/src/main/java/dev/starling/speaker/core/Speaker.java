@@ -495,7 +495,7 @@ public final class Speaker {
         knowsAll(nowNanos) && isolation.permitHeld() && memberTable.covers(current.expected());
     boolean assured = isolation.witnessAnswers() || quorum(nowNanos).majority();
     boolean awaitsChecks = (linkChecks.isPending() || guard.delaysCandidacy()) && !isCandidate();
-    settling.update(complete, assured, nowNanos);
+    settling.update(complete && restarts.knowsPeers(), assured, nowNanos);
     drainState.update(current.drain(), nowNanos);
     Description wanted =
         new Description(

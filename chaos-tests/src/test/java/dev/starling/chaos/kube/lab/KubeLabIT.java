@@ -15,6 +15,7 @@ import dev.starling.chaos.kube.SpeakerImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +158,8 @@ class KubeLabIT {
     assertThat(rollout.speakers()).isEqualTo(KubeLabSetup.NODES);
     assertThat(rollout.connections()).isEqualTo(200);
     assertThat(rollout.broken()).as("%s", rollout).isZero();
+    assertThat(lab.installation().log(rollout.owner(), Instant.EPOCH))
+        .noneMatch(line -> line.contains(" failover from "));
     assertThat(rollout.moves())
         .allSatisfy(
             each -> {

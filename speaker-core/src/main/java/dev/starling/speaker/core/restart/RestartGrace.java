@@ -31,6 +31,7 @@ public final class RestartGrace {
   private static final int PROBES_MIN = 4;
 
   private final long nodeHash;
+  private final MemberTable members;
   private final DrainState drain;
   private final LinkChecks linkChecks;
   private final Placement placement;
@@ -59,7 +60,7 @@ public final class RestartGrace {
 
   public RestartGrace(String node, long leaseNanos, Parts parts) {
     nodeHash = MemberId.hash(node);
-    MemberTable members = parts.members;
+    members = parts.members;
     drain = parts.drain;
     linkChecks = parts.linkChecks;
     placement = parts.placement;
@@ -126,6 +127,11 @@ public final class RestartGrace {
   /** Whether the peers have held this node's IPs, so that its first claims are no failover. */
   public boolean isResuming() {
     return resuming;
+  }
+
+  /** Whether the peers have told if they hold this node's IPs. */
+  public boolean knowsPeers() {
+    return own.graceMillis() == 0 || members.hasAllFields();
   }
 
   /** Whether a member has announced its restart. */
