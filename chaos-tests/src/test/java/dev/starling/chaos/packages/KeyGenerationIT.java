@@ -113,6 +113,28 @@ class KeyGenerationIT extends PackageCase {
   }
 
   @Test
+  void aKeyThatIsWrittenAsDocumentedSurvivesTheNextApply() {
+    applyManifest("--server-side", "--force-conflicts");
+    String secret =
+        kubectl.run(
+            "create",
+            "secret",
+            "generic",
+            "memberlist",
+            HERE,
+            "--from-literal=secretkey=mine",
+            "--dry-run=client",
+            "--output=yaml");
+    String apply = "apply --server-side --force-conflicts --field-manager=starling-key -f -";
+    kubectl.run(List.of(apply.split(" ", -1)), secret);
+
+    applyManifest("--server-side");
+    applyManifest();
+
+    assertThat(stored()).isEqualTo("mine");
+  }
+
+  @Test
   void aRestartedSpeakerAndTheRunningOnesMeetOnOneNewKey() throws IOException {
     kubectl.run("create", "secret", "generic", "memberlist", HERE, "--from-literal=secretkey=old");
     List<List<String>> running = List.of(watch(), watch());

@@ -119,7 +119,8 @@ final class Installation {
             "-o",
             "yaml");
     long nanos = System.nanoTime();
-    kubectl.run(List.of("apply", "--server-side", "--force-conflicts", "-f", "-"), secret);
+    String apply = "apply --server-side --force-conflicts --field-manager=starling-key -f -";
+    kubectl.run(List.of(apply.split(" ", -1)), secret);
     return nanos;
   }
 
