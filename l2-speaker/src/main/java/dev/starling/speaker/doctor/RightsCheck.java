@@ -6,6 +6,12 @@ import java.util.Map;
 
 /** Reports the rights that the API server denies. */
 public final class RightsCheck {
+  private static final String REMEDY =
+      "Apply the manifests or the chart again with that feature, or grant the right.";
+  private static final String MARK_REMEDY =
+      "Add the namespace to the chart's deadNodes.namespaces, or install the component dead-nodes"
+          + " and bind its role.";
+
   private RightsCheck() {}
 
   /**
@@ -19,15 +25,18 @@ public final class RightsCheck {
     List<Finding> found = new ArrayList<>();
     denied.forEach(
         (right, verbs) -> {
-          if (!verbs.isEmpty()) {
-            Finding finding = denial(who, right, verbs);
+          if (!verbs.isEmpty() && right.equals(Right.toMarkPods(right.namespace()))) {
+            Finding finding = denial(who, right, verbs, MARK_REMEDY);
+            found.add(user.isEmpty() ? finding : finding.fixedBy(bindMarking(user, right)));
+          } else if (!verbs.isEmpty()) {
+            Finding finding = denial(who, right, verbs, REMEDY);
             found.add(user.isEmpty() ? finding : finding.fixedBy(grant(user, right, verbs)));
           }
         });
     return Topic.API_RIGHTS.orPass(found, who + " has every right that the settings need.");
   }
 
-  private static Finding denial(String who, Right right, List<String> verbs) {
+  private static Finding denial(String who, Right right, List<String> verbs, String remedy) {
     String message =
         "%s may not %s %s in %s (for %s)."
             .formatted(
@@ -36,10 +45,16 @@ public final class RightsCheck {
                 (right.spelled() + " " + right.name()).strip(),
                 right.namespace().isEmpty() ? "all namespaces" : right.namespace(),
                 right.purpose());
-    String remedy = "Apply the manifests or the chart again with that feature, or grant the right.";
     return right.essential()
         ? Topic.API_RIGHTS.failure(message, remedy)
         : Topic.API_RIGHTS.warning(message, remedy);
+  }
+
+  /* A role of its own would lack the admission policy that is installed with this one. */
+  private static String bindMarking(String user, Right right) {
+    return "kubectl -n %1$s create rolebinding %2$s --clusterrole=%2$s --user=%3$s"
+        .formatted(
+            Phrases.quoted(right.namespace()), "starling-speaker-dead-nodes", Phrases.quoted(user));
   }
 
   private static String grant(String user, Right right, List<String> verbs) {

@@ -75,7 +75,8 @@ class DeadNodesIT {
       awaitLog(lab.plan().nodes(), Instant.EPOCH, missing);
       String doctor = "exec -n starling-system ds/starling-speaker -- starling doctor";
       assertThat(lab.kubectl().attempt(List.of(doctor.split(" ", -1)), "").output())
-          .containsIgnoringWhitespaces(missing);
+          .containsIgnoringWhitespaces(missing)
+          .containsIgnoringWhitespaces("--clusterrole=starling-speaker-dead-nodes");
     } finally {
       marking.bindRole();
     }
