@@ -69,7 +69,8 @@ final class ElectionReasons {
       case "NOT_A_MEMBER" ->
           new Reason(
               "the speaker is not in the group",
-              "Start the speaker. If it runs, read the problems in starling status.");
+              "Start the speaker, unless it is restarting. If it runs, read the problems in"
+                  + " starling status.");
       case "NODE_NOT_LISTED" ->
           new Reason(
               "the service does not list the node",

@@ -6,8 +6,9 @@ import java.util.List;
 /**
  * Which datagrams the probes and their answers take. Two that observe each other need two in each
  * interval, not four: one of them asks; the other asks back with its answer, and is answered with
- * the next question. A member that waits too long for that asks by itself. After a lost or very late
- * question it goes on doing so for a while: on a busy host, two that ask have twice the chances.
+ * the next question. A member that waits too long for that asks by itself. After a lost or very
+ * late question it goes on doing so for a while: on a busy host, two that ask have twice the
+ * chances.
  */
 final class Probing {
   private final MemberId self;

@@ -3,12 +3,12 @@ package dev.starling.membership.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.membership.detect.DetectorSettings;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
-import dev.starling.membership.detect.DetectorSettings;
 import java.time.Duration;
-import java.util.List;
 import java.util.Arrays;
+import java.util.List;
 import org.jgroups.protocols.TP;
 import org.junit.jupiter.api.Test;
 

@@ -197,6 +197,9 @@ public final class KubeLabCommand implements Callable<Integer> {
           %2$s get pods -A -o wide
           ip netns exec %3$s bin/starling status
           ip netns exec %4$s tcpdump -ni eth0 'arp or icmp6 or host %5$s'
+        To cut node n1 off, and to bring it back:
+          ip -n %3$s link set eth0 down
+          ip -n %3$s link set eth0 up
         To remove it (or bin/lab --down):
           %6$s"""
         .formatted(
