@@ -35,7 +35,7 @@ final class CrowdCostIT {
 
   private static final double RATIO_MAX = 1.5;
 
-  /** A late heartbeat doubles a pair's datagrams for 10 s, and joins make heartbeats late. */
+  /** A very late heartbeat doubles a pair's datagrams for 10 s, and joins make heartbeats late. */
   private static final Duration SETTLING = Duration.ofSeconds(12);
 
   private static final Duration SAMPLE = Duration.ofSeconds(15);
