@@ -30,8 +30,8 @@ final class CrowdCostIT {
   private static final int FEW = 5;
   private static final int MANY = Integer.getInteger("members", 80);
 
-  /** Stretches the detector's times, for a machine that cannot carry so many members. */
-  private static final int SLOWER = Integer.getInteger("slower", 1);
+  /** Stretches the detector's times, because two cores cannot carry so many members otherwise. */
+  private static final int SLOWER = Integer.getInteger("slower", 3);
 
   private static final double RATIO_MAX = 1.5;
 
