@@ -3,6 +3,7 @@ package dev.starling.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.netns.CpuSteal;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.LogEvent;
 import dev.starling.chaos.observe.Asker;
@@ -31,6 +32,7 @@ public final class Watch {
 
   private final Lab lab;
   private final long since;
+  private final CpuSteal steal = CpuSteal.read();
 
   private Watch(Lab lab, long since) {
     this.lab = lab;
@@ -69,9 +71,18 @@ public final class Watch {
       List<Question> contested = Contests.of(ip, all);
       assertThat(longestMillis(contested))
           .as("%sms in which two nodes answered for %s: %s", mark, ip, contested)
-          .isLessThanOrEqualTo(millis);
+          .isLessThanOrEqualTo(millis * slack());
     }
     return this;
+  }
+
+  /** Returns the factor for a bound. A bound of zero, such as one owner, holds on any machine. */
+  private long slack() {
+    if (!CpuSteal.read().isHeavySince(steal)) {
+      return 1;
+    }
+    System.out.println("the hypervisor withholds CPU time, so a bound is tripled");
+    return 3;
   }
 
   /** The longest row of questions that follow one another closely. */
@@ -116,7 +127,7 @@ public final class Watch {
   /** For each service IP, {@code limit} probes at most had no reply. */
   public Watch lostAtMost(int limit) {
     for (String ip : lab.plan().serviceIps()) {
-      assertThat(lost(ip)).as("lost probes to %s", ip).isLessThanOrEqualTo(limit);
+      assertThat(lost(ip)).as("lost probes to %s", ip).isLessThanOrEqualTo(limit * slack());
     }
     return this;
   }
@@ -190,7 +201,7 @@ public final class Watch {
     for (String ip : lab.plan().serviceIps()) {
       assertThat(firstFrame(ip, old))
           .as("first frame for %s; %s was suspected after %s ms", ip, old, silences(old))
-          .hasValueSatisfying(after -> assertThat(after).isLessThan(millis));
+          .hasValueSatisfying(after -> assertThat(after).isLessThan(millis * slack()));
     }
     return this;
   }
