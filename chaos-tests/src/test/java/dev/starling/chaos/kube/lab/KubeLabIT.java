@@ -22,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * measured.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KubeLabIT {
   /** Includes kubectl's start, the creation of the Service, its IPs and its EndpointSlices. */
   private static final double ASSIGNED_LIMIT_MILLIS = 2_000;
@@ -146,7 +150,11 @@ class KubeLabIT {
   }
 
   @Test
+  @Order(Integer.MAX_VALUE)
   void aRolloutMovesNoIpAndBreaksNoConnectionThoughTheKeyChanges() {
+    // A starting JVM shares its cores with the other nodes, and may stall them beyond the default.
+    lab.installation().addSetting("detection: {timeout: 2s}");
+    lab.awaitSteadyAnew();
     List<String> before = keys();
     String key = lab.installation().newKey();
     KubeFigures.Rollout rollout = new Rollout(lab).run(() -> lab.installation().replaceKey(key));
