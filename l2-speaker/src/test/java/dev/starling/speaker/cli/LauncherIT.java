@@ -73,6 +73,13 @@ class LauncherIT {
   }
 
   @Test
+  void thePluginIsFoundThroughALink() throws IOException, InterruptedException {
+    String name = "kubectl-starling";
+    Path link = Files.createSymbolicLink(folder.resolve(name), LAUNCHER.resolveSibling(name));
+    assertThat(run(link, "--help").out()).contains("Usage: kubectl starling");
+  }
+
+  @Test
   void saysHowToMakeMissingJars() throws IOException, InterruptedException {
     Path copy = Files.createDirectories(folder.resolve("bin")).resolve("starling");
     Files.copy(LAUNCHER, copy);
