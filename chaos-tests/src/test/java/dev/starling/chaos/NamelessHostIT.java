@@ -1,6 +1,7 @@
 package dev.starling.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A host that only a name server could tell the address of, while that does not answer. */
+/** A host whose name server does not answer, and one that has no address at all. */
 @Tag("parallel")
 class NamelessHostIT {
   private static final String ADDRESS = "127.0.78.53";
@@ -32,7 +33,7 @@ class NamelessHostIT {
     Path launcher = Needs.lab().resolve("bin/starling");
     try (DatagramSocket mute =
         new DatagramSocket(new InetSocketAddress(InetAddress.ofLiteral(ADDRESS), 53))) {
-      Process speaker = start(launcher);
+      Process speaker = start(launcher, "-u");
       try {
         mute.setSoTimeout((int) LIMIT.toMillis());
         mute.receive(new DatagramPacket(new byte[512], 512));
@@ -43,11 +44,23 @@ class NamelessHostIT {
     }
   }
 
+  @Test
+  void withoutAnyAddressTheSpeakerNamesTheCause() throws IOException, InterruptedException {
+    Process speaker = start(Needs.lab().resolve("bin/starling"), "-un");
+    try {
+      assertThat(speaker.waitFor(LIMIT)).isTrue();
+      assertThat(speaker.exitValue()).isOne();
+      assertThat(log().lines()).singleElement().asString().contains("ip link set lo up");
+    } finally {
+      speaker.destroyForcibly();
+    }
+  }
+
   private String log() throws IOException {
     return Files.readString(folder.resolve("log"), UTF_8);
   }
 
-  private Process start(Path launcher) throws IOException {
+  private Process start(Path launcher, String unshareOptions) throws IOException {
     Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
     Files.writeString(folder.resolve("resolv.conf"), RESOLVER);
     Files.writeString(folder.resolve("nsswitch.conf"), "hosts: files dns\n");
@@ -73,7 +86,8 @@ class NamelessHostIT {
         """
             .formatted(folder, config);
     ProcessBuilder builder =
-        new ProcessBuilder("unshare", "--mount", "--uts", "bash", "-c", script, launcher.toString())
+        new ProcessBuilder(
+                "unshare", "--mount", unshareOptions, "bash", "-c", script, launcher.toString())
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("log").toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));

@@ -100,6 +100,11 @@ public final class Interfaces {
    * whole segment.
    */
   public static Optional<String> fault(InetAddress address) {
+    if (!anyHasAnAddress()) {
+      // JGroups cannot load its classes then.
+      return Optional.of(
+          "no network interface has an address; run 'ip link set lo up', and start again");
+    }
     try {
       NetworkInterface found = NetworkInterface.getByInetAddress(address);
       byte[] octets = found == null ? null : found.getHardwareAddress();
@@ -109,6 +114,14 @@ public final class Interfaces {
     } catch (SocketException e) {
       // It has just gone; whoever watches it tells.
       return Optional.empty();
+    }
+  }
+
+  private static boolean anyHasAnAddress() {
+    try {
+      return NetworkInterface.getNetworkInterfaces().hasMoreElements();
+    } catch (SocketException _) {
+      return false;
     }
   }
 

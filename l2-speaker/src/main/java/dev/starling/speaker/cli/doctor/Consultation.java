@@ -158,7 +158,7 @@ final class Consultation {
       found.add(
           speakerRuns
               ? Topic.SPEAKER.failure(
-                  "The speaker gives no report: " + e.getMessage() + ".", "Read its log.")
+                  "The speaker gives no report (" + e.getMessage() + ").", "Read its log.")
               : Topic.SPEAKER.warning(
                   "No speaker runs at " + client.address() + ".",
                   "Start it once the other checks pass, or give its --address."));
