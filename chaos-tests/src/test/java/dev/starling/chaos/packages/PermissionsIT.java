@@ -193,6 +193,21 @@ final class PermissionsIT extends PackageCase {
         .untilAsserted(() -> doctor("bare", more + ", status: false").passes("api-rights"));
   }
 
+  @Test
+  void theDoctorWarnsIfNoServiceOptsInToMarking() throws IOException {
+    await().atMost(LIMIT).untilAsserted(() -> assertThat(allowedOf(MUST)).isEqualTo(MUST));
+    String log = ", deadNodes: log";
+    doctor("starling-speaker", log).has("api-rights", "warning", "no Service", "opts in");
+
+    kubectl.run("create", "service", "loadbalancer", "marked", "--tcp=80");
+    try {
+      kubectl.run("annotate", "service", "marked", "starling.dev/mark-dead-pods=true");
+      doctor("starling-speaker", log).passes("api-rights");
+    } finally {
+      kubectl.run("delete", "service", "marked");
+    }
+  }
+
   private Diagnosis doctor(String account, String more) throws IOException {
     // The port is bound and does not listen, so the doctor finds no speaker there.
     try (Socket closed = new Socket()) {

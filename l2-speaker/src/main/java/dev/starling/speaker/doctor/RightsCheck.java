@@ -36,6 +36,13 @@ public final class RightsCheck {
     return Topic.API_RIGHTS.orPass(found, who + " has every right that the settings need.");
   }
 
+  /** Returns the warning that {@code kubernetes.deadNodes} has no effect. */
+  public static Finding noServiceOptsIn() {
+    return Topic.API_RIGHTS.warning(
+        "kubernetes.deadNodes has no effect, because no Service of type LoadBalancer opts in.",
+        "Annotate such a Service with starling.dev/mark-dead-pods=true.");
+  }
+
   private static Finding denial(String who, Right right, List<String> verbs, String remedy) {
     String message =
         "%s may not %s %s in %s (for %s)."

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Asks the API server what this account may do. A review stores nothing. */
 final class RightsProbe {
@@ -71,13 +72,19 @@ final class RightsProbe {
       for (Right right : Right.neededBy(config, kube)) {
         denied.put(right, probe.deniedVerbs(right));
       }
-      if (config.deadNodes() == DeadNodeMode.MARK) {
-        for (String namespace : optedInNamespaces(api, config)) {
+      Set<String> optedIn =
+          config.deadNodes() == DeadNodeMode.IGNORE ? null : optedInNamespaces(api, config);
+      if (optedIn != null && config.deadNodes() == DeadNodeMode.MARK) {
+        for (String namespace : optedIn) {
           Right right = Right.toMarkPods(namespace);
           denied.put(right, probe.deniedVerbs(right));
         }
       }
-      return RightsCheck.judge(probe.user(), denied);
+      List<Finding> found = new ArrayList<>(RightsCheck.judge(probe.user(), denied));
+      if (optedIn != null && optedIn.isEmpty()) {
+        found.add(RightsCheck.noServiceOptsIn());
+      }
+      return found;
     } catch (IOException e) {
       return List.of(
           Topic.API_RIGHTS.failure(
@@ -86,13 +93,13 @@ final class RightsProbe {
     }
   }
 
-  private static Set<String> optedInNamespaces(ApiConnection api, ExtendedConfig config)
+  private static @Nullable Set<String> optedInNamespaces(ApiConnection api, ExtendedConfig config)
       throws IOException {
     try {
       return new PodRequests(api, config.base().node()).optedInNamespaces();
     } catch (RefusedException _) {
       // The right to list Services has a finding of its own.
-      return Set.of();
+      return null;
     }
   }
 
