@@ -85,8 +85,10 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
               "assign_waiting",
               "",
               sentence("This speaker assigns no IPs: " + status.waitingFor()),
-              "Remove MetalLB's controller if it runs. Otherwise check the API server, and that"
-                  + " the speakers have the rights of the component assign."));
+              status.waitingFor().contains("MetalLB's controller runs")
+                  ? "Remove MetalLB's controller."
+                  : "Check the API server, and that the speakers have the rights of the component"
+                      + " assign."));
     }
     status.poolFaults().entrySet().stream()
         .limit(POOLS_MAX)

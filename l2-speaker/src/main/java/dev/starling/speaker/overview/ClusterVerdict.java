@@ -182,7 +182,10 @@ final class ClusterVerdict {
         named(node -> !node.expected()),
         "is a member, but is not among this node's peers.",
         "are members, but are not among this node's peers.",
-        "Give all nodes the same peers.");
+        state.nodes().stream().anyMatch(ClusterState.Node::isOnKubernetes)
+            ? "Check that its Node and its speaker's Pod exist, and that this speaker reaches the"
+                + " API server."
+            : "Give all nodes the same peers.");
     warn(
         "link_down",
         named(ClusterVerdict::hasUnusableLink),

@@ -43,6 +43,16 @@ class AssignmentProblemsTest {
     assertThat(problems.get()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "MetalLB's controller runs as the Pod a/b, Remove MetalLB",
+    "no connection, Check the API server"
+  })
+  void theRemedyFitsTheWait(String waitingFor, String remedy) {
+    assertThat(lasting(AllocatorSamples.idle(Role.LEADER, waitingFor)).getFirst().remedy())
+        .startsWith(remedy);
+  }
+
   @Test
   void eachProblemNamesItsSubject() {
     assertThat(lasting(AllocatorSamples.troubled()))

@@ -198,8 +198,8 @@ public final class KubeLabCommand implements Callable<Integer> {
           ip netns exec %3$s bin/starling status
           ip netns exec %4$s tcpdump -ni eth0 'arp or icmp6 or host %5$s'
         To cut node n1 off, and to bring it back:
-          ip -n %3$s link set eth0 down
-          ip -n %3$s link set eth0 up
+          ip -n %7$s link set n1 down
+          ip -n %7$s link set n1 up
         To remove it (or bin/lab --down):
           %6$s"""
         .formatted(
@@ -211,6 +211,7 @@ public final class KubeLabCommand implements Callable<Integer> {
             lab.cluster().network().node("n1").name(),
             lab.cluster().network().client().name(),
             lab.plan().ipv4(),
-            lab.keep());
+            lab.keep(),
+            lab.cluster().network().switchNamespace().name());
   }
 }
