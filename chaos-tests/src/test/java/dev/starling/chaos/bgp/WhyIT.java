@@ -7,6 +7,8 @@ import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.election.Rendezvous;
+import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,6 +32,8 @@ class WhyIT extends BgpCase {
         peers: [{address: 10.77.0.254, as: 65000}]
       services:
         - {name: near, ips: [10.77.0.128, "fd77::80"], address: owner, prefer: [n1]}
+        - {name: agreed, ips: [10.77.0.131], prefer: [%s]}
+        - {name: plain, ips: [10.77.0.132]}
         - {name: far, ips: [198.51.100.100], announce: [bgp], address: healthy}
         - name: down
           ips: [10.77.0.129]
@@ -41,7 +45,8 @@ class WhyIT extends BgpCase {
   void startLab() {
     build(2, Router::bird, List.of(BgpLab.IPV4));
     lab.router().configure(lab.sessions(neighbor -> neighbor));
-    start(SETTINGS);
+    var byHash = Rendezvous.order(ServiceIp.of("10.77.0.131"), List.of("n1", "n2"));
+    start(SETTINGS.formatted(byHash.getFirst()));
   }
 
   @Test
@@ -61,6 +66,12 @@ class WhyIT extends BgpCase {
         "n1 answers NDP for fd77::80",
         Plan.macOf("n1"),
         "Next in line: n2.");
+  }
+
+  @Test
+  void theHashIsNamedOnlyWhereItDecides() {
+    assertWhy("n1", "agreed", 0, "such as prefer");
+    assertWhy("n1", "plain", 0, "by the hash");
   }
 
   @Test

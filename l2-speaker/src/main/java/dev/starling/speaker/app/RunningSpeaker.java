@@ -369,12 +369,14 @@ final class RunningSpeaker {
   }
 
   private LocalState localState() {
+    var snapshot = loop.snapshot(Duration.ofMillis(200));
     return new LocalState(
-        loop.status(Duration.ofMillis(200)),
+        snapshot == null ? loop.status(Duration.ZERO) : snapshot.status(),
         services,
         ports.all().stream().map(Port::state).toList(),
         findings(),
-        plans.clusterServices());
+        plans.clusterServices(),
+        snapshot == null ? null : snapshot.outcome());
   }
 
   private Findings findings() {

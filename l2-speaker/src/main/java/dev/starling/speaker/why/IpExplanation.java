@@ -139,7 +139,7 @@ final class IpExplanation {
     }
     return own.flag("byHash")
         ? "it is the first of " + count + " candidates by the hash of node name and IP"
-        : "prefer, together or an advertisement's preference ranks it first of " + count;
+        : "a placement rule, such as prefer or a health check, ranks it first of " + count;
   }
 
   private void candidates() {

@@ -144,6 +144,8 @@ final class NodeAnswer {
     Optional<ServicePlan> plan =
         state.services().stream().filter(it -> it.ips().contains(ip)).findFirst();
     ServiceIp key = plan.map(it -> it.keyOf(ip)).orElse(ip);
+    var election = state.election();
+    boolean preferred = election != null && election.isPreferred(ip, status.candidates());
     facts
         .with("elected", true)
         .with("layer2", plan.filter(ServicePlan::isRouted).isEmpty())
@@ -156,7 +158,7 @@ final class NodeAnswer {
         .with("rank", status.candidates().indexOf(self) + 1)
         .with("reason", status.excluded().get(self))
         .with("candidateCount", status.candidates().size())
-        .with("byHash", Rendezvous.order(key, status.candidates()).indexOf(self) == 0)
+        .with("byHash", !preferred && Rendezvous.order(key, status.candidates()).indexOf(self) == 0)
         .with("candidates", whole ? status.candidates() : null)
         .with("excluded", whole ? status.excluded() : null);
     for (Grace grace : state.findings().graces()) {

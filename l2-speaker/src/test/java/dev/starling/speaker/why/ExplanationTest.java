@@ -93,7 +93,8 @@ class ExplanationTest {
             plain.services(),
             plain.links(),
             Samples.restarting("10.0.0.81"),
-            List.of());
+            List.of(),
+            null);
     assertThat(new String(NodeAnswer.of(Subject.of("mail"), state, false).bytes(), UTF_8))
         .contains("\"graceMillis\":20000,\"proxying\":true");
     assertThat(new String(NodeAnswer.of(Subject.of("web"), state, false).bytes(), UTF_8))

@@ -35,7 +35,8 @@ public final class WhySamples {
         List.of(service("web", "10.0.0.80"), service("mail", "10.0.0.81")),
         List.of(ETH0),
         new Findings(List.of(), Map.of()),
-        cluster);
+        cluster,
+        null);
   }
 
   private static ServicePlan service(String name, String ip) {

@@ -63,6 +63,17 @@ public final class OwnerTable {
     public long sinceMillis(ServiceIp ip, long nowNanos) {
       return Instants.millisBetween(sinceNanos.getOrDefault(ip, nowNanos), nowNanos);
     }
+
+    /** Whether a setting ranks the first of {@code candidates} first, whatever the hash says. */
+    public boolean isPreferred(ServiceIp ip, List<String> candidates) {
+      Wanted it = wanted.get(ip);
+      if (it == null || candidates.size() < 2) {
+        return false;
+      }
+      List<String> scored =
+          Rendezvous.preferring(candidates.reversed(), it.service().eligibility());
+      return standings.order(ip, it.service(), scored).getFirst().equals(candidates.getFirst());
+    }
   }
 
   /** Has the last word on what the election gives to a node. */
