@@ -168,6 +168,11 @@ public final class Network {
     return add("broken", "\"%1$s\" . \"%2$s\", \"%2$s\" . \"%1$s\"".formatted(a, b));
   }
 
+  /** For {@link #armRules}: no frame gets from {@code from} to {@code to}. */
+  public static String block(String from, String to) {
+    return add("broken", "\"%s\" . \"%s\"".formatted(from, to));
+  }
+
   /** Changes the switch's rules at once and returns the moment before. */
   public long rule(String rules) {
     try (Command command = armRules()) {

@@ -1,0 +1,114 @@
+package dev.starling.chaos.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.starling.chaos.Bounds;
+import dev.starling.chaos.ChaosCase;
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.Watch;
+import dev.starling.chaos.attack.Ledger;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Posix;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Baseline and current speakers in a group that has more peers than observers. */
+@Tag("upgrade")
+@Tag("long")
+class MixedRingIT extends ChaosCase {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  /** The membership asks an unheard member for its key several times within this. */
+  private static final Duration UNHEARD = Duration.ofSeconds(3);
+
+  private final long createdNanos = System.nanoTime();
+
+  @Override
+  protected LabSetup setup() {
+    return LabSetup.of(7, Needs.lab()).withObserver().withLauncher(Build.baseline().launcher());
+  }
+
+  @Test
+  void bothBuildsKeepOneOwner() {
+    List<String> rest = others(owner, heir);
+    Watch upgrade = Watch.start(lab);
+    // The youngest member is not the coordinator, which a newcomer must hear.
+    replace(rest.get(0), Build.baseline());
+    joinWithoutHearing(rest.get(1), rest.get(0));
+    replace(rest.get(2), Build.current());
+    replace(heir, Build.current());
+    upgrade.oneOwner().onlyFrom(owner);
+
+    cutTheOwnersPower();
+    speaker(owner).startAgain(Build.current().launcher());
+    Steadiness.await(lab);
+    replace(heir, Build.baseline());
+    cutTheOwnersPower();
+
+    for (String node : nodes) {
+      assertThat(speaker(node).log().strangeLines()).as("errors of %s", node).isEmpty();
+      assertThat(speaker(node).log().eventsSince(createdNanos))
+          .as("events of %s", node)
+          .noneMatch(event -> event.name().equals("bad-message"));
+    }
+  }
+
+  /** The current build probes a member that it has never heard, even one it does not observe. */
+  private void joinWithoutHearing(String node, String unheard) {
+    stop(node);
+    lab.network().rule(Network.block(unheard, node));
+    speaker(node).startAgain(Build.current().launcher());
+    await()
+        .atMost(LIMIT)
+        .during(UNHEARD)
+        .ignoreExceptions()
+        .until(
+            () -> peer(node, unheard),
+            it -> it.path("member").asBoolean() && it.path("lastHeardMillis").asInt() < 0);
+    lab.network().heal();
+    await().atMost(LIMIT).until(() -> !peer(node, unheard).path("newestKeyId").asText().isEmpty());
+    Steadiness.await(lab);
+  }
+
+  private JsonNode peer(String node, String name) throws IOException {
+    return new ObjectMapper()
+        .readTree(Ledger.page(lab, node, "/status"))
+        .at("/membership/peers")
+        .valueStream()
+        .filter(it -> it.path("node").asText().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void replace(String node, Build build) {
+    stop(node);
+    speaker(node).startAgain(build.launcher());
+    Steadiness.await(lab);
+  }
+
+  private void stop(String node) {
+    speaker(node).end(Posix.SIGTERM);
+    speaker(node).awaitEnd(EXIT_LIMIT);
+  }
+
+  private void cutTheOwnersPower() {
+    Watch cut;
+    try (Command cables = lab.network().armPorts()) {
+      cut = Watch.since(lab, cables.fire(Network.cut(owner)));
+      cables.finish();
+      kill(owner);
+    }
+    Steadiness.await(lab, Steadiness.Expected.of(others(owner)));
+    cut.oneOwner().clientEndsAt(heir).takenOverWithin(owner, 2 * Bounds.SILENCE_MILLIS);
+    lab.network().heal();
+  }
+}
