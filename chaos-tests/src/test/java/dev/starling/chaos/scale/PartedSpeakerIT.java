@@ -2,6 +2,7 @@ package dev.starling.chaos.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.KeepLogs;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
@@ -11,6 +12,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerSettings;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,8 +26,12 @@ class PartedSpeakerIT {
 
   @Test
   void itClaimsNothingThatTheMajorityAnswersFor() {
+    // If a peer's collection pause ended the owner's lease, no node would answer the probes.
     LabSetup setup =
-        LabSetup.of(3, Needs.lab()).withNetworkBehind().with(SpeakerSettings::onBackNetwork);
+        LabSetup.of(3, Needs.lab())
+            .withNetworkBehind()
+            .with(SpeakerSettings::onBackNetwork)
+            .with(settings -> settings.with("detection", "{timeout: 1s}"));
     List<String> ips = Ips.ofFirstOwner(Plan.of(3), IPS);
     try (ManyIps many = new ManyIps(setup, _ -> ips);
         Announced announced = new Announced(many.lab().network().client(), ips)) {
@@ -35,8 +41,13 @@ class PartedSpeakerIT {
       // A thousand are asked for in a second.
       Patience.pause(IPS + 5_000);
 
-      assertThat(Watch.since(lab, cut).views().get(parted)).contains(List.of(parted));
-      assertThat(announced.movedSince(cut, Plan.macOf(lab.plan().firstOwner()))).isZero();
+      try {
+        assertThat(Watch.since(lab, cut).views().get(parted)).contains(List.of(parted));
+        assertThat(announced.movedSince(cut, Plan.macOf(lab.plan().firstOwner()))).isZero();
+      } catch (AssertionError e) {
+        KeepLogs.copy(lab, Path.of("target", "chaos", getClass().getSimpleName()), e);
+        throw e;
+      }
     }
   }
 }
