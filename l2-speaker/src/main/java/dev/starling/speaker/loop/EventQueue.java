@@ -111,6 +111,11 @@ public final class EventQueue {
     return next;
   }
 
+  /** Whether the queue has dropped events lately, or is about to. */
+  boolean isBacklogged() {
+    return queue.size() >= CAPACITY / 4;
+  }
+
   /** How many items wait. */
   public int depth() {
     return queue.size();

@@ -36,6 +36,9 @@ public final class Loop {
   /** Rests at least, so that a deadline in the past cannot make the loop spin. */
   private static final long REST_MIN_NANOS = 100_000;
 
+  /** Half of the second that a probe waits for its reply while the loop never rests. */
+  private static final long BEHIND_NANOS = 500_000_000;
+
   private final EventQueue queue;
   private final Speaker core;
   private final EffectExecutor executor;
@@ -208,6 +211,9 @@ public final class Loop {
     turnNanos = now;
     if (item != null) {
       lagNanos = now - item.sinceNanos();
+      if (lagNanos > BEHIND_NANOS || queue.isBacklogged()) {
+        core.fellBehind();
+      }
     }
     lookAtPermit(now);
     act(item, now);

@@ -153,6 +153,24 @@ class LoopTest {
   }
 
   @Test
+  void aBacklogDelaysTheLastSurvivorsClaimByOneRoundOfProbes() throws InterruptedException {
+    joinTwo();
+    membership.install(new View(new ViewId(self, 2), List.of(self), List.of()), now);
+    turns(1);
+    while (queue.depth() < EventQueue.CAPACITY / 2) {
+      queue.offer(new Event.TimePassed());
+    }
+    turns(queue.depth());
+
+    now += 30 * MILLI_NANOS;
+    turns(1);
+    assertThat(status().ips()).isNotEmpty().noneMatch(SpeakerStatus.IpStatus::answering);
+    now += 30 * MILLI_NANOS;
+    turns(1);
+    assertThat(status().ips()).allMatch(SpeakerStatus.IpStatus::answering);
+  }
+
+  @Test
   void theGatewaysAddressIsNeitherClaimedNorReportedAsOwned() throws InterruptedException {
     routes.put("eth0", List.of(InetAddress.ofLiteral("192.0.2.80")));
     joinTwo();

@@ -1,7 +1,6 @@
 package dev.starling.speaker.core;
 
 import dev.starling.election.NodeFacts;
-import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.membership.Problem;
@@ -9,8 +8,8 @@ import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.address.HostAddresses;
 import dev.starling.speaker.core.bgp.BgpAdvertiser;
+import dev.starling.speaker.core.bgp.PlanSummary;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
-import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
 import dev.starling.speaker.core.cluster.DrainState;
 import dev.starling.speaker.core.cluster.IsolationDetector;
@@ -37,7 +36,6 @@ import dev.starling.speaker.core.servicelist.ServiceLists;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -166,6 +164,12 @@ public final class Speaker {
   /** The last steps and their effects took so long, in which no answer could be taken in. */
   public void worked(long nanos) {
     listening.worked(nanos);
+  }
+
+  /** Events wait long or are dropped, so the open probes prove nothing. */
+  @Internal
+  public void fellBehind() {
+    listening.fellBehind();
   }
 
   /** When to step with {@link Event.TimePassed} at the latest; {@link Long#MAX_VALUE} for never. */
@@ -307,18 +311,7 @@ public final class Speaker {
     memberTable.expect(next.expected());
     quorums.expect(next.expected().size());
     ownership.plan(next, memberTable.knownNodes());
-    Set<ServiceIp> elected = ownership.table().wanted().keySet();
-    List<RoutedService> ownerless =
-        routes.services().stream().filter(each -> !elected.containsAll(each.ips())).toList();
-    long ips =
-        ownerless.stream()
-            .flatMap(each -> each.ips().stream())
-            .distinct()
-            .filter(ip -> !elected.contains(ip))
-            .count();
-    var applied =
-        new Note.ConfigurationApplied(
-            next.services().size() + ownerless.size(), elected.size() + (int) ips, next.expected());
+    var applied = PlanSummary.of(next, routes, ownership.table().wanted().keySet());
     // A large cluster changes every second, and little of that is news to a person.
     if (asked || !applied.equals(lastApplied)) {
       lastApplied = applied;

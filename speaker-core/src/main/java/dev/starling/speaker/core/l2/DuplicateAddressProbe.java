@@ -76,6 +76,7 @@ public final class DuplicateAddressProbe {
     int questions;
     int late;
     long firstNanos;
+    long gaps;
     long dueNanos;
     long waitNanos = WAIT_MIN_NANOS;
     long claimedNanos;
@@ -302,6 +303,7 @@ public final class DuplicateAddressProbe {
         waiting.remove(ip);
         check.questions = 1;
         check.firstNanos = nowNanos;
+        check.gaps = clock.gaps();
         at(check, nowNanos + REPEAT_NANOS);
         questions.add(ip);
       } else {
@@ -329,7 +331,7 @@ public final class DuplicateAddressProbe {
   private void unanswered(Check check, long nowNanos) {
     boolean tooLate = nowNanos - check.firstNanos > ANSWER_NANOS + LATE_NANOS;
     check.questions = 0;
-    if (tooLate && check.late < LATE_MAX) {
+    if ((tooLate || check.gaps != clock.gaps()) && check.late < LATE_MAX) {
       check.late++;
       enqueue(check);
       return;

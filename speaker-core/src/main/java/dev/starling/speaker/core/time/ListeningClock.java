@@ -14,10 +14,21 @@ public final class ListeningClock {
 
   private long behindNanos;
   private long lastNanos = Instants.NEVER;
+  private long gaps;
 
   /** The loop was at work for so long. */
   public void worked(long nanos) {
     behindNanos += Math.min(nanos - nanos / SLOWER, WORK_MAX_NANOS);
+  }
+
+  /** The loop is so far behind that a reply may be dropped, or outwait even this clock. */
+  public void fellBehind() {
+    gaps++;
+  }
+
+  /** Returns a count that changes with each {@link #fellBehind}. */
+  public long gaps() {
+    return gaps;
   }
 
   /** What it shows at {@code nowNanos}; never less than before. */

@@ -19,7 +19,8 @@ class DuplicateAddressProbeTest {
   private static final ServiceIp OTHER = ServiceIp.of("192.0.2.81");
   private static final boolean LOWER = true;
 
-  private final DuplicateAddressProbe wire = new DuplicateAddressProbe(1, new ListeningClock());
+  private final ListeningClock clock = new ListeningClock();
+  private final DuplicateAddressProbe wire = new DuplicateAddressProbe(1, clock);
   private final List<ServiceIp> asked = new ArrayList<>();
   private long nowNanos = -20 * MILLI_NANOS;
 
@@ -244,6 +245,28 @@ class DuplicateAddressProbeTest {
     look();
     assertThat(seek(IP)).as("the answer may lie unread").isFalse();
     runMillis(30);
+    assertThat(seek(IP)).isTrue();
+  }
+
+  @Test
+  void aProbeDuringABacklogIsRepeated() {
+    seek(IP);
+    runMillis(5);
+    clock.fellBehind();
+    runMillis(25);
+    assertThat(seek(IP)).as("the reply may have been dropped").isFalse();
+    runMillis(30);
+    assertThat(seek(IP)).isTrue();
+  }
+
+  @Test
+  void anEndlessBacklogDelaysAClaimByThreeRounds() {
+    seek(IP);
+    for (int millis = 0; millis < 4 * 30; millis++) {
+      assertThat(seek(IP)).as("after %d ms", millis).isFalse();
+      clock.fellBehind();
+      runMillis(1);
+    }
     assertThat(seek(IP)).isTrue();
   }
 
