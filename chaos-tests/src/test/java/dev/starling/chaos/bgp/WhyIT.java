@@ -32,7 +32,7 @@ class WhyIT extends BgpCase {
         peers: [{address: 10.77.0.254, as: 65000}]
       services:
         - {name: near, ips: [10.77.0.128, "fd77::80"], address: owner, prefer: [n1]}
-        - {name: agreed, ips: [10.77.0.131], prefer: [%s]}
+        - {name: agreed, ips: [10.77.0.131], prefer: [FIRST]}
         - {name: plain, ips: [10.77.0.132]}
         - {name: far, ips: [198.51.100.100], announce: [bgp], address: healthy}
         - name: down
@@ -46,7 +46,7 @@ class WhyIT extends BgpCase {
     build(2, Router::bird, List.of(BgpLab.IPV4));
     lab.router().configure(lab.sessions(neighbor -> neighbor));
     var byHash = Rendezvous.order(ServiceIp.of("10.77.0.131"), List.of("n1", "n2"));
-    start(SETTINGS.formatted(byHash.getFirst()));
+    start(SETTINGS.replace("FIRST", byHash.getFirst()));
   }
 
   @Test
