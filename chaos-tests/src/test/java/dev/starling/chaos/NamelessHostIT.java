@@ -50,7 +50,7 @@ class NamelessHostIT {
     try {
       assertThat(speaker.waitFor(LIMIT)).isTrue();
       assertThat(speaker.exitValue()).isOne();
-      assertThat(log().lines()).singleElement().asString().contains("ip link set lo up");
+      assertThat(log()).contains("ip link set lo up").doesNotContain("\tat ");
     } finally {
       speaker.destroyForcibly();
     }

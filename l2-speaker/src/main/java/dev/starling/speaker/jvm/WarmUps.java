@@ -87,8 +87,8 @@ public final class WarmUps {
   private static void load(String name) {
     try {
       Class.forName(name);
-    } catch (ClassNotFoundException | LinkageError e) {
-      LOG.debug("not loaded ahead of time", e);
+    } catch (ClassNotFoundException | LinkageError _) {
+      // The first real use reports the cause. The log level is not set yet.
     }
   }
 
