@@ -56,6 +56,18 @@ public interface Membership extends AutoCloseable {
   @Internal
   default void demandQuorum(QuorumDemand demand) {}
 
+  /** Sets how stalled members are treated. A stricter lease applies before this returns. */
+  @Internal
+  default void stallPolicy(StallPolicy policy) {}
+
+  /**
+   * Takes what the speaker has found out about a silent member.
+   *
+   * @param serving true if its kernel has just replied on a service link; false revokes its grace
+   */
+  @Internal
+  default void judgeStall(MemberId member, boolean serving) {}
+
   /** Greets every expected speaker outside of the view at once: one that lives is then heard. */
   void hail();
 
@@ -144,6 +156,10 @@ public interface Membership extends AutoCloseable {
      */
     @Internal
     default void portClosed(MemberId member, long nanos) {}
+
+    /** The silence of an observed member has entered another phase. */
+    @Internal
+    default void stallChanged(Stall stall) {}
 
     /** A heartbeat has come from {@code member}, which is not in the view. Repeated. */
     @Internal

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ public final class GuardedDaemons implements Daemons {
   private volatile Request request = new Request(Set.of(), 0);
   private volatile Path folderPath;
   private volatile @Nullable String guardObstacle;
+  private volatile Supplier<Duration> extension = () -> Duration.ZERO;
   private volatile boolean closed;
   private volatile boolean restarting;
 
@@ -71,6 +73,13 @@ public final class GuardedDaemons implements Daemons {
     GuardedDaemons daemons = new GuardedDaemons(options, loopTurns);
     daemons.thread.start();
     return daemons;
+  }
+
+  /**
+   * Lets each lease last for what {@code timeout} returns, if that is longer. It must not block.
+   */
+  public void extendTo(Supplier<Duration> timeout) {
+    extension = timeout;
   }
 
   @Override
@@ -150,13 +159,14 @@ public final class GuardedDaemons implements Daemons {
 
   private String line() {
     Request now = request;
+    long millis = Math.max(options.timeout().toMillis(), extension.get().toMillis());
     return now.daemons().stream()
         .sorted()
         .map(daemon -> " " + daemon.word())
         .collect(
             Collectors.joining(
                 "",
-                "1 " + leaseId + " " + options.timeout().toMillis() + " " + now.listenPort(),
+                "1 " + leaseId + " " + millis + " " + now.listenPort(),
                 restarting ? " restart\n" : "\n"));
   }
 

@@ -27,7 +27,8 @@ final class Applications {
       ExtendedConfig config,
       HealthMonitor health,
       Consumer<Event.HealthChanged> core,
-      LongSupplier permit) {
+      LongSupplier permit,
+      LongSupplier stallGraceNanos) {
     this.health = health;
     health.postTo(core);
     hooks =
@@ -35,6 +36,7 @@ final class Applications {
             config.base().node(),
             () -> permit.getAsLong() - System.nanoTime() > 0,
             health::isHealthy);
+    hooks.tolerate(stallGraceNanos);
     this.config = config;
   }
 

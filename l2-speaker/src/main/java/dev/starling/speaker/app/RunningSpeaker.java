@@ -84,6 +84,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -175,7 +176,7 @@ final class RunningSpeaker {
     configureRestart(extended);
     plans = PlanSource.of(extended, targets, restart, fatalErrors);
     plans.start();
-    applications = new Applications(extended, health, queue::post, permit);
+    applications = new Applications(extended, health, queue::post, permit, this::stallGraceNanos);
     groups = new MulticastGroups(fatalErrors);
     var host =
         new Ports.Host(
@@ -212,9 +213,20 @@ final class RunningSpeaker {
   private Daemons startDaemons() {
     FrrSettings frr = inForce.frr();
     Path sockets = frr.sockets() == null ? null : Path.of(frr.sockets());
-    return GuardedDaemons.start(
-        new GuardOptions(Path.of(frr.programs()), sockets, frr.external(), frr.guardTimeout()),
-        () -> bgp.isStopping() || System.nanoTime() - loop.turnNanos() < LOOP_STALL_NANOS);
+    Duration timeout = Objects.requireNonNullElse(frr.guardTimeout(), FrrSettings.GUARD_TIMEOUT);
+    var daemons =
+        GuardedDaemons.start(
+            new GuardOptions(Path.of(frr.programs()), sockets, frr.external(), timeout),
+            () -> bgp.isStopping() || System.nanoTime() - loop.turnNanos() < LOOP_STALL_NANOS);
+    if (frr.guardTimeout() == null) {
+      daemons.extendTo(() -> Duration.ofNanos(stallGraceNanos()));
+    }
+    return daemons;
+  }
+
+  private long stallGraceNanos() {
+    Loop made = loop;
+    return made == null ? 0 : made.diagnosis().stalls().graceNanos();
   }
 
   private String statusLine() {
@@ -229,7 +241,10 @@ final class RunningSpeaker {
         new GraceFilter(
             new BindLinkProblems(config.bind(), membership::problems),
             () -> loop.diagnosis().graces()),
-        new HostProbeMonitor(membership::hostProbe, echo::failure, System::nanoTime),
+        new HostProbeMonitor(
+            membership::hostProbe,
+            () -> inForce.hostProbe() ? echo.failure() : "",
+            System::nanoTime),
         addresses::problems,
         plans::keyProblems,
         () -> UnusedPeers.problems(inForce),
@@ -401,6 +416,7 @@ final class RunningSpeaker {
 
   private void configureRestart(ExtendedConfig config) {
     queue.post(new Event.RestartConfigured(config.restartGrace().toNanos(), config.hostProbe()));
+    queue.post(new Event.StallConfigured(config.stallGrace().toNanos()));
     bgp.configureRestart(config.restartGrace(), this::isSettled);
   }
 
@@ -456,9 +472,7 @@ final class RunningSpeaker {
                 new SecureRandom()),
             listener,
             inForce.fewerObservers());
-    if (inForce.hostProbe()) {
-      group.probeHostsBy(echo);
-    }
+    group.probeHostsBy(echo, inForce.hostProbe());
     return group;
   }
 

@@ -83,10 +83,9 @@ final class ConfigReader {
     boolean drain = flag(file, Settings.DRAIN);
     Section detecting = subsection(file, "detection");
     Detection detection = detection(detecting, byFile);
-    if (services.stream().anyMatch(service -> service.policy() == Policy.UNIQUE)) {
-      checkUniqueObservers(detecting, peers.size(), detection.observers());
-    }
+    checkUniqueObservers(detecting, services, peers.size(), detection.observers());
     boolean hostProbe = flag(detecting, Settings.DETECTION_HOST_PROBE);
+    Duration stallGrace = duration(detecting, Settings.DETECTION_STALL_GRACE);
     ProcessSettings process = process(file);
     if (faults.count() > 0 || bind == null) {
       return null;
@@ -117,7 +116,8 @@ final class ConfigReader {
         !byFile && detecting.value(Settings.DETECTION_OBSERVERS) == null,
         hostProbe,
         process.httpHosts,
-        process.restartGrace);
+        process.restartGrace,
+        stallGrace);
   }
 
   /** The settings of the process itself, which depend on no other. */
@@ -289,9 +289,10 @@ final class ConfigReader {
   }
 
   /* Either all peers observe an owner, or enough of them to relay its quorum lease in time. */
-  private void checkUniqueObservers(Section section, int peers, int observers) {
+  private void checkUniqueObservers(
+      Section section, List<Service> services, int peers, int observers) {
     int least = Math.min(peers, Observers.RELAYING_MIN);
-    if (observers >= least) {
+    if (observers >= least || services.stream().noneMatch(it -> it.policy() == Policy.UNIQUE)) {
       return;
     }
     YamlNode given = section.value(Settings.DETECTION_OBSERVERS);

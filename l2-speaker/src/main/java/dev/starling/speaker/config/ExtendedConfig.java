@@ -33,6 +33,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param hostProbe the setting {@code detection.hostProbe}
  * @param httpHosts the setting {@code http.hosts}, in lower case and without a final dot
  * @param restartGrace zero if a restart hands the IPs over
+ * @param stallGrace the setting {@code detection.stallGrace}
  */
 @Internal
 public record ExtendedConfig(
@@ -46,7 +47,8 @@ public record ExtendedConfig(
     boolean fewerObservers,
     boolean hostProbe,
     List<String> httpHosts,
-    Duration restartGrace) {
+    Duration restartGrace,
+    Duration stallGrace) {
   /** Copies the map. */
   public ExtendedConfig {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
@@ -126,7 +128,8 @@ public record ExtendedConfig(
         fewerObservers,
         hostProbe,
         httpHosts,
-        restartGrace);
+        restartGrace,
+        stallGrace);
   }
 
   /** Whether this node keeps an IP of the service during a restart. An owner's route must move. */

@@ -163,6 +163,13 @@ public final class Settings {
               "Probes a peer's kernel when its heartbeat is late, and fails over before the timeout"
                   + " if the kernel is silent. A short pause of a switch or virtual machine then"
                   + " moves IPs.");
+  static final Setting DETECTION_STALL_GRACE =
+      optional("detection.stallGrace", Kind.DURATION, "3s", 0, 8_000, true)
+          .saying(
+              "How long a node keeps its IPs while its speaker is silent and its kernel answers. A"
+                  + " host whose user space hangs is left after this time. `0s`, or a time within"
+                  + " the timeout, turns it off. The same on every node.");
+
   static final Setting SETTLE =
       optional("settle", Kind.DURATION, "1s", 100, 60_000, false)
           .saying(
@@ -239,6 +246,7 @@ public final class Settings {
                   DETECTION_TIMEOUT,
                   DETECTION_OBSERVERS,
                   DETECTION_HOST_PROBE,
+                  DETECTION_STALL_GRACE,
                   SETTLE,
                   RESTART_GRACE,
                   REALTIME,

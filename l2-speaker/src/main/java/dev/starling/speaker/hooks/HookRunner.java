@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +58,7 @@ public final class HookRunner {
   private volatile @Nullable Election owners;
   private volatile @Nullable Thread thread;
   private volatile boolean stopping;
+  private volatile LongSupplier stallGraceNanos = () -> 0;
   private boolean stopped;
   private boolean restarting;
 
@@ -102,6 +104,11 @@ public final class HookRunner {
     this.permitHeld = permitHeld;
     this.healthy = healthy;
     this.executor = executor;
+  }
+
+  /** Sets how long the peers wait for this speaker, so that a shorter pause releases nothing. */
+  public void tolerate(LongSupplier graceNanos) {
+    stallGraceNanos = graceNanos;
   }
 
   /** Applies new settings. A service that was removed still runs its old {@code onRelease}. */
@@ -242,8 +249,10 @@ public final class HookRunner {
     }
     // A speaker has no permit to lose before its first election.
     boolean held = owners == null || permitHeld.getAsBoolean();
+    // The permit is read up to a tick before a pause, and up to a tick after its return.
+    long graceNanos = Math.max(PERMIT_GRACE_NANOS, stallGraceNanos.getAsLong() + 2 * TICK_NANOS);
     // This also catches a pause of the whole process, during which a peer ran its onClaim.
-    boolean lapsed = nowNanos - permitNanos > PERMIT_GRACE_NANOS;
+    boolean lapsed = nowNanos - permitNanos > graceNanos;
     permitNanos = held ? nowNanos : permitNanos;
     if (stopped || lapsed) {
       observe(stopped ? Invocation.STOP : "permit-lost", nowNanos);

@@ -69,6 +69,8 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
               .with("fault", fault)
               .says("a message of " + from + " cannot be read: " + fault);
       case Note.DrainFinished finished -> drainFinished(finished);
+      case Note.StallBegan began -> stallBegan(began);
+      case Note.StallEnded ended -> stallEnded(ended);
       case Note.GraceBegan began -> graceBegan(began);
       case Note.GraceEnded ended -> graceEnded(ended);
       case Note.GraceUnsupported(List<String> nodes) -> graceUnsupported(nodes);
@@ -214,6 +216,32 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
                 + after(finished.tookMillis())
                 + ": "
                 + (rest.isEmpty() ? "every IP has its owner" : String.join("; ", rest)));
+  }
+
+  private static NoteLine stallBegan(Note.StallBegan began) {
+    return new Draft("stall-began", Level.INFO)
+        .with("node", began.node())
+        .with("graceMillis", began.graceMillis())
+        .says(
+            "the speaker of "
+                + began.node()
+                + " is silent, but its host answers; the node keeps its IPs for up to "
+                + began.graceMillis()
+                + " ms");
+  }
+
+  private static NoteLine stallEnded(Note.StallEnded ended) {
+    return new Draft("stall-ended", Level.WARN)
+        .with("node", ended.node())
+        .with("millis", ended.millis())
+        .with("outcome", ended.outcome())
+        .says(
+            "the stall of "
+                + ended.node()
+                + " has ended"
+                + after(ended.millis())
+                + ": "
+                + ended.outcome());
   }
 
   private static NoteLine graceBegan(Note.GraceBegan began) {

@@ -87,6 +87,8 @@ public final class EffectExecutor {
         case Effect.ProbeLink probe -> ports.probe(probe);
         case Effect.Defer defer -> ports.defer(defer);
         case Effect.DemandQuorum request -> membership.demandQuorum(request.demand());
+        case Effect.SetStallPolicy request -> membership.stallPolicy(request.policy());
+        case Effect.JudgeStall stall -> membership.judgeStall(stall.member(), stall.serving());
         case Effect.Hail _ -> membership.hail();
         case Effect.Tell tell -> notifications.post(tell.note(), nowNanos);
         case Effect.Leave _ -> leave.run();

@@ -155,6 +155,8 @@ public final class EventQueue {
       case Event.DrainRequested _ -> "DrainRequested";
       case Event.RestartConfigured _ -> "RestartConfigured";
       case Event.RestartRequested _ -> "RestartRequested";
+      case Event.StallConfigured _ -> "StallConfigured";
+      case Event.StallChanged _ -> "StallChanged";
       case Event.PortClosed _ -> "PortClosed";
       case Event.SignOfLife _ -> "SignOfLife";
       case Event.TimePassed _ -> "TimePassed";

@@ -2,6 +2,7 @@ package dev.starling.speaker.loop;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
+import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.PeerMessage;
@@ -76,6 +77,11 @@ public final class MembershipEvents implements Membership.Listener {
   public void portClosed(MemberId member, long nanos) {
     observers.forEach(each -> each.portClosed(member, nanos));
     queue.offer(new Event.PortClosed(member));
+  }
+
+  @Override
+  public void stallChanged(Stall stall) {
+    queue.post(new Event.StallChanged(stall));
   }
 
   @Override

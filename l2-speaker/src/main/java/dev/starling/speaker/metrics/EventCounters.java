@@ -11,10 +11,10 @@ import java.util.Map;
 final class EventCounters {
   private record Key(Metric metric, List<String> labels) {}
 
-  private final Map<Key, Long> counts = new HashMap<>();
+  private final Map<Key, Double> counts = new HashMap<>();
 
-  synchronized void add(Metric metric, long more, String... labels) {
-    counts.merge(new Key(metric, List.of(labels)), more, Long::sum);
+  synchronized void add(Metric metric, double more, String... labels) {
+    counts.merge(new Key(metric, List.of(labels)), more, Double::sum);
   }
 
   synchronized void copyTo(Sample sample) {

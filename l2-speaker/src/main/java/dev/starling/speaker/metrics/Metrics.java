@@ -328,6 +328,7 @@ public final class Metrics {
     return Stream.of(
             List.of(others),
             RestartMetrics.ALL,
+            StallMetrics.ALL,
             HostProbeMetrics.ALL,
             BgpMetrics.ALL,
             AssignMetrics.ALL,

@@ -139,7 +139,8 @@ public final class SpeakerMetrics {
       case Note.AnsweredElsewhere answered -> {}
       case Note.DrainFinished finished -> {}
       case Note.GraceEnded ended -> counters.add(RestartMetrics.ENDED, 1, word(ended.reason()));
-      case Note.GraceBegan _, Note.GraceUnsupported _ -> {}
+      case Note.StallEnded ended -> StallMetrics.count(ended, counters);
+      case Note.GraceBegan _, Note.StallBegan _, Note.GraceUnsupported _ -> {}
     }
   }
 

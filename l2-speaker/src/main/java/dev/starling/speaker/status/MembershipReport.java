@@ -3,6 +3,7 @@ package dev.starling.speaker.status;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.stall.StallStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +20,9 @@ final class MembershipReport {
   static SortedMap<String, Object> fields(
       MembershipStatus status,
       HostProbeStatus<String> hostProbe,
-      List<Capability.Support> capabilities) {
+      List<Capability.Support> capabilities,
+      StallStatus stalls,
+      long nowNanos) {
     SortedMap<String, Object> fields = new TreeMap<>();
     fields.put("cluster", status.cluster());
     fields.put("problem", status.problem());
@@ -28,6 +31,8 @@ final class MembershipReport {
     fields.put("peers", status.peers().stream().map(MembershipReport::peer).toList());
     fields.put("capabilities", capabilities.stream().map(MembershipReport::capability).toList());
     fields.put("hostProbe", hostProbe(hostProbe));
+    fields.put("stallGraceMillis", stalls.graceNanos() / 1_000_000);
+    fields.put("stalls", stalls.latest().stream().map(each -> stall(each, nowNanos)).toList());
     fields.put("counts", counts(status.counts()));
     fields.put("drops", drops(status));
     return fields;
@@ -71,6 +76,15 @@ final class MembershipReport {
     fields.put("checks", status.counts().checks());
     fields.put("reports", status.counts().reports());
     fields.put("suspicions", status.counts().suspicions());
+    return fields;
+  }
+
+  private static Map<String, Object> stall(StallStatus.Entry stall, long nowNanos) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("node", stall.node());
+    fields.put("millis", stall.millis(nowNanos));
+    fields.put("outcome", stall.outcome());
+    fields.put("ageMillis", (nowNanos - stall.sinceNanos()) / 1_000_000);
     return fields;
   }
 

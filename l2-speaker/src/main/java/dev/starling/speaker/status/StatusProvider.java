@@ -132,7 +132,11 @@ public final class StatusProvider {
         Instant.now(),
         status(),
         MembershipReport.fields(
-            parts.membership.status(), parts.membership.hostProbe(), parts.loop.capabilities()),
+            parts.membership.status(),
+            parts.membership.hostProbe(),
+            parts.loop.capabilities(),
+            parts.loop.diagnosis().stalls(),
+            clock.getAsLong()),
         kubernetesFields(),
         parts.config.get(),
         parts.scheduling.get());

@@ -170,7 +170,7 @@ class BgpConfigTest {
     ExtendedConfig byVariable = read(cluster.formatted(""), "n1", "/run/shared");
     assertThat(byVariable.bgp().enabled()).isTrue();
     assertThat(byVariable.frr())
-        .isEqualTo(new FrrSettings("/usr/lib/frr", "/run/shared", true, Duration.ofMillis(500)));
+        .isEqualTo(new FrrSettings("/usr/lib/frr", "/run/shared", true, null));
     assertThat(read(FULL, "n1", "/run/shared").frr())
         .isEqualTo(new FrrSettings("/opt/frr", "/run/frr", true, Duration.ofSeconds(1)));
   }

@@ -62,12 +62,14 @@ final class Accusations {
   /**
    * How many of {@code observers} report {@code subject}. One that this member cannot reach counts
    * as reporting, but only where this member cannot reach the subject either: then the two sides of
-   * a split are alike, and a side must be able to go on without the other.
+   * a split are alike, and a side must be able to go on without the other. A stalled observer
+   * counts in the same way, so that it does not keep a dead host in the view.
    */
   int count(
       MemberId subject,
       SortedSet<MemberId> observers,
       Predicate<MemberId> unreachable,
+      Predicate<MemberId> stalled,
       long nowNanos) {
     NavigableMap<MemberId, Long> ofSubject = reports.get(subject);
     SortedSet<MemberId> reporting = new TreeSet<>();
@@ -79,7 +81,7 @@ final class Accusations {
     boolean cutOff = unreachable.test(subject);
     int count = 0;
     for (MemberId observer : observers) {
-      if (reporting.contains(observer) || (cutOff && unreachable.test(observer))) {
+      if (reporting.contains(observer) || (cutOff && unreachable.or(stalled).test(observer))) {
         count++;
       }
     }

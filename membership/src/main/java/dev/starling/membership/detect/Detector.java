@@ -5,6 +5,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.ObserverRings;
 import dev.starling.membership.Observers;
 import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.StallPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,8 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * suspected. A broken path between two members therefore changes nothing, and the cost for each
  * member does not grow with the view. A hint that a process has crashed shortens this: the member
  * is asked three times within milliseconds, and that decides. So does a host whose kernel is
- * silent, if the members use {@link HostProbes}.
+ * silent, if the members use {@link HostProbes}. A silent member whose kernel answers gets a grace
+ * ({@link StallProbes}).
  *
  * <p>Reads no clock: the caller passes the time, calls {@link #tick} when {@link
  * #nextDeadlineNanos} has come, and carries out the effects in order. Not thread-safe.
@@ -50,6 +52,7 @@ public final class Detector {
   private final RefutedHints refutedHints;
   private final Suspicions suspicions;
   private final HostProbes hostProbes;
+  private final StallProbes stalls;
   private long nextRoundNanos;
   private long answersLateNanos;
   private boolean answersAwaited;
@@ -73,6 +76,7 @@ public final class Detector {
     refutedHints = new RefutedHints(settings);
     suspicions = new Suspicions(settings);
     hostProbes = new HostProbes(self, hostProbe, subjects, probing, this::observersOf);
+    stalls = new StallProbes(settings, subjects, lease);
     members = List.of(self);
   }
 
@@ -114,6 +118,7 @@ public final class Detector {
     renewPermit(nowNanos);
     List<Effect> effects = new ArrayList<>(tick(nowNanos));
     effects.addAll(dropped);
+    stalls.report(nowNanos, effects);
     return effects;
   }
 
@@ -196,22 +201,51 @@ public final class Detector {
     return quorum.attach(effects, nowNanos);
   }
 
+  /** Replaces the policy. With a grace, pass on the kernels' replies before each {@link #tick}. */
+  @Internal
+  public void stallPolicy(StallPolicy policy, long nowNanos) {
+    subjects.grace(policy.graceNanos());
+    lease.policy(policy);
+    renewPermit(nowNanos);
+  }
+
+  /** See {@link dev.starling.membership.Membership#judgeStall}. */
+  @Internal
+  public void judgeStall(MemberId member, boolean serving, long nowNanos) {
+    if (serving) {
+      stalls.repliedOnLink(member);
+    } else {
+      stalls.revoke(member);
+    }
+    renewPermit(nowNanos);
+  }
+
+  /** {@code member} has announced that it leaves, so its silence gets no grace. */
+  @Internal
+  public void leaving(MemberId member) {
+    subjects.leaving(member);
+  }
+
   /** This host's kernel has taken the {@link Effect.ProbeHost} with this number. */
   @Internal
   public void hostProbeLeft(long number, long nowNanos) {
-    hostProbes.left(number, nowNanos);
+    if (!StallProbes.isOwn(number)) {
+      hostProbes.left(number, nowNanos);
+    }
   }
 
   /** A kernel has replied to the {@link Effect.ProbeHost} with this number. */
   @Internal
   public void hostReplied(long number, long nowNanos) {
     hostProbes.replied(number, nowNanos);
+    stalls.replied(number);
+    renewPermit(nowNanos);
   }
 
   /** Whether the replies are to be read, and {@link #hostRepliesRead} is to be called. */
   @Internal
   public boolean awaitsHostReplies(long nowNanos) {
-    return hostProbes.isDue(nowNanos);
+    return stalls.awaitsReplies() || hostProbes.isDue(nowNanos);
   }
 
   /**
@@ -275,6 +309,7 @@ public final class Detector {
     subjects.looked(nextRoundNanos, nowNanos);
     boolean round = nowNanos - nextRoundNanos >= 0;
     subjects.endRollCalls(nowNanos);
+    stalls.probe(nowNanos, effects);
     subjects.forEach((id, subject) -> watch(id, subject, round, nowNanos, effects));
     subjects.forEach((id, subject) -> continueVerification(id, subject, nowNanos, effects));
     if (round) {
@@ -290,6 +325,7 @@ public final class Detector {
     }
     reviewSuspicions(nowNanos, effects);
     doubtWhoHasToAct(nowNanos, effects);
+    stalls.report(nowNanos, effects);
     return quorum.attach(effects, nowNanos);
   }
 
@@ -299,7 +335,7 @@ public final class Detector {
       return Long.MAX_VALUE;
     }
     long next = subjects.nextVerificationNanos(subjects.nextTimeoutNanos(nextRoundNanos));
-    next = hostProbes.nextNanos(subjects.nextOverdueNanos(next));
+    next = stalls.nextNanos(hostProbes.nextNanos(subjects.nextOverdueNanos(next)));
     return answersAwaited && answersLateNanos - next < 0 ? answersLateNanos : next;
   }
 
@@ -366,6 +402,7 @@ public final class Detector {
       return;
     }
     subjects.answered(subject, number, nowNanos);
+    stalls.report(nowNanos, effects);
     hostProbes.speakerAnswered(from, number);
     Verification running = subject.verification;
     if (running != null && running.isAnsweredBy(number)) {
@@ -432,7 +469,12 @@ public final class Detector {
   private boolean isConvicted(MemberId subject, long nowNanos) {
     SortedSet<MemberId> watching = observers.getOrDefault(subject, new TreeSet<>());
     int reports =
-        accusations.count(subject, watching, member -> subjects.isLost(member, nowNanos), nowNanos);
+        accusations.count(
+            subject,
+            watching,
+            each -> subjects.isLost(each, nowNanos),
+            stalls::isStalled,
+            nowNanos);
     return reports >= ObserverRings.quorum(watching.size());
   }
 
@@ -472,6 +514,8 @@ public final class Detector {
         .forEach(member -> call(member, nowNanos));
     suspicions.someWithoutView(nowNanos).forEach(member -> borrow(member, nowNanos));
     for (MemberId member : LateView.doubted(members, self, suspicions, nowNanos)) {
+      // A failover waits for this member, which is worse than a move of its own IPs.
+      stalls.revoke(member);
       if (isConvicted(member, nowNanos)) {
         suspect(member, Suspicions.Ground.NO_VIEW, nowNanos, effects);
       } else {

@@ -1,6 +1,7 @@
 package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** What a detector wants done. */
@@ -31,6 +32,10 @@ public sealed interface Effect {
    */
   @Internal
   record ProbeHost(MemberId member, long number) implements Effect {}
+
+  /** Tell the speaker how the silence of an observed member has changed. */
+  @Internal
+  record StallChanged(Stall stall) implements Effect {}
 
   /** Tell the speaker of a {@link Signal.Dropped}, with the time on this member's clock. */
   @Internal

@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ObserverRings;
+import dev.starling.membership.StallPolicy;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -16,6 +17,11 @@ import java.util.TreeMap;
  *
  * What it does not cover: a member that cannot reach us, nor enough of our observers, may count
  * those as reporting (see Accusations). That is a split, and each side serves its own clients.
+ *
+ * A stalled observer confirms nothing, and stays in the view. While its kernel answers us, ours
+ * answers it, so it would not report us before the stall grace has passed. Its kernel's replies
+ * therefore stand in for it during that time. They are not authenticated, and a firewall may pass
+ * them in one direction only, so a unique IP does not rely on them (StallPolicy.sealedLease).
  */
 
 /** The subject's side of the detector: until when its observers cannot have had it evicted. */
@@ -26,8 +32,35 @@ final class Lease {
   private final DetectorSettings settings;
   private final SortedMap<MemberId, Observer> observers = new TreeMap<>();
 
+  private StallPolicy policy = StallPolicy.OFF;
+
   Lease(DetectorSettings settings) {
     this.settings = settings;
+  }
+
+  void policy(StallPolicy next) {
+    policy = next;
+  }
+
+  /** The kernel of a silent observer has replied to a probe that was sent at {@code sentNanos}. */
+  void kernelAnswered(MemberId observer, long sentNanos) {
+    Observer known = observers.get(observer);
+    if (known != null) {
+      // The observer's own last probe of our kernel may be an interval older.
+      known.kernelNanos = sentNanos - settings.intervalNanos();
+    }
+  }
+
+  void forgetKernel(MemberId observer) {
+    Observer known = observers.get(observer);
+    if (known != null) {
+      known.kernelNanos = known.confirmedNanos;
+    }
+  }
+
+  private long extensionNanos(Observer observer) {
+    long mostNanos = policy.sealedLease() ? 0 : policy.graceNanos() - settings.timeoutNanos();
+    return Math.max(0, Math.min(observer.kernelNanos - observer.confirmedNanos, mostNanos));
   }
 
   /**
@@ -70,7 +103,7 @@ final class Lease {
     int confirming = 0;
     for (Observer observer : observers.values()) {
       if (!observer.accusing) {
-        ages[confirming++] = nowNanos - observer.confirmedNanos;
+        ages[confirming++] = nowNanos - observer.confirmedNanos - extensionNanos(observer);
       }
     }
     if (confirming < needed) {
@@ -89,11 +122,13 @@ final class Lease {
     private final long[] numbers = new long[REMEMBERED];
     private final long[] sentNanos = new long[REMEMBERED];
     private long confirmedNanos;
+    private long kernelNanos;
     private boolean accusing;
     private long lastProbe;
 
     Observer(long confirmedNanos) {
       this.confirmedNanos = confirmedNanos;
+      kernelNanos = confirmedNanos;
     }
 
     void remember(long number, long nowNanos) {

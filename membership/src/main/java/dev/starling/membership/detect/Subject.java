@@ -15,6 +15,23 @@ final class Subject {
   /** When it last answered; at the start, when the watching began. */
   long lastAckNanos;
 
+  /** The same without the pauses of ours that were forgiven. */
+  long heardNanos;
+
+  /** When it fell {@link #silent}. */
+  long silentSinceNanos;
+
+  /** The probes of its kernel; null until a heartbeat is late. */
+  @Nullable KernelWatch kernel;
+
+  /** Whether its kernel has ever replied to an echo request, and when that is tested next. */
+  boolean echoes;
+
+  long echoTestNanos;
+
+  /** Whether it has announced that it leaves, so that its silence is no stall. */
+  boolean leaving;
+
   /** How many pauses of ours its silence has been forgiven. */
   private int pauses;
 
@@ -76,6 +93,7 @@ final class Subject {
     this.lastProbe = lastProbe;
     lastUrgentProbe = lastProbe;
     lastAckNanos = nowNanos;
+    echoTestNanos = nowNanos;
   }
 
   boolean isBeingVerified() {
@@ -87,6 +105,8 @@ final class Subject {
     roundTrips.answered(number, nowNanos);
     lastAck = number;
     lastAckNanos = nowNanos;
+    heardNanos = nowNanos;
+    kernel = null;
     pauses = 0;
   }
 
@@ -111,6 +131,7 @@ final class Subject {
       return false;
     }
     silent = true;
+    silentSinceNanos = nowNanos;
     roundsSilent = 0;
     return true;
   }

@@ -29,6 +29,7 @@ final class Subjects {
   private final long timeoutNanos;
   private final StarvationDetector strain;
   private boolean pauseAhead;
+  private long graceNanos;
   private final SortedMap<MemberId, Subject> probed = new TreeMap<>();
   private long highestProbe;
 
@@ -184,6 +185,63 @@ final class Subjects {
   /** How long {@code member} may be silent until it is reported. */
   long timeoutNanos(MemberId member) {
     Subject subject = probed.get(member);
+    long plainNanos = plainTimeoutNanos(member, subject);
+    if (subject == null || !hasGrace(subject)) {
+      return plainNanos;
+    }
+    KernelWatch kernel = subject.kernel;
+    if (kernel != null && kernel.revoked) {
+      return plainNanos;
+    }
+    long longestNanos = Math.max(graceNanos, plainNanos);
+    if (kernel == null || !kernel.isSilent()) {
+      return longestNanos;
+    }
+    long answeredNanos = kernel.heardNanos() - subject.lastAckNanos;
+    return Math.clamp(answeredNanos + timeoutNanos, plainNanos, longestNanos);
+  }
+
+  /** Sets how long a member may be silent while its kernel answers. */
+  void grace(long nanos) {
+    graceNanos = nanos > timeoutNanos ? nanos : 0;
+    eased.addAll(probed.keySet());
+  }
+
+  long graceNanos() {
+    return graceNanos;
+  }
+
+  /** A member that has never answered gets none, or each new view would start a new grace. */
+  boolean hasGrace(Subject subject) {
+    return graceNanos > 0
+        && subject.lastAck > 0
+        && !subject.borrowed
+        && !subject.silent
+        && !subject.leaving;
+  }
+
+  /** The timeout of {@code member} may now lie in the past, which is no pause of this member. */
+  void timeoutShortened(MemberId member) {
+    eased.add(member);
+  }
+
+  void leaving(MemberId member) {
+    Subject subject = probed.get(member);
+    if (subject != null) {
+      subject.leaving = true;
+      eased.add(member);
+    }
+  }
+
+  Collection<Subject> all() {
+    return probed.values();
+  }
+
+  /* Lateness is estimated (decisions 24, 28 and 29) only where no kernel can be asked. */
+  private long plainTimeoutNanos(MemberId member, @Nullable Subject subject) {
+    if (subject != null && subject.echoes && graceNanos > 0) {
+      return timeoutNanos;
+    }
     if (subject != null && !subject.roundTrips.isPrompt()) {
       return StarvationDetector.TIMEOUTS * timeoutNanos;
     }
@@ -228,7 +286,8 @@ final class Subjects {
     Subject subject = probed.get(member);
     return subject != null
         && subject.silent
-        && nowNanos - subject.lastAckNanos >= 2 * timeoutNanos(member);
+        && nowNanos - subject.lastAckNanos >= 2 * timeoutNanos(member)
+        && (subject.kernel == null || nowNanos - subject.silentSinceNanos >= timeoutNanos);
   }
 
   /** When {@code member} last answered; 0 where it is not observed. */

@@ -5,6 +5,7 @@ import dev.starling.membership.HostProber;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.StallPolicy;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.detect.Effect;
 import dev.starling.membership.detect.Signal;
@@ -22,6 +23,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jgroups.Address;
 import org.jgroups.Event;
@@ -133,12 +135,17 @@ final class DetectorProtocol extends Protocol {
 
   /** Called and left with the lock held. */
   private void tick(long now) {
-    List<Effect> effects = detector.tick(now);
+    List<Effect> effects;
     if (prober != null && detector.awaitsHostReplies(now)) {
       // The socket is read after the clock, and on this thread: no reply can be overlooked.
       boolean all = prober.read(number -> detector.hostReplied(number, now));
-      effects = new ArrayList<>(effects);
+      effects = new ArrayList<>(detector.tick(now));
       effects.addAll(detector.hostRepliesRead(all, now));
+      if (permit.moveTo(detector.permitUntilNanos(), now)) {
+        listener.permitShortened(now);
+      }
+    } else {
+      effects = detector.tick(now);
     }
     settle(effects, now);
     lock.unlock();
@@ -158,7 +165,6 @@ final class DetectorProtocol extends Protocol {
       now = System.nanoTime();
       effects = input.apply(now);
       settle(effects, now);
-      // Here and not at a tick: time alone moves no permit.
       shortened = running && permit.moveTo(detector.permitUntilNanos(), now);
     } finally {
       lock.unlock();
@@ -185,6 +191,8 @@ final class DetectorProtocol extends Protocol {
         suspected.remove(member);
         takenBack.increment();
         listener.unsuspected(member, now);
+      } else if (effect instanceof Effect.StallChanged changed) {
+        listener.stallChanged(changed.stall());
       }
     }
     long next = detector.nextDeadlineNanos();
@@ -202,6 +210,7 @@ final class DetectorProtocol extends Protocol {
         case Effect.Suspect suspect -> suspects.add(Addresses.address(suspect.member()));
         case Effect.Unsuspect(MemberId member) ->
             up_prot.up(new Event(Event.UNSUSPECT, Addresses.address(member)));
+        case Effect.StallChanged _ -> {}
         case Effect.Knock(MemberId member) -> knock(member);
         case Effect.ProbeHost(MemberId member, long number) -> probeHost(member, number);
         case Effect.Dropped(MemberId subject, MemberId observer, long view, long heardNanos) ->
@@ -300,18 +309,28 @@ final class DetectorProtocol extends Protocol {
 
   /** This speaker acts by the view with these members: {@link Detector#viewTaken}. */
   void viewTaken(List<MemberId> view) {
-    step(
-        now -> {
-          detector.viewTaken(view, now);
-          return List.of();
-        });
+    change(now -> detector.viewTaken(view, now));
   }
 
   /** See {@link Detector#demandQuorum}. */
   void demandQuorum(QuorumDemand demand) {
+    change(now -> detector.demandQuorum(demand, now));
+  }
+
+  /** See {@link Detector#stallPolicy}. */
+  void stallPolicy(StallPolicy policy) {
+    change(now -> detector.stallPolicy(policy, now));
+  }
+
+  /** See {@link Detector#judgeStall}. */
+  void judgeStall(MemberId member, boolean serving) {
+    change(now -> detector.judgeStall(member, serving, now));
+  }
+
+  private void change(LongConsumer input) {
     step(
         now -> {
-          detector.demandQuorum(demand, now);
+          input.accept(now);
           return List.of();
         });
   }
@@ -390,6 +409,7 @@ final class DetectorProtocol extends Protocol {
       lock.lock();
       try {
         leaving.add(from);
+        detector.leaving(from);
         leaving.retainAll(members);
       } finally {
         lock.unlock();
@@ -437,11 +457,7 @@ final class DetectorProtocol extends Protocol {
 
   /** See {@link Detector#announcePause}. */
   void announcePause(boolean ahead) {
-    step(
-        _ -> {
-          detector.announcePause(ahead);
-          return List.of();
-        });
+    change(_ -> detector.announcePause(ahead));
   }
 
   private <T> T locked(Supplier<T> read) {

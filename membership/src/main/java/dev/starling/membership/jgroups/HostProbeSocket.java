@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The prober of a speaker that has the setting. While it is not open, no probe leaves. */
+/** The prober of the peers' kernels. While it is not open, no probe leaves. */
 final class HostProbeSocket implements HostProber {
   private final Opener opener;
   private volatile @Nullable HostProber open;

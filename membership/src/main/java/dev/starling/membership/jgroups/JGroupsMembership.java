@@ -12,6 +12,7 @@ import dev.starling.membership.Observers;
 import dev.starling.membership.Peer;
 import dev.starling.membership.Problem;
 import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.StallPolicy;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.diagnose.Diagnoser;
 import dev.starling.membership.jgroups.peers.Addresses;
@@ -76,6 +77,7 @@ public final class JGroupsMembership implements Membership {
   private boolean closed;
   private volatile @Nullable ProtocolStack stack;
   private volatile @Nullable HostProbeSocket prober;
+  private volatile boolean evictsEarly;
   private volatile Seeker seeker = peer -> {};
   private volatile String problem = "";
   private volatile Activity activity = Activity.NONE;
@@ -114,9 +116,14 @@ public final class JGroupsMembership implements Membership {
             1, Thread.ofPlatform().daemon().name("membership-keeper").factory());
   }
 
-  /** Switches the host probe on. Call it before {@link #start}. */
+  /**
+   * Sets how kernels are probed. Call it before {@link #start}.
+   *
+   * @param evictEarly the setting {@code detection.hostProbe}
+   */
   @Internal
-  public void probeHostsBy(HostProber.Opener opener) {
+  public void probeHostsBy(HostProber.Opener opener, boolean evictEarly) {
+    evictsEarly = evictEarly;
     prober = new HostProbeSocket(opener);
   }
 
@@ -220,7 +227,7 @@ public final class JGroupsMembership implements Membership {
     }
     var detector =
         new DetectorProtocol(
-            new Detector(self, config.detector(), probing != null),
+            new Detector(self, config.detector(), evictsEarly),
             listener,
             transport::goodbyeHeard,
             probing);
@@ -317,6 +324,16 @@ public final class JGroupsMembership implements Membership {
   }
 
   @Override
+  public void stallPolicy(StallPolicy policy) {
+    Optional.ofNullable(stack).ifPresent(current -> current.detector().stallPolicy(policy));
+  }
+
+  @Override
+  public void judgeStall(MemberId member, boolean serving) {
+    Optional.ofNullable(stack).ifPresent(current -> current.detector().judgeStall(member, serving));
+  }
+
+  @Override
   public void hail() {
     ProtocolStack current = stack;
     if (current != null) {
@@ -372,7 +389,7 @@ public final class JGroupsMembership implements Membership {
   @Override
   public HostProbeStatus<String> hostProbe() {
     ProtocolStack current = stack;
-    if (current == null || prober == null) {
+    if (current == null || !evictsEarly) {
       return HostProbeStatus.off();
     }
     return current
@@ -458,13 +475,9 @@ public final class JGroupsMembership implements Membership {
   private void tellOfStrain() {
     boolean strained = isStrained();
     if (strained && !toldOfStrain) {
-      LOG.warn(
-          "this node is short of processor time: its silence counts after {} ms",
-          config.detector().strainedTimeout().toMillis());
+      LOG.warn("this node is short of processor time: its timers are often late");
     } else if (!strained && toldOfStrain) {
-      LOG.info(
-          "this node has processor time again: its silence counts after {} ms",
-          config.detector().timeoutNanos() / 1_000_000);
+      LOG.info("this node has processor time again");
     }
     toldOfStrain = strained;
   }

@@ -2,6 +2,7 @@ package dev.starling.membership.jgroups;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
+import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,11 @@ final class SerialListener implements Membership.Listener {
   @Override
   public void portClosed(MemberId member, long nanos) {
     tell(() -> listener.portClosed(member, nanos));
+  }
+
+  @Override
+  public void stallChanged(Stall stall) {
+    tell(() -> listener.stallChanged(stall));
   }
 
   @Override

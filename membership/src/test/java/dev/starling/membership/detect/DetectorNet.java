@@ -229,6 +229,7 @@ final class DetectorNet {
                 new Suspicion(by, of, nowNanos, permitHeld(of), isFaultless(by), silent));
         case Effect.Unsuspect _, Effect.Dropped _ -> {}
         case Effect.Knock knock -> knocks.add(knock.member());
+        case Effect.StallChanged _ -> {}
         case Effect.ProbeHost(MemberId to, long number) -> probeHost(by, to, number);
       }
     }

@@ -271,8 +271,9 @@ class DetectorTest {
     MemberId observer = MemberId.of("n2", 1);
     accusations.add(subject, observer, 0);
     SortedSet<MemberId> observers = new TreeSet<>(List.of(observer));
-    assertThat(accusations.count(subject, observers, member -> false, 200 * MS)).isEqualTo(1);
-    assertThat(accusations.count(subject, observers, member -> false, 201 * MS)).isZero();
+    assertThat(accusations.count(subject, observers, _ -> false, _ -> false, 200 * MS))
+        .isEqualTo(1);
+    assertThat(accusations.count(subject, observers, _ -> false, _ -> false, 201 * MS)).isZero();
   }
 
   @Test

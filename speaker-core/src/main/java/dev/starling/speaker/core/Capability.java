@@ -35,7 +35,10 @@ public enum Capability {
   RESTART_GRACE(5, "restart-grace"),
 
   /** The speaker relays quorum leases. Its incarnation says the same, and decides. */
-  QUORUM_LEASE(7, "quorum-lease");
+  QUORUM_LEASE(7, "quorum-lease"),
+
+  /** The speaker keeps a silent member in the view while its kernel answers. */
+  STALL_GRACE(8, "stall-grace");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;

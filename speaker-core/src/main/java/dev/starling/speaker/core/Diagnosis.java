@@ -3,6 +3,7 @@ package dev.starling.speaker.core;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.core.stall.StallStatus;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,10 +24,12 @@ public record Diagnosis(
     SortedMap<String, LinkEvidence> links,
     List<Problem> linkProblems,
     List<Supplier<Problem>> differences,
-    List<Grace> graces) {
+    List<Grace> graces,
+    StallStatus stalls) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
-      new Diagnosis(Collections.emptySortedMap(), List.of(), List.of(), List.of());
+      new Diagnosis(
+          Collections.emptySortedMap(), List.of(), List.of(), List.of(), StallStatus.NONE);
 
   /** Returns all problems. The first call may take long. */
   public List<Problem> problems() {

@@ -6,6 +6,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Routing;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.StallPolicy;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import java.net.InetAddress;
 import java.util.Collections;
@@ -87,6 +88,14 @@ public sealed interface Effect {
   @Internal
   record DemandQuorum(QuorumDemand demand) implements Effect {}
 
+  /** See {@link dev.starling.membership.Membership#stallPolicy}. */
+  @Internal
+  record SetStallPolicy(StallPolicy policy) implements Effect {}
+
+  /** See {@link dev.starling.membership.Membership#judgeStall}. */
+  @Internal
+  record JudgeStall(MemberId member, boolean serving) implements Effect {}
+
   /** Send to every other member. */
   record Broadcast(PeerMessage message) implements Effect {}
 
@@ -110,8 +119,8 @@ public sealed interface Effect {
   record Restart() implements Effect {}
 
   /**
-   * From now on answer, on each link, for these IPs of absent nodes with the MAC address of that
-   * node, where the permit allows. The collections must not be modified.
+   * From now on answer, on each link, for these IPs of absent or stalled nodes with the MAC address
+   * of that node, where the permit allows. The collections must not be modified.
    */
   @Internal
   record PublishProxies(SortedMap<String, Map<ServiceIp, MacAddress>> answers) implements Effect {}

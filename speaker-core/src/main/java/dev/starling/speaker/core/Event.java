@@ -4,6 +4,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
+import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
@@ -201,6 +202,14 @@ public sealed interface Event {
    */
   @Internal
   record RestartRequested() implements Event {}
+
+  /** The setting {@code detection.stallGrace}; 0 is off. */
+  @Internal
+  record StallConfigured(long graceNanos) implements Event {}
+
+  /** See {@link Membership.Listener#stallChanged}. */
+  @Internal
+  record StallChanged(Stall stall) implements Event {}
 
   /** See {@link Membership.Listener#portClosed}. */
   @Internal

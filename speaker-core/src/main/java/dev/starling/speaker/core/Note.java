@@ -75,6 +75,14 @@ public sealed interface Note {
   @Internal
   record GraceEnded(String node, Grace.End reason, int ips) implements Note {}
 
+  /** The speaker of {@code node} is silent while its kernel answers, and keeps its IPs. */
+  @Internal
+  record StallBegan(String node, long graceMillis) implements Note {}
+
+  /** The stall of {@code node} is over, after {@code millis} of silence. */
+  @Internal
+  record StallEnded(String node, String outcome, long millis) implements Note {}
+
   /** This speaker drains instead of a restart, because older speakers run on {@code nodes}. */
   @Internal
   record GraceUnsupported(List<String> nodes) implements Note {}

@@ -33,6 +33,7 @@ import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.restart.ProxyAdvertiser;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
+import dev.starling.speaker.core.stall.StallGrace;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.List;
@@ -90,6 +91,7 @@ public final class Speaker {
   private final Placement placement;
   private final HostAddresses addresses;
   private final RestartGrace restarts;
+  private final StallGrace stalls;
   private final StateClock clock;
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
@@ -135,7 +137,9 @@ public final class Speaker {
     var parts = new RestartGrace.Parts(memberTable, drainState, linkChecks, placement, listening);
     restarts = new RestartGrace(node, patience.leaseNanos(), parts);
     bgp.restartsBy(restarts::isAwaited);
-    advertisers = List.of(new ProxyAdvertiser(node, restarts, links, listening), l2, bgp);
+    stalls = new StallGrace(node, patience.leaseNanos(), parts, links, table, guard);
+    var proxies = new ProxyAdvertiser(node, restarts, links, listening, stalls::heldIps);
+    advertisers = List.of(stalls, proxies, l2, bgp);
     ownership = new OwnershipReconciler(node, patience.leaseNanos(), table, advertisers);
     serviceLists = new ServiceLists(node, memberTable, ownership.table());
     quorums = new QuorumTracker(memberTable, own, isolation, holdDown, patience.leaseNanos());
@@ -259,7 +263,11 @@ public final class Speaker {
             .flatMap(List::stream)
             .toList();
     return new Diagnosis(
-        linkChecks.evidence(), problems, serviceLists.problems(), restarts.graces());
+        linkChecks.evidence(),
+        problems,
+        serviceLists.problems(),
+        restarts.graces(),
+        stalls.stalls());
   }
 
   /** Returns, for each capability of this build, the members that lack it. */
@@ -288,21 +296,7 @@ public final class Speaker {
       case Event.WitnessHeard _ -> isolation.witnessHeard(listening.at(nowNanos));
       case Event.Announced _ -> ownership.announced(nowNanos, out);
       case Event.DrainRequested _ -> drainState.leave();
-      case Event.ForeignClaim _,
-          Event.LinksConfigured _,
-          Event.HealthChanged _,
-          Event.SessionsChanged _,
-          Event.AddressesReserved _,
-          Event.AddressesHeld _,
-          Event.AddressesRefused _,
-          Event.LinkAddressed _,
-          Event.ProbeAnswered _,
-          Event.RestartConfigured _,
-          Event.RestartRequested _,
-          Event.PortClosed _,
-          Event.SignOfLife _,
-          Event.Dropped _,
-          Event.TimePassed _ -> {}
+      default -> {}
     }
   }
 
@@ -327,7 +321,9 @@ public final class Speaker {
         leavers.put(memberTable.nameOf(member), memberTable.descriptionOf(member));
       }
     }
-    quorums.beforeView(view, nowNanos);
+    // A majority that has kept this speaker through a stall has not replaced it.
+    boolean kept = stalls.isActive() && !view.isMerge() && quorums.isMajority(view);
+    quorums.beforeView(view, kept, nowNanos);
     boolean mustSettle = memberTable.install(view);
     boolean drained =
         leavers.entrySet().stream()
@@ -338,7 +334,7 @@ public final class Speaker {
             && view.members().size() > 1
             && !leavers.isEmpty()
             && leavers.keySet().stream().allMatch(restarts::isRestarting);
-    boolean doubts = !isolation.permitHeld() && !restarting;
+    boolean doubts = !isolation.permitHeld() && !restarting && !kept;
     if (doubts) {
       placement.doubt(view, nowNanos);
     }

@@ -85,6 +85,9 @@ final class Cluster {
   /** The setting {@code restartGrace} of each speaker that starts. */
   long graceNanos;
 
+  /** The same for {@code detection.stallGrace}. */
+  long stallNanos;
+
   final Configuration configuration = new Configuration(this);
 
   private final int size;
@@ -151,6 +154,7 @@ final class Cluster {
     if (graceNanos > 0) {
       step(node, new Event.RestartConfigured(graceNanos, false));
     }
+    step(node, new Event.StallConfigured(stallNanos));
     step(node, configuration.change(node, false));
     link(node, true);
     look(node);
@@ -340,6 +344,8 @@ final class Cluster {
         case Effect.ProbeLink probe -> network.probe(node, probe);
         case Effect.Defer defer -> node.deferred = defer.ips();
         case Effect.DemandQuorum(var demand) -> demand(node, demand);
+        case Effect.SetStallPolicy(var policy) -> kernels.setPolicy(node, policy);
+        case Effect.JudgeStall stall -> kernels.judge(node, stall);
         case Effect.Hail _ -> groups.helloNow(node);
         case Effect.Tell(Note note) -> conflicts += note instanceof Note.ConflictHeard ? 1 : 0;
         case Effect.Leave _, Effect.Restart _ -> groups.leave(node);
@@ -454,6 +460,10 @@ final class Cluster {
         case dev.starling.membership.detect.Effect.Dropped it ->
             step(node, new Event.Dropped(it.subject(), it.observer(), it.view(), it.heardNanos()));
         case dev.starling.membership.detect.Effect.Knock(MemberId at) -> knock(node, at);
+        case dev.starling.membership.detect.Effect.StallChanged(var stall) -> {
+          say(node.name + " sees " + stall);
+          step(node, new Event.StallChanged(stall));
+        }
         case dev.starling.membership.detect.Effect.ProbeHost probe -> kernels.probe(node, probe);
       }
     }
@@ -462,7 +472,7 @@ final class Cluster {
 
   private void knock(SimNode node, MemberId at) {
     SimNode target = node(at);
-    if (target != null && faults.rejects(target.index)) {
+    if (target != null && (faults.rejects(target.index) || kernels.hasClosed(target, node))) {
       timeline.in(MS / 10, () -> whenAwake(node, () -> portClosed(node, at)));
     }
   }

@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,25 @@ class ClusterSimTest {
   void theGuaranteesHoldInEveryHistory() {
     assertThat(Histories.firstFailure(Histories.COUNT, seed -> Scenarios.run(seed, cluster -> {})))
         .isEmpty();
+  }
+
+  @Test
+  void theGuaranteesHoldWithAStallGrace() {
+    assertThat(
+            Histories.firstFailure(
+                Histories.COUNT / 4,
+                seed -> Scenarios.run(seed, cluster -> withStallGrace(cluster, seed))))
+        .isEmpty();
+  }
+
+  private static void withStallGrace(Cluster cluster, long seed) {
+    var random = new SplittableRandom(~seed);
+    // Most faults of the scenarios outlast the shorter grace only.
+    cluster.stallNanos = random.nextBoolean() ? 1_000_000_000L : 3_000_000_000L;
+    cluster.configuration.unique = random.nextBoolean();
+    if (random.nextInt(4) == 0) {
+      cluster.kernels.filtering.add(random.nextInt(cluster.nodes.size()));
+    }
   }
 
   @ParameterizedTest

@@ -35,6 +35,9 @@ final class Configuration {
   /** What a node announces to routers. */
   Function<SimNode, BgpPlan> bgp = _ -> BgpPlan.NONE;
 
+  /** Whether the last IP has the policy {@code unique}, which makes every lease strict. */
+  boolean unique = true;
+
   /** Changes the services that have an owner. */
   UnaryOperator<List<ServicePlan>> elected = services -> services;
 
@@ -99,7 +102,7 @@ final class Configuration {
     var unique = new TreeSet<>(List.of(cluster.uniqueIp));
     available.removeIf(ip -> !knows(node.index, ip));
     unique.removeIf(ip -> !knows(node.index, ip));
-    boolean majority = cluster.sabotage != Sabotage.IGNORE_MAJORITY;
+    boolean majority = this.unique && cluster.sabotage != Sabotage.IGNORE_MAJORITY;
     return new Plan(
         expected,
         elected.apply(

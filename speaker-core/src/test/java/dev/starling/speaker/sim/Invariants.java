@@ -133,7 +133,7 @@ final class Invariants {
     if (now - one.drainUntilNanos < 0 || now - other.drainUntilNanos < 0) {
       return;
     }
-    if (ip.equals(cluster.uniqueIp)) {
+    if (ip.equals(cluster.uniqueIp) && cluster.configuration.unique) {
       fail("two answer for the unique " + ip + ": " + one.name + ", " + other.name);
     }
     // The price of the host probe: an owner that was only out of reach answers until its lease

@@ -185,7 +185,8 @@ final class PlacedCluster {
       for (SimNode node : cluster.nodes) {
         answering += node.answers(ip, now) && now - node.drainUntilNanos >= 0 ? 1 : 0;
       }
-      if (answering > 1 && (strict || ip.equals(cluster.uniqueIp))) {
+      if (answering > 1
+          && (strict || (ip.equals(cluster.uniqueIp) && cluster.configuration.unique))) {
         throw new AssertionError(answering(ip) + " answer for " + ip);
       }
     }

@@ -2,7 +2,6 @@ package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FlightRecord;
@@ -362,18 +361,7 @@ class RestartSimTest {
 
     /** Returns the MAC addresses that a new client is given. */
     Set<String> given(ServiceIp which) {
-      Set<String> macs = new TreeSet<>();
-      for (SimNode node : cluster.nodes) {
-        MacAddress proxied = node.proxied.get(which);
-        if (node.answers(which, cluster.nowNanos())) {
-          macs.add(macOf(node.name));
-        } else if (proxied != null
-            && node.isAwake(cluster.nowNanos())
-            && node.hasPermit(cluster.nowNanos())) {
-          macs.add(proxied.toString());
-        }
-      }
-      return macs;
+      return cluster.segment.given(which);
     }
 
     void expectUnmoved(long millis) {

@@ -6,7 +6,9 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 
 /** The layer 2 segment: frames that ask, answer and announce, whatever becomes of datagrams. */
 final class Segment {
@@ -26,6 +28,20 @@ final class Segment {
 
   String macOf(int index) {
     return macs.get(index);
+  }
+
+  /** Returns the MAC addresses that a new client is given. */
+  Set<String> given(ServiceIp ip) {
+    Set<String> given = new TreeSet<>();
+    for (SimNode node : cluster.nodes) {
+      MacAddress held = node.holds(ip, cluster.nowNanos());
+      if (node.answers(ip, cluster.nowNanos())) {
+        given.add(macOf(node.index));
+      } else if (held != null) {
+        given.add(held.toString());
+      }
+    }
+    return given;
   }
 
   /** Each node that answers for one of {@code ips} says so to {@code asker}. */

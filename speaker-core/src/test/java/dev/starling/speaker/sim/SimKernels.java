@@ -1,7 +1,9 @@
 package dev.starling.speaker.sim;
 
 import dev.starling.membership.MemberId;
+import dev.starling.membership.StallPolicy;
 import dev.starling.membership.detect.Effect;
+import dev.starling.speaker.core.Effect.JudgeStall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,6 +43,23 @@ final class SimKernels {
     }
   }
 
+  void setPolicy(SimNode node, StallPolicy policy) {
+    node.detector.stallPolicy(policy, cluster.nowNanos());
+    cluster.perform(node, List.of());
+  }
+
+  void judge(SimNode node, JudgeStall stall) {
+    node.detector.judgeStall(stall.member(), stall.serving(), cluster.nowNanos());
+    cluster.perform(node, List.of());
+  }
+
+  /** Whether a knock finds a closed port. Without a grace, silence ends a lost hint as soon. */
+  boolean hasClosed(SimNode target, SimNode asker) {
+    return cluster.stallNanos > 0
+        && !target.alive
+        && cluster.faults.areConnected(asker.index, target.index);
+  }
+
   private void carry(SimNode from, SimNode to, Runnable arrival) {
     if (cluster.faults.reaches(from.index, to.index) && random.nextDouble() >= cluster.loss) {
       cluster.timeline.in(1 + random.nextLong(cluster.delayMaxNanos + 1), arrival);
@@ -54,12 +73,13 @@ final class SimKernels {
   /** What the detector's thread does when its deadline has come. */
   List<Effect> tick(SimNode node) {
     long now = cluster.nowNanos();
-    List<Effect> effects = new ArrayList<>(node.detector.tick(now));
-    if (node.detector.awaitsHostReplies(now)) {
-      socket(node).forEach(number -> node.detector.hostReplied(number, now));
-      socket(node).clear();
-      effects.addAll(node.detector.hostRepliesRead(true, now));
+    if (!node.detector.awaitsHostReplies(now)) {
+      return node.detector.tick(now);
     }
+    socket(node).forEach(number -> node.detector.hostReplied(number, now));
+    socket(node).clear();
+    List<Effect> effects = new ArrayList<>(node.detector.tick(now));
+    effects.addAll(node.detector.hostRepliesRead(true, now));
     return effects;
   }
 

@@ -162,6 +162,11 @@ final class SimNode {
     return answers.getOrDefault(LINK, Collections.emptySortedSet());
   }
 
+  /** The MAC address that it gives a client in another host's name, or null. */
+  @Nullable MacAddress holds(ServiceIp ip, long nowNanos) {
+    return isAwake(nowNanos) && hasPermit(nowNanos) ? proxied.get(ip) : null;
+  }
+
   boolean answers(ServiceIp ip, long nowNanos) {
     return isAwake(nowNanos) && published().contains(ip) && hasPermit(nowNanos);
   }

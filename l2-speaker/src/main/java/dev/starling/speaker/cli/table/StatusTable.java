@@ -14,6 +14,8 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** A speaker's status for people. */
 public final class StatusTable {
+  private static final int STALLS_MAX = 3;
+
   private static final int SECOND_MILLIS = 1_000;
   private static final int MINUTE_MILLIS = 60 * SECOND_MILLIS;
   private static final int HOUR_MILLIS = 60 * MINUTE_MILLIS;
@@ -225,6 +227,7 @@ public final class StatusTable {
       }
     }
     hostProbe(membership.object("hostProbe"));
+    membership.objects("stalls").stream().limit(STALLS_MAX).forEach(this::stall);
     JsonTree drops = membership.object("drops");
     String dropped =
         drops.names().stream()
@@ -232,6 +235,17 @@ public final class StatusTable {
             .map(reason -> drops.text(reason) + " " + dropWords(reason))
             .collect(Collectors.joining(", "));
     line("dropped", dropped.isEmpty() ? "no datagrams" : "datagrams since the start: " + dropped);
+  }
+
+  private void stall(JsonTree stall) {
+    line(
+        "stall",
+        "%s for %d ms, %d s ago: %s"
+            .formatted(
+                stall.text("node"),
+                stall.whole("millis"),
+                stall.whole("ageMillis") / 1_000,
+                stall.text("outcome")));
   }
 
   private void hostProbe(JsonTree probe) {

@@ -158,7 +158,7 @@ public final class BgpReader {
         Objects.requireNonNullElse(folder(fields, BgpTable.PROGRAMS), defaults.programs()),
         sockets,
         external,
-        timeout == null ? defaults.guardTimeout() : timeout);
+        timeout);
   }
 
   private static @Nullable String folder(Fields fields, Setting setting) {

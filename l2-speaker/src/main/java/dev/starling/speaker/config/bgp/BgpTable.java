@@ -61,7 +61,7 @@ public final class BgpTable {
       fixed(
           "guardTimeout",
           Kind.DURATION,
-          "`500ms`",
+          "`500ms`, or the stall grace while that is in force",
           200,
           60_000,
           "How long the routes outlive a frozen speaker. Shorter: more false withdrawals on busy nodes.");

@@ -13,20 +13,23 @@ import org.jspecify.annotations.Nullable;
  * @param programs the absolute path of the folder with FRR's daemons
  * @param sockets the absolute path of the folder for sockets; null for one that the speaker chooses
  * @param external whether the guard runs in another container; {@code sockets} is then given
+ * @param guardTimeout null to follow the stall grace
  */
 public record FrrSettings(
-    String programs, @Nullable String sockets, boolean external, Duration guardTimeout) {
+    String programs, @Nullable String sockets, boolean external, @Nullable Duration guardTimeout) {
   /** The environment variable that gives {@code sockets} and {@code external}, and enables BGP. */
   public static final String SOCKETS_VARIABLE = "STARLING_FRR_SOCKETS";
 
   /** The defaults. */
-  public static final FrrSettings DEFAULT =
-      new FrrSettings("/usr/lib/frr", null, false, Duration.ofMillis(500));
+  public static final FrrSettings DEFAULT = new FrrSettings("/usr/lib/frr", null, false, null);
+
+  /** How long the routes outlive a frozen speaker that has no stall grace. */
+  public static final Duration GUARD_TIMEOUT = Duration.ofMillis(500);
 
   /** Returns the keys whose values differ in {@code next}. */
   public List<String> restartNeeded(FrrSettings next) {
     return Stream.of(
-            guardTimeout.equals(next.guardTimeout) ? "" : BgpTable.GUARD_TIMEOUT.key(),
+            Objects.equals(guardTimeout, next.guardTimeout) ? "" : BgpTable.GUARD_TIMEOUT.key(),
             programs.equals(next.programs) ? "" : BgpTable.PROGRAMS.key(),
             Objects.equals(sockets, next.sockets) ? "" : BgpTable.SOCKETS.key(),
             external == next.external ? "" : BgpTable.EXTERNAL.key())

@@ -57,6 +57,7 @@ public final class HostAddresses {
   private boolean permitHeld = true;
   private boolean stale;
   private int graceSeconds;
+  private int stallSeconds;
   private long renewNanos = Instants.NEVER;
 
   public HostAddresses(String node, long leaseNanos, LocalHealth health) {
@@ -79,6 +80,8 @@ public final class HostAddresses {
         // A crash gives no chance to prolong the lifetime.
         graceSeconds = (int) Math.ceilDiv(graceNanos, SECOND_NANOS);
       }
+      case Event.StallConfigured(long graceNanos) ->
+          stallSeconds = (int) Math.ceilDiv(graceNanos + RENEW_NANOS, SECOND_NANOS) + 1;
       case Event.AddressesHeld(long request) -> gate.confirmed(request);
       case Event.ForeignClaim claim when claim.states() -> grace.claimed(claim.ip(), nowNanos);
       default -> {}
@@ -207,7 +210,8 @@ public final class HostAddresses {
               services,
               wanted,
               fading,
-              Math.min(lifetimeSeconds + graceSeconds, LIFETIME_MAX_SECONDS));
+              Math.min(
+                  Math.max(lifetimeSeconds, stallSeconds) + graceSeconds, LIFETIME_MAX_SECONDS));
       last = services.isEmpty() ? null : request;
       renewNanos = wanted.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
     }

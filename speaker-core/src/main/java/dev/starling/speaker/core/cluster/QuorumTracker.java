@@ -39,9 +39,14 @@ public final class QuorumTracker {
     expected = nodes;
   }
 
-  /** Handles a view before the member table does. */
-  public void beforeView(View view, long nowNanos) {
-    viewHadMajority = isolation.permitHeld() && at(nowNanos).majority();
+  /** Whether the view has more than half of the expected nodes. */
+  public boolean isMajority(View view) {
+    return 2 * view.members().stream().filter(it -> members.nodeOf(it) != null).count() > expected;
+  }
+
+  /** Handles a view before the member table does; {@code kept} excuses a lapsed lease. */
+  public void beforeView(View view, boolean kept, long nowNanos) {
+    viewHadMajority = (kept || isolation.permitHeld()) && at(nowNanos).majority();
     viewIsTrusted = isolation.permitHeld() && !view.isMerge();
     viewNanos = nowNanos;
   }

@@ -10,12 +10,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the kernel of an absent node on one link. It counts unanswered probes and not time, so a
- * pause of this speaker is no silence of the host. Times are those of the listening clock.
+ * Probes the kernel of a peer on one link. It counts unanswered probes and not time, so a pause of
+ * this speaker is no silence of the host. Times are those of the listening clock.
  */
-final class HostMonitor {
+public final class HostMonitor {
   static final long INTERVAL_NANOS = 20_000_000L;
   static final long RETRY_NANOS = 10_000_000L;
+
+  /** Unanswered probes that mean a dead host with {@code detection.hostProbe}. */
+  static final int MISSES_MIN = 4;
 
   private final String link;
   private final ServiceIp target;
@@ -29,20 +32,26 @@ final class HostMonitor {
    *
    * @param macs those of the node's cards; a reply from another one is a proxy's or a stranger's
    */
-  HostMonitor(String link, ServiceIp target, Set<MacAddress> macs, long nowNanos) {
+  public HostMonitor(String link, ServiceIp target, Set<MacAddress> macs, long nowNanos) {
     this.link = link;
     this.target = target;
     this.macs = macs;
     dueNanos = nowNanos;
   }
 
+  /** Returns how many unanswered probes in a row mean a dead host. */
+  public static int missesWithin(long timeoutNanos) {
+    // A third of the timeout is left for the wait until the first probe and for the claim.
+    return Math.clamp(timeoutNanos * 2 / 3 / RETRY_NANOS, MISSES_MIN, 1_000);
+  }
+
   /** Returns the MAC address that has answered, or null. */
-  @Nullable MacAddress mac() {
+  public @Nullable MacAddress mac() {
     return mac;
   }
 
   /** Takes a reply, and returns whether it is the host's. */
-  boolean answered(Event.ProbeAnswered reply, long nowNanos) {
+  public boolean answered(Event.ProbeAnswered reply, long nowNanos) {
     if (!reply.target().equals(target)
         || !(mac == null ? macs.contains(reply.mac()) : reply.mac().equals(mac))) {
       return false;
@@ -54,11 +63,11 @@ final class HostMonitor {
   }
 
   /** Whether {@code limit} probes in a row have had their time and no reply. */
-  boolean isSilent(int limit, long nowNanos) {
+  public boolean isSilent(int limit, long nowNanos) {
     return unanswered >= limit && Instants.hasCome(dueNanos, nowNanos);
   }
 
-  void probe(long nowNanos, StepEffects out) {
+  public void probe(long nowNanos, StepEffects out) {
     if (Instants.hasCome(dueNanos, nowNanos)) {
       unanswered++;
       dueNanos = nowNanos + RETRY_NANOS;
@@ -66,7 +75,7 @@ final class HostMonitor {
     }
   }
 
-  long deadlineNanos() {
+  public long deadlineNanos() {
     return dueNanos;
   }
 }

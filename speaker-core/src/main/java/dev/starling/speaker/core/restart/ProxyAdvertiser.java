@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ public final class ProxyAdvertiser implements Advertiser {
   private final LinkTable links;
   private final ListeningClock listening;
 
+  /** The holds for stalled peers, which share the table of each link. */
+  private final Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled;
+
   /** The holds of the election that is running, by absent node. */
   private final Map<String, SortedMap<ServiceIp, String>> holders = new HashMap<>();
 
@@ -49,12 +53,18 @@ public final class ProxyAdvertiser implements Advertiser {
   private Map<ServiceIp, List<String>> answered = Map.of();
   private SortedMap<String, SortedSet<String>> usable = Collections.emptySortedMap();
   private SortedMap<String, Map<ServiceIp, MacAddress>> published = Collections.emptySortedMap();
+  private Map<String, Map<ServiceIp, MacAddress>> otherHolds = Map.of();
   private long election;
   private long revision;
   private boolean stale;
 
   public ProxyAdvertiser(
-      String node, RestartGrace grace, LinkTable links, ListeningClock listening) {
+      String node,
+      RestartGrace grace,
+      LinkTable links,
+      ListeningClock listening,
+      Supplier<Map<String, Map<ServiceIp, MacAddress>>> stalled) {
+    this.stalled = stalled;
     this.node = node;
     this.grace = grace;
     this.links = links;
@@ -164,10 +174,11 @@ public final class ProxyAdvertiser implements Advertiser {
       election = assignment.election();
       adopt(listening.at(nowNanos));
     }
-    if (stale) {
+    if (stale || !stalled.get().equals(otherHolds)) {
       stale = false;
       publish(out);
     }
+    otherHolds = stalled.get();
     for (AbsentNode each : grace.absent.all()) {
       each.monitors.values().forEach(monitor -> monitor.probe(listening.at(nowNanos), out));
     }
@@ -188,6 +199,7 @@ public final class ProxyAdvertiser implements Advertiser {
 
   private void publish(StepEffects out) {
     SortedMap<String, Map<ServiceIp, MacAddress>> next = new TreeMap<>();
+    stalled.get().forEach((link, ips) -> next.put(link, new TreeMap<>(ips)));
     for (AbsentNode each : grace.absent.all()) {
       each.answered = new HashSet<>();
       for (ServiceIp ip : each.holders.keySet()) {

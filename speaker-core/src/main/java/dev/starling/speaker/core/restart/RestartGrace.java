@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * ProxyAdvertiser} acts on the result.
  */
 public final class RestartGrace {
-  /** Unanswered probes that mean a dead host with {@code detection.hostProbe}. */
-  private static final int PROBES_MIN = 4;
-
   private final long nodeHash;
   private final MemberTable members;
   private final DrainState drain;
@@ -68,8 +65,7 @@ public final class RestartGrace {
     own = new OwnRestart(members, drain);
     peers = new PeerDeclarations(members);
     absent = new AbsentNodes(members, peers);
-    // A third of the timeout is left for the wait until the first probe and for the claim.
-    patientProbes = Math.clamp(leaseNanos * 2 / 3 / HostMonitor.RETRY_NANOS, PROBES_MIN, 1_000);
+    patientProbes = HostMonitor.missesWithin(leaseNanos);
     probes = patientProbes;
   }
 
@@ -78,7 +74,7 @@ public final class RestartGrace {
     switch (event) {
       case Event.RestartConfigured(long graceNanos, boolean hostProbe) -> {
         own.configure(graceNanos);
-        probes = hostProbe ? PROBES_MIN : patientProbes;
+        probes = hostProbe ? HostMonitor.MISSES_MIN : patientProbes;
       }
       case Event.RestartRequested _ -> own.request(nowNanos, out);
       case Event.PortClosed(MemberId member) -> absent.portClosed(member, nowNanos);

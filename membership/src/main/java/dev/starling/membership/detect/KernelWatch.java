@@ -1,0 +1,71 @@
+package dev.starling.membership.detect;
+
+import dev.starling.membership.Stall;
+import org.jspecify.annotations.Nullable;
+
+/** What one observer knows about the kernel of one member, during one silence of its speaker. */
+final class KernelWatch {
+  /** Probes are counted, and not only time, so that a pause of the observer is no dead host. */
+  private static final int MISSES = 3;
+
+  /** After a lost probe, a speaker that runs has answered a heartbeat within so many replies. */
+  private static final int STREAK = 4;
+
+  /** When the speaker was last heard. */
+  final long sinceNanos;
+
+  /** When the next probe is due. */
+  long dueNanos;
+
+  /** The last phase that the listener was told. */
+  Stall.@Nullable Phase told;
+
+  boolean revoked;
+
+  private long heardNanos;
+  private int probes;
+  private int lastAnswered;
+  private int streak;
+
+  KernelWatch(long sinceNanos, long nowNanos) {
+    this.sinceNanos = sinceNanos;
+    heardNanos = sinceNanos;
+    dueNanos = nowNanos;
+  }
+
+  /** Counts a probe, and returns its index. */
+  int probed() {
+    return ++probes;
+  }
+
+  int lastProbe() {
+    return probes;
+  }
+
+  void replied(int probe, long sentNanos) {
+    if (probe > lastAnswered) {
+      streak = probe == lastAnswered + 1 ? streak + 1 : 1;
+      lastAnswered = probe;
+      heardNanos = sentNanos;
+    }
+  }
+
+  /** Whether the kernel has replied in this silence, and has not fallen silent since. */
+  boolean answers() {
+    return lastAnswered > 0 && !isSilent();
+  }
+
+  boolean isSilent() {
+    return probes - lastAnswered > MISSES;
+  }
+
+  /** Whether the speaker is the cause of the silence, and not a path that has just healed. */
+  boolean provesStall() {
+    return !revoked && (streak == lastAnswered || streak >= STREAK);
+  }
+
+  /** When the host was last known to run. */
+  long heardNanos() {
+    return heardNanos;
+  }
+}

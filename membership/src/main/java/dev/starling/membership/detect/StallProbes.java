@@ -1,0 +1,180 @@
+package dev.starling.membership.detect;
+
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a stalled speaker from a dead host, by probing the kernel of each observed member whose
+ * heartbeat is late (decision 60). {@link Subjects#timeoutNanos} acts on the replies.
+ */
+final class StallProbes {
+  /** {@link HostProbes} shares the socket, and counts from 1. */
+  private static final long FIRST_NUMBER = 1L << 62;
+
+  private static final int REMEMBERED = 256;
+
+  /** Between two echo requests to a kernel that has never replied to one. */
+  private static final long TEST_NANOS = 1_000_000_000L;
+
+  private record Sent(
+      MemberId member, Subject subject, @Nullable KernelWatch watch, int index, long nanos) {}
+
+  private final DetectorSettings settings;
+  private final Subjects subjects;
+  private final Lease lease;
+  private final @Nullable Sent[] sent = new Sent[REMEMBERED];
+  private final SortedMap<MemberId, KernelWatch> watches = new TreeMap<>();
+  private long nextNumber = FIRST_NUMBER;
+  private long lastSentNanos;
+  private boolean awaitsReplies;
+
+  StallProbes(DetectorSettings settings, Subjects subjects, Lease lease) {
+    this.settings = settings;
+    this.subjects = subjects;
+    this.lease = lease;
+  }
+
+  static boolean isOwn(long number) {
+    return number >= FIRST_NUMBER;
+  }
+
+  boolean awaitsReplies() {
+    return awaitsReplies;
+  }
+
+  /** Sends the probes that are due. */
+  void probe(long nowNanos, List<Effect> effects) {
+    awaitsReplies &= nowNanos - lastSentNanos < settings.timeoutNanos();
+    subjects.forEach(
+        (member, subject) -> {
+          if (subjects.hasGrace(subject)) {
+            probe(member, subject, nowNanos, effects);
+          }
+        });
+  }
+
+  private void probe(MemberId member, Subject subject, long nowNanos, List<Effect> effects) {
+    KernelWatch watch = subject.kernel;
+    if (nowNanos - dueNanos(subject) >= 0) {
+      if (watch == null) {
+        watch = new KernelWatch(subject.heardNanos, nowNanos);
+        subject.kernel = watch;
+        watches.put(member, watch);
+      }
+      watch.dueNanos = nowNanos + settings.intervalNanos() / 2;
+      send(new Sent(member, subject, watch, watch.probed(), nowNanos), effects);
+    } else if (!subject.echoes && nowNanos - subject.echoTestNanos >= 0) {
+      subject.echoTestNanos = nowNanos + TEST_NANOS;
+      send(new Sent(member, subject, null, 0, nowNanos), effects);
+    }
+  }
+
+  private long dueNanos(Subject subject) {
+    KernelWatch watch = subject.kernel;
+    return watch == null ? subject.lastAckNanos + 3 * settings.intervalNanos() / 2 : watch.dueNanos;
+  }
+
+  private void send(Sent probe, List<Effect> effects) {
+    sent[(int) (nextNumber % REMEMBERED)] = probe;
+    effects.add(new Effect.ProbeHost(probe.member, nextNumber++));
+    lastSentNanos = probe.nanos;
+    awaitsReplies = true;
+  }
+
+  /** A kernel has replied to the echo request {@code number}. */
+  void replied(long number) {
+    boolean known = isOwn(number) && number < nextNumber && nextNumber - number <= REMEMBERED;
+    Sent probe = known ? sent[(int) (number % REMEMBERED)] : null;
+    if (probe != null) {
+      probe.subject.echoes = true;
+      if (probe.watch != null && probe.watch.equals(watches.get(probe.member))) {
+        heard(probe.member, probe.watch, probe.index, probe.nanos);
+      }
+    }
+  }
+
+  /** A switch may answer ARP for a dead host, so this counts only where echo requests fail. */
+  void repliedOnLink(MemberId member) {
+    Subject subject = subjects.get(member);
+    KernelWatch watch = watches.get(member);
+    if (subject != null && watch != null && !subject.echoes) {
+      heard(member, watch, watch.lastProbe(), watch.dueNanos - settings.intervalNanos() / 2);
+    }
+  }
+
+  private void heard(MemberId member, KernelWatch watch, int index, long sentNanos) {
+    watch.replied(index, sentNanos);
+    if (watch.provesStall()) {
+      lease.kernelAnswered(member, watch.heardNanos());
+    }
+  }
+
+  /** The present silence of {@code member} counts after the timeout. */
+  void revoke(MemberId member) {
+    KernelWatch watch = watches.get(member);
+    if (watch != null && !watch.revoked) {
+      watch.revoked = true;
+      subjects.timeoutShortened(member);
+      lease.forgetKernel(member);
+    }
+  }
+
+  boolean isStalled(MemberId member) {
+    KernelWatch watch = watches.get(member);
+    return watch != null && watch.told == Stall.Phase.STALLED;
+  }
+
+  /** Tells the listener of each silence whose phase has changed. */
+  void report(long nowNanos, List<Effect> effects) {
+    watches.entrySet().removeIf(each -> report(each.getKey(), each.getValue(), nowNanos, effects));
+  }
+
+  /** Returns whether the watch is over. */
+  private boolean report(MemberId member, KernelWatch watch, long nowNanos, List<Effect> effects) {
+    Subject subject = subjects.get(member);
+    Stall.Phase phase = subject == null ? endOf(watch, nowNanos) : phase(subject, watch, nowNanos);
+    boolean over = phase != null && phase != Stall.Phase.LATE && phase != Stall.Phase.STALLED;
+    if (phase != null && phase != watch.told && !(over && watch.told == null)) {
+      watch.told = phase;
+      effects.add(new Effect.StallChanged(new Stall(member, phase, nowNanos - watch.sinceNanos)));
+    }
+    return over;
+  }
+
+  private Stall.@Nullable Phase phase(Subject subject, KernelWatch watch, long nowNanos) {
+    if (!watch.equals(subject.kernel)) {
+      return Stall.Phase.RESUMED;
+    }
+    if (!subjects.hasGrace(subject)) {
+      return endOf(watch, nowNanos);
+    }
+    if (watch.answers() && nowNanos - subject.lastAckNanos >= settings.timeoutNanos()) {
+      return Stall.Phase.STALLED;
+    }
+    return watch.told == null && !subject.echoes ? Stall.Phase.LATE : watch.told;
+  }
+
+  /* The other observers may reach their verdict, and the view, an interval before this one. */
+  private Stall.Phase endOf(KernelWatch watch, long nowNanos) {
+    if (watch.isSilent()) {
+      return Stall.Phase.HOST_SILENT;
+    }
+    long leftNanos = subjects.graceNanos() - (nowNanos - watch.sinceNanos);
+    return leftNanos < settings.timeoutNanos() ? Stall.Phase.EXPIRED : Stall.Phase.REVOKED;
+  }
+
+  /** The earlier of {@code elseNanos} and the next moment at which a probe is due. */
+  long nextNanos(long elseNanos) {
+    long next = elseNanos;
+    for (Subject subject : subjects.all()) {
+      if (subjects.hasGrace(subject) && dueNanos(subject) - next < 0) {
+        next = dueNanos(subject);
+      }
+    }
+    return next;
+  }
+}

@@ -1,0 +1,47 @@
+package dev.starling.speaker.core.stall;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.restart.HostMonitor;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** An observed member whose speaker is silent. */
+final class SilentPeer {
+  final MemberId member;
+  final String node;
+
+  /** The owners when it was last heard. It cannot know of an IP that it has won since. */
+  final SortedMap<ServiceIp, String> knownOwners;
+
+  /** The probes of its kernel, by link. */
+  final SortedMap<String, HostMonitor> monitors = new TreeMap<>();
+
+  /** The links on which it owns an IP. */
+  final Set<String> servedLinks = new HashSet<>();
+
+  /** Whether the silence has lasted for the timeout. */
+  boolean stalled;
+
+  boolean revoked;
+
+  /** When its grace ends because an IP needs a running speaker. */
+  long neededNanos = Instants.NEVER;
+
+  SilentPeer(MemberId member, String node, SortedMap<ServiceIp, String> knownOwners) {
+    this.member = member;
+    this.node = node;
+    this.knownOwners = knownOwners;
+  }
+
+  boolean hasSilentLink(int misses, long listeningNanos) {
+    return monitors.entrySet().stream()
+        .anyMatch(
+            on ->
+                servedLinks.contains(on.getKey())
+                    && on.getValue().isSilent(misses, listeningNanos));
+  }
+}

@@ -1,0 +1,336 @@
+package dev.starling.speaker.core.stall;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.Election;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
+import dev.starling.membership.StallPolicy;
+import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.cluster.UniqueGuard;
+import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.ownership.Advertiser;
+import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.ownership.ClaimRequest;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.restart.HostMonitor;
+import dev.starling.speaker.core.restart.RestartGrace;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.core.time.ListeningClock;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The speaker's part of the stall grace. The detector keeps a stalled peer in the view, so the
+ * election does not change. This class sets the detector's policy, answers ARP and NDP with that
+ * peer's MAC address, and revokes a grace that would leave an IP unserved.
+ */
+public final class StallGrace implements Advertiser {
+  /** An announcement of an IP by a member that is not its owner here. */
+  private record Takeover(MemberId member, ServiceIp ip, long nanos) {}
+
+  /** The inputs of the holds, beside the silent peers. */
+  private record Input(
+      long election, SortedMap<String, SortedSet<String>> usableLinks, boolean holdsUnique) {}
+
+  private final String node;
+  private final long timeoutNanos;
+  private final MemberTable members;
+  private final LinkChecks linkChecks;
+  private final ListeningClock listening;
+  private final LinkTable links;
+  private final OwnerTable table;
+  private final UniqueGuard guard;
+  private final OwnerHistory history;
+  private final SortedMap<MemberId, SilentPeer> silent = new TreeMap<>();
+
+  private long configuredNanos;
+  private boolean sealedLease = true;
+  private long membersRevision = -1;
+  private StallPolicy policy = StallPolicy.OFF;
+
+  /** Their one route needs the owner's lease, so the owner gets no grace. */
+  private Set<ServiceIp> uniqueRoutes = Set.of();
+
+  private @Nullable Conditions conditions;
+  private @Nullable Input input;
+  private @Nullable Takeover takeover;
+  private Map<String, Map<ServiceIp, MacAddress>> holds = Map.of();
+  private StallStatus status = StallStatus.NONE;
+
+  public StallGrace(
+      String node,
+      long timeoutNanos,
+      RestartGrace.Parts parts,
+      LinkTable links,
+      OwnerTable table,
+      UniqueGuard guard) {
+    this.node = node;
+    this.timeoutNanos = timeoutNanos;
+    members = parts.members();
+    linkChecks = parts.linkChecks();
+    listening = parts.listening();
+    this.links = links;
+    this.table = table;
+    this.guard = guard;
+    history = new OwnerHistory(2 * timeoutNanos);
+  }
+
+  /** Whether a speaker may lose its lease and stay a member. */
+  public boolean isActive() {
+    return policy.graceNanos() > 0;
+  }
+
+  /** Returns, by link, the MAC address to answer with; the same map until that may have changed. */
+  public Map<String, Map<ServiceIp, MacAddress>> heldIps() {
+    return holds;
+  }
+
+  public StallStatus stalls() {
+    return status;
+  }
+
+  @Override
+  public void handle(Event event, long nowNanos, StepEffects out) {
+    switch (event) {
+      case Event.StallConfigured(long graceNanos) -> {
+        configuredNanos = graceNanos > timeoutNanos ? graceNanos : 0;
+        membersRevision = -1;
+      }
+      case Event.PlanChanged changed -> plan(changed);
+      case Event.StallChanged(Stall stall) -> changed(stall, nowNanos, out);
+      case Event.ProbeAnswered reply -> answered(reply, nowNanos, out);
+      case Event.ForeignClaim claim when claim.states() && isActive() -> {
+        MemberId member = members.claimant(claim.mac());
+        if (member != null && isOwnedByAnother(claim.ip(), member)) {
+          takeover = new Takeover(member, claim.ip(), nowNanos);
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private void plan(Event.PlanChanged changed) {
+    List<RoutedService> routed =
+        changed.bgp().services().stream().filter(RoutedService::unique).toList();
+    uniqueRoutes =
+        routed.stream()
+            .filter(RoutedService::ownerOnly)
+            .flatMap(each -> each.ips().stream())
+            .collect(Collectors.toSet());
+    boolean unique =
+        !routed.isEmpty() || changed.plan().services().stream().anyMatch(ServicePlan::unique);
+    // One node of a pair has no quorum, and so cannot take a unique IP from the other.
+    sealedLease = unique && changed.plan().expected().size() > 2;
+  }
+
+  private void changed(Stall stall, long nowNanos, StepEffects out) {
+    long sinceNanos = nowNanos - stall.silentNanos();
+    SilentPeer peer;
+    if (stall.phase() == Stall.Phase.LATE || stall.phase() == Stall.Phase.STALLED) {
+      peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos, nowNanos));
+      peer.stalled = stall.phase() == Stall.Phase.STALLED;
+    } else {
+      peer = silent.remove(stall.member());
+    }
+    if (peer != null && peer.stalled) {
+      var entry = new StallStatus.Entry(peer.node, stall.phase(), sinceNanos, stall.silentNanos());
+      status = status.with(entry);
+      input = null;
+      out.note(
+          stall.phase() == Stall.Phase.STALLED
+              ? new Note.StallBegan(peer.node, policy.graceNanos() / 1_000_000)
+              : new Note.StallEnded(peer.node, entry.outcome(), entry.millis(nowNanos)));
+    }
+  }
+
+  private SilentPeer watch(MemberId member, long sinceNanos, long nowNanos) {
+    // The speaker may have run for up to an interval after its last heartbeat.
+    var peer =
+        new SilentPeer(member, members.nameOf(member), history.at(sinceNanos + timeoutNanos / 3));
+    Set<MacAddress> macs = members.macsByNode().getOrDefault(peer.node, new TreeSet<>());
+    linkChecks
+        .addressesOf(peer.node)
+        .forEach(
+            (link, address) ->
+                peer.monitors.put(
+                    link, new HostMonitor(link, address, macs, listening.at(nowNanos))));
+    return peer;
+  }
+
+  private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
+    for (SilentPeer peer : silent.values()) {
+      HostMonitor monitor = peer.monitors.get(reply.link());
+      boolean first = monitor != null && monitor.mac() == null;
+      if (monitor != null && monitor.answered(reply, listening.at(nowNanos))) {
+        input = first ? null : input;
+        out.frame(new Effect.JudgeStall(peer.member, true));
+      }
+    }
+  }
+
+  private boolean isOwnedByAnother(ServiceIp ip, MemberId member) {
+    String owner = table.owners().get(ip);
+    return owner != null && !owner.equals(members.nameOf(member));
+  }
+
+  @Override
+  public void prepare(Conditions now, long nowNanos) {
+    conditions = now;
+  }
+
+  @Override
+  public void reconcile(Assignment assignment, long nowNanos, StepEffects out) {
+    updatePolicy(assignment, out);
+    history.update(assignment.owners(), nowNanos);
+    Conditions now = conditions;
+    if (silent.isEmpty() || now == null) {
+      holds = Map.of();
+      return;
+    }
+    review(nowNanos, out);
+    boolean holdsUnique = now.quorum().silence(true) == null && !guard.isSparse();
+    var next = new Input(assignment.election(), links.resolve(now.usableLinks()), holdsUnique);
+    if (!next.equals(input)) {
+      input = next;
+      holds = new TreeMap<>();
+      for (SilentPeer peer : silent.values()) {
+        if (peer.stalled && !peer.revoked) {
+          hold(peer, next, now.self(), nowNanos);
+        }
+      }
+    }
+  }
+
+  private void updatePolicy(Assignment assignment, StepEffects out) {
+    if (membersRevision != members.revision()) {
+      membersRevision = members.revision();
+      boolean on =
+          configuredNanos > 0 && members.nodesKnownToLack(Capability.STALL_GRACE).isEmpty();
+      StallPolicy next = on ? new StallPolicy(configuredNanos, sealedLease) : StallPolicy.OFF;
+      if (!next.equals(policy)) {
+        policy = next;
+        out.frame(new Effect.SetStallPolicy(next));
+      }
+    }
+    long grantedNanos =
+        Collections.disjoint(assignment.owned().keySet(), uniqueRoutes) ? policy.graceNanos() : 0;
+    if (grantedNanos != status.graceNanos()) {
+      status = new StallStatus(grantedNanos, status.latest());
+    }
+  }
+
+  private void review(long nowNanos, StepEffects out) {
+    // A silent peer that takes an IP is not stalled: it runs in a view without this speaker.
+    Takeover last = takeover;
+    boolean evicted =
+        last != null
+            && nowNanos - last.nanos < 2 * timeoutNanos
+            && silent.containsKey(last.member)
+            && isOwnedByAnother(last.ip, last.member);
+    int misses = HostMonitor.missesWithin(timeoutNanos);
+    long listeningNanos = listening.at(nowNanos);
+    for (SilentPeer peer : silent.values()) {
+      if (!peer.revoked
+          && (evicted
+              || Instants.hasCome(peer.neededNanos, nowNanos)
+              || peer.hasSilentLink(misses, listeningNanos))) {
+        peer.revoked = true;
+        peer.neededNanos = Instants.NEVER;
+        peer.monitors.clear();
+        input = null;
+        out.frame(new Effect.JudgeStall(peer.member, false));
+      }
+      peer.monitors.values().forEach(monitor -> monitor.probe(listeningNanos, out));
+    }
+  }
+
+  private void hold(SilentPeer peer, Input now, @Nullable NodeFacts self, long nowNanos) {
+    SortedMap<String, NodeFacts> others = members.facts(Description.UNKNOWN);
+    others.compute(node, (_, _) -> self);
+    others.remove(peer.node);
+    peer.servedLinks.clear();
+    long neededNanos = Instants.NEVER;
+    for (OwnerTable.Wanted want : table.wanted().values()) {
+      if (!peer.node.equals(table.owners().get(want.ip()))) {
+        continue;
+      }
+      String before = peer.knownOwners.get(want.ip());
+      if (uniqueRoutes.contains(want.ip())) {
+        neededNanos = nowNanos;
+      } else if (peer.node.equals(before)) {
+        // Only the successor knows that no other node has claimed a unique IP.
+        boolean mayAnswer =
+            !want.service().unique()
+                || (now.holdsUnique
+                    && node.equals(Election.owner(want.demand(), want.order(), others)));
+        holdOnLinks(peer, want, now, mayAnswer);
+      } else if (before != null) {
+        neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
+      }
+    }
+    peer.neededNanos =
+        neededNanos == Instants.NEVER
+            ? neededNanos
+            : Instants.earlier(peer.neededNanos, neededNanos);
+  }
+
+  private void holdOnLinks(SilentPeer peer, OwnerTable.Wanted want, Input now, boolean mayAnswer) {
+    SortedSet<String> own = want.service().linksOf(node);
+    for (String name : own.isEmpty() ? want.service().linksOf(peer.node) : own) {
+      for (String link : now.usableLinks.getOrDefault(name, Collections.emptySortedSet())) {
+        peer.servedLinks.add(link);
+        HostMonitor monitor = peer.monitors.get(link);
+        MacAddress mac = monitor == null ? null : monitor.mac();
+        if (mac != null && mayAnswer) {
+          holds.computeIfAbsent(link, _ -> new TreeMap<>()).put(want.ip(), mac);
+        }
+      }
+    }
+  }
+
+  @Override
+  public long revision() {
+    return 0;
+  }
+
+  @Override
+  public boolean admits(ClaimRequest request, long nowNanos) {
+    return true;
+  }
+
+  @Override
+  public Status status() {
+    return new Status(_ -> false, Collections.emptySortedMap());
+  }
+
+  @Override
+  public long deadlineNanos() {
+    long next = Instants.NEVER;
+    for (SilentPeer peer : silent.values()) {
+      next = Instants.earlier(next, peer.neededNanos);
+      for (HostMonitor monitor : peer.monitors.values()) {
+        next = Instants.earlier(next, listening.when(monitor.deadlineNanos()));
+      }
+    }
+    return next;
+  }
+}

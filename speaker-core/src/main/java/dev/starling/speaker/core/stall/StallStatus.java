@@ -1,0 +1,50 @@
+package dev.starling.speaker.core.stall;
+
+import dev.starling.membership.Stall;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The stalls that this speaker has observed. Immutable.
+ *
+ * @param graceNanos how long the peers wait for this speaker; 0 for no longer than the timeout
+ * @param latest the running and the latest stalls, newest first
+ */
+public record StallStatus(long graceNanos, List<Entry> latest) {
+  /** The state before the first step. */
+  public static final StallStatus NONE = new StallStatus(0, List.of());
+
+  private static final int LATEST_MAX = 32;
+
+  /**
+   * One stall of a peer.
+   *
+   * @param lastedNanos its length, once it has ended
+   */
+  public record Entry(String node, Stall.Phase phase, long sinceNanos, long lastedNanos) {
+    /** Returns the length so far. */
+    public long millis(long nowNanos) {
+      return (phase == Stall.Phase.STALLED ? nowNanos - sinceNanos : lastedNanos) / 1_000_000;
+    }
+
+    /** Returns the word for the log, the status and the metrics. */
+    public String outcome() {
+      return switch (phase) {
+        case LATE, STALLED -> "running";
+        case RESUMED -> "resumed";
+        case EXPIRED -> "expired";
+        case HOST_SILENT -> "host-silent";
+        case REVOKED -> "revoked";
+      };
+    }
+  }
+
+  /** Returns this status with {@code entry} in place of its node's running stall. */
+  StallStatus with(Entry entry) {
+    Stream<Entry> others =
+        latest.stream()
+            .filter(it -> it.phase != Stall.Phase.STALLED || !it.node.equals(entry.node));
+    return new StallStatus(
+        graceNanos, Stream.concat(Stream.of(entry), others).limit(LATEST_MAX).toList());
+  }
+}

@@ -1,0 +1,264 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.stall.StallStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** The setting {@code detection.stallGrace}, with placement, addresses and the restart grace. */
+class StallSimTest {
+  private static final long GRACE_MILLIS = 3_000;
+
+  @Test
+  void aStallOfAnyNodeMovesNothingAndNewClientsAreServed() {
+    simulate(
+        2,
+        run -> {
+          for (int node = 0; node < run.placed.size; node++) {
+            long millis = run.random.nextLong(400, 2_800);
+            run.cluster.pause(node, millis);
+            run.expectUnmoved(270);
+            run.expectServed(millis - 280);
+            run.expectUnmoved(400);
+            assertThat(run.cluster.nodes).allMatch(each -> each.proxied.isEmpty());
+            StallStatus.Entry seen = run.lastStallSeenBy((node + 1) % run.placed.size);
+            assertThat(seen.node()).isEqualTo(SimNode.nameOf(node));
+            assertThat(seen.outcome()).isEqualTo("resumed");
+            assertThat(seen.millis(0)).isBetween(millis - 10, millis + 120);
+          }
+        });
+  }
+
+  @Test
+  void stallsOfManyNodesAtOnceMoveNothing() {
+    simulate(
+        2,
+        run -> {
+          for (int round = 0; round < 4; round++) {
+            for (int node = 0; node < run.placed.size; node++) {
+              if (round == 0 || run.random.nextBoolean()) {
+                run.cluster.pause(node, run.random.nextLong(100, 2_000));
+                run.expectUnmoved(run.random.nextInt(3) * 50);
+              }
+            }
+            run.expectUnmoved(2_300);
+            run.expectServed(50);
+          }
+        });
+  }
+
+  @Test
+  void theIpsMoveWhenTheGraceHasPassed() {
+    simulate(
+        2,
+        run -> {
+          run.cluster.pause(run.victim, 5_000);
+          run.expectUnmoved(GRACE_MILLIS - 100);
+          run.expectMovedAfter(250);
+          assertThat(run.lastStallSeenBy(run.peer).outcome()).isEqualTo("expired");
+        });
+  }
+
+  @Test
+  void aPowerCutTakesOneTimeoutAlsoDuringAStall() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.pause(run.victim, 5_000);
+          run.expectUnmoved(run.random.nextBoolean() ? 0 : run.random.nextLong(2_000));
+          run.cluster.faults.cut(run.victim);
+          run.expectMovedAfter(230);
+        });
+  }
+
+  @Test
+  void aPowerCutOfAStarvedNodeTakesOneTimeout() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.kernels.filtering.clear();
+          for (int i = 0; i < 5; i++) {
+            run.cluster.pause(run.victim, 300);
+            run.expectUnmoved(400);
+          }
+          assertThat(run.cluster.nodes.get(run.victim).detector.isStrained()).isTrue();
+          run.cluster.faults.cut(run.victim);
+          run.expectMovedAfter(230);
+        });
+  }
+
+  @Test
+  void aStalledCoordinatorObserverOrSuccessorDoesNotHoldUpAFailover() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.pause(run.peer, 2_900);
+          run.expectUnmoved(run.random.nextLong(500));
+          run.cluster.faults.cut(run.victim);
+          run.expectMovedAfter(1_000);
+        });
+  }
+
+  @Test
+  void aStalledNodeWhoseServiceLinkFailsLosesItsIps() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.pause(run.victim, 2_900);
+          run.expectUnmoved(500);
+          run.cluster.network.path(run.victim, ServiceNetwork.Path.DEAD);
+          run.expectMovedAfter(250);
+        });
+  }
+
+  @Test
+  void anOwnerThatSleepsThroughAViewKeepsItsIps() {
+    simulate(
+        4,
+        run -> {
+          List<MemberId> view = Objects.requireNonNull(run.cluster.nodes.getFirst().view).members();
+          SimNode leaver = Objects.requireNonNull(run.cluster.node(view.getLast()));
+          SimNode sleeper = Objects.requireNonNull(run.cluster.node(view.get(1)));
+          run.cluster.step(leaver, new Event.RestartRequested());
+          run.expectUnmoved(50);
+          run.cluster.pause(sleeper.index, 1_500);
+          run.owners.values().removeIf(leaver.name::equals);
+          run.expectUnmoved(3_000);
+          run.expectServed(50);
+        });
+  }
+
+  @Test
+  void theGraceWaitsForAnOlderMember() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.terminate(run.peer);
+          run.cluster.runMillis(1_000);
+          run.placed.start(run.peer);
+          run.cluster.nodes.get(run.peer).legacy = true;
+          run.cluster.runMillis(3_000);
+          assertThat(run.cluster.nodes.get(run.victim).speaker.diagnosis().stalls().graceNanos())
+              .isZero();
+        });
+  }
+
+  @Test
+  void clientsAreNeverGivenTwoHostsForAUniqueIp() {
+    simulate(
+        2,
+        run -> {
+          run.cluster.configuration.unique = true;
+          run.cluster.nodes.forEach(node -> run.placed.reload(node.index));
+          for (int faults = 0; faults < 6; faults++) {
+            int node = run.random.nextInt(run.placed.size);
+            switch (run.random.nextInt(6)) {
+              case 0, 1 -> run.cluster.pause(node, run.random.nextLong(100, 4_000));
+              case 2 -> run.cluster.faults.cut(node);
+              case 3 -> run.cluster.faults.part(node, 1);
+              case 4 ->
+                  run.placed.setHealth(
+                      node, run.placed.oneOf(ServiceHealth.DEMOTED, ServiceHealth.HEALTHY));
+              default -> run.cluster.faults.heal();
+            }
+            for (long left = run.random.nextLong(2_000); left > 0; left--) {
+              run.cluster.runMillis(1);
+              assertThat(run.cluster.segment.given(run.cluster.uniqueIp)).hasSizeLessThan(2);
+            }
+          }
+          run.cluster.faults.heal();
+          run.cluster.runMillis(10_000);
+          run.placed.agreedOwners();
+        });
+  }
+
+  private static void simulate(int sizeMin, Consumer<Run> history) {
+    int count = Math.max(2, Histories.COUNT / 60);
+    assertThat(
+            Histories.firstFailure(
+                count, seed -> PlacedCluster.run(seed, sizeMin, it -> history.accept(new Run(it)))))
+        .isEmpty();
+  }
+
+  /** A settled cluster. In some histories a firewall drops all echo requests. */
+  private static final class Run {
+    final PlacedCluster placed;
+    final Cluster cluster;
+    final SplittableRandom random;
+    final SortedMap<ServiceIp, String> owners;
+    final int victim;
+    final int peer;
+
+    Run(PlacedCluster placed) {
+      this.placed = placed;
+      cluster = placed.cluster;
+      random = placed.random;
+      cluster.stallNanos = GRACE_MILLIS * 1_000_000;
+      cluster.graceNanos = 10_000_000_000L;
+      cluster.configuration.unique = random.nextBoolean();
+      cluster.configuration.addresses = Map.of("web", AddressMode.OWNER, "lock", AddressMode.OWNER);
+      if (random.nextInt(4) == 0) {
+        cluster.nodes.forEach(node -> cluster.kernels.filtering.add(node.index));
+      }
+      placed.startAll();
+      cluster.runMillis(PlacedCluster.DELAY.toMillis() + random.nextLong(50));
+      owners = placed.agreedOwners();
+      victim = indexOf(placed.answering(cluster.ips.getFirst()).getFirst());
+      peer = (victim + random.nextInt(1, placed.size)) % placed.size;
+    }
+
+    private static int indexOf(String node) {
+      return Integer.parseInt(node.substring(1)) - 1;
+    }
+
+    StallStatus.Entry lastStallSeenBy(int node) {
+      return cluster.nodes.get(node).speaker.diagnosis().stalls().latest().getFirst();
+    }
+
+    void expectUnmoved(long millis) {
+      expect(millis, 0);
+    }
+
+    void expectServed(long millis) {
+      expect(millis, 1);
+    }
+
+    private void expect(long millis, int answersMin) {
+      for (long left = millis; left > 0; left -= 5) {
+        cluster.runMillis(5);
+        owners.forEach(
+            (ip, owner) -> {
+              Set<String> given = cluster.segment.given(ip);
+              if (given.size() < answersMin
+                  || !Set.of(cluster.segment.macOf(indexOf(owner))).containsAll(given)) {
+                throw new AssertionError(ip + " of " + owner + " is answered with " + given);
+              }
+              if (!cluster.nodes.stream()
+                  .allMatch(
+                      node -> cluster.addresses.has(node.index, ip) == node.name.equals(owner))) {
+                throw new AssertionError(ip + " is not on " + owner + " alone");
+              }
+            });
+      }
+    }
+
+    void expectMovedAfter(long millis) {
+      cluster.runMillis(millis);
+      ServiceIp ip = cluster.ips.getFirst();
+      assertThat(placed.answering(ip)).hasSize(1).doesNotContain(SimNode.nameOf(victim));
+      assertThat(cluster.segment.given(ip)).hasSize(1);
+    }
+  }
+}
