@@ -8,8 +8,8 @@ final class KernelWatch {
   /** Probes are counted, and not only time, so that a pause of the observer is no dead host. */
   private static final int MISSES = 3;
 
-  /** After a lost probe, a speaker that runs has answered a heartbeat within so many replies. */
-  private static final int STREAK = 4;
+  /** After a cut, a speaker that runs has answered a heartbeat within so many more replies. */
+  private static final int REPLIES_AFTER_CUT = 3;
 
   /** When the speaker was last heard. */
   final long sinceNanos;
@@ -25,7 +25,7 @@ final class KernelWatch {
   private long heardNanos;
   private int probes;
   private int lastAnswered;
-  private int streak;
+  private int repliesOwed;
 
   KernelWatch(long sinceNanos, long nowNanos) {
     this.sinceNanos = sinceNanos;
@@ -44,7 +44,8 @@ final class KernelWatch {
 
   void replied(int probe, long sentNanos) {
     if (probe > lastAnswered) {
-      streak = probe == lastAnswered + 1 ? streak + 1 : 1;
+      boolean healed = probe - lastAnswered > (lastAnswered == 0 ? 1 : MISSES);
+      repliesOwed = healed ? REPLIES_AFTER_CUT : Math.max(0, repliesOwed - 1);
       lastAnswered = probe;
       heardNanos = sentNanos;
     }
@@ -61,7 +62,7 @@ final class KernelWatch {
 
   /** Whether the speaker is the cause of the silence, and not a path that has just healed. */
   boolean provesStall() {
-    return !revoked && (streak == lastAnswered || streak >= STREAK);
+    return !revoked && repliesOwed == 0;
   }
 
   /** When the host was last known to run. */

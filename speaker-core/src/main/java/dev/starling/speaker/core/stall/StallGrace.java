@@ -49,7 +49,7 @@ public final class StallGrace implements Advertiser {
 
   /** The inputs of the holds, beside the silent peers. */
   private record Input(
-      long election, SortedMap<String, SortedSet<String>> usableLinks, boolean holdsUnique) {}
+      long election, SortedMap<String, SortedSet<String>> usableLinks, boolean holdsUnique, boolean permitHeld) {}
 
   private final String node;
   private final long timeoutNanos;
@@ -63,6 +63,7 @@ public final class StallGrace implements Advertiser {
   private final SortedMap<MemberId, SilentPeer> silent = new TreeMap<>();
 
   private long configuredNanos;
+  private boolean permitHeld = true;
   private boolean sealedLease = true;
   private long membersRevision = -1;
   private StallPolicy policy = StallPolicy.OFF;
@@ -116,6 +117,7 @@ public final class StallGrace implements Advertiser {
         membersRevision = -1;
       }
       case Event.PlanChanged changed -> plan(changed);
+      case Event.PermitChanged(boolean held) -> permitHeld = held;
       case Event.StallChanged(Stall stall) -> changed(stall, nowNanos, out);
       case Event.ProbeAnswered reply -> answered(reply, nowNanos, out);
       case Event.ForeignClaim claim when claim.states() && isActive() -> {
@@ -208,7 +210,7 @@ public final class StallGrace implements Advertiser {
     }
     review(nowNanos, out);
     boolean holdsUnique = now.quorum().silence(true) == null && !guard.isSparse();
-    var next = new Input(assignment.election(), links.resolve(now.usableLinks()), holdsUnique);
+    var next = new Input(assignment.election(), links.resolve(now.usableLinks()), holdsUnique, permitHeld);
     if (!next.equals(input)) {
       input = next;
       holds = new TreeMap<>();
@@ -270,11 +272,15 @@ public final class StallGrace implements Advertiser {
     peer.servedLinks.clear();
     long neededNanos = Instants.NEVER;
     for (OwnerTable.Wanted want : table.wanted().values()) {
-      if (!peer.node.equals(table.owners().get(want.ip()))) {
-        continue;
-      }
       String before = peer.knownOwners.get(want.ip());
-      if (uniqueRoutes.contains(want.ip())) {
+      String owner = table.owners().get(want.ip());
+      if (!peer.node.equals(owner)) {
+        // This speaker cannot take over from a dead node while stalled observers withhold its lease.
+        boolean orphaned = before != null && !before.equals(owner) && !others.containsKey(before);
+        if (orphaned && !now.permitHeld && !want.service().unique()) {
+          neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
+        }
+      } else if (uniqueRoutes.contains(want.ip())) {
         neededNanos = nowNanos;
       } else if (peer.node.equals(before)) {
         // Only the successor knows that no other node has claimed a unique IP.
