@@ -126,6 +126,11 @@ public final class AnswerTable {
     return isOwned(number) || (proxied != null && proxied[number] != 0 && proxied[number] != asker);
   }
 
+  /** Whether such a question is answered in the name of another host. */
+  boolean holds(int number, long asker) {
+    return isService(number) && !isOwned(number) && answers(number, asker);
+  }
+
   /** The MAC address that an answer for the service IP with this number names. */
   long macOf(int number) {
     return proxied == null || isOwned(number) ? macValue : proxied[number];

@@ -11,6 +11,7 @@ import dev.starling.arpndp.wire.NeighborSolicitation;
 import dev.starling.arpndp.wire.Octets;
 import java.net.InetAddress;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,8 @@ public final class Responder {
   private final TokenBucket limit;
   private final Counters counters = new Counters();
   private final RadarGate radar;
+  private final UnansweredRequests unanswered = new UnansweredRequests();
+  private final byte[] captureScratch = new byte[UnansweredRequests.KEPT_BYTES];
 
   private final ProbeReplies replies;
   private volatile AnswerTable published = AnswerTable.EMPTY;
@@ -68,6 +71,25 @@ public final class Responder {
   /** Answers by {@code table} from the next frame on. */
   public void publish(AnswerTable table) {
     published = table;
+  }
+
+  /**
+   * Answers the requests of the last second for the IPs that the published table holds for other
+   * hosts: each once, and only with the permit. They stay counted as {@link DropReason#NOT_OWNED}.
+   * Any thread may call it.
+   *
+   * @param sender takes a buffer, which it must not keep, and the length of the reply
+   */
+  @Internal
+  public void answerRecent(ObjIntConsumer<byte[]> sender) {
+    byte[] scratch = new byte[UnansweredRequests.KEPT_BYTES];
+    byte[] out = new byte[LONGEST_ANSWER];
+    for (int position = 0; position < UnansweredRequests.CAPACITY; position++) {
+      int length = answerLate(position, scratch, out);
+      if (length > 0) {
+        sender.accept(out, length);
+      }
+    }
   }
 
   /** Tells the radar of the replies of {@code neighbour} from now on. For one thread. */
@@ -167,11 +189,13 @@ public final class Responder {
       reason = DropReason.BAD_TARGET_IP;
     }
     if (reason == null) {
-      boolean deferred = deferral.ignoresArp(senderMac, senderIp, targetIp);
-      reason = deferred ? DropReason.NOT_OWNED : refusal(table, target, senderMac);
+      if (deferral.ignoresArp(senderMac, senderIp, targetIp)) {
+        return DropReason.NOT_OWNED.verdict();
+      }
+      reason = refusal(table, target, senderMac);
     }
     if (reason != null) {
-      return reason.verdict();
+      return reason == DropReason.NOT_OWNED ? remember(frame, out) : reason.verdict();
     }
     counters.countAnswer(senderIp == 0 ? AnswerKind.ARP_PROBE : AnswerKind.ARP_REQUEST);
     return ReplyFrames.arpReply(frame, at, table.macValue(), table.macOf(target), out);
@@ -224,10 +248,12 @@ public final class Responder {
     long targetHigh = Octets.i64(frame, ip + Icmpv6.TARGET);
     long targetLow = Octets.i64(frame, ip + Icmpv6.TARGET + 8);
     int target = table.find(targetHigh, targetLow);
-    boolean deferred = deferral.ignoresSolicitation(sourceMac, high, low, targetHigh, targetLow);
-    DropReason reason = deferred ? DropReason.NOT_OWNED : refusal(table, target, sourceMac);
+    if (deferral.ignoresSolicitation(sourceMac, high, low, targetHigh, targetLow)) {
+      return DropReason.NOT_OWNED.verdict();
+    }
+    DropReason reason = refusal(table, target, sourceMac);
     if (reason != null) {
-      return reason.verdict();
+      return reason == DropReason.NOT_OWNED ? remember(frame, out) : reason.verdict();
     }
     boolean probe = (high | low) == 0;
     counters.countAnswer(probe ? AnswerKind.DUPLICATE_ADDRESS_PROBE : AnswerKind.SOLICITATION);
@@ -285,11 +311,31 @@ public final class Responder {
       return DropReason.NOT_OWNED;
     }
     long now = clock.getAsLong();
-    long until = permitUntilNanos.getAsLong();
-    if (until != Long.MAX_VALUE && until - now <= 0) {
+    if (!isPermitted(now)) {
       return DropReason.NO_PERMIT;
     }
     return limit.take(now) ? null : DropReason.RATE_LIMITED;
+  }
+
+  private boolean isPermitted(long nowNanos) {
+    long until = permitUntilNanos.getAsLong();
+    return until == Long.MAX_VALUE || until - nowNanos > 0;
+  }
+
+  private int remember(byte[] frame, byte[] out) {
+    int position = unanswered.add(frame, clock.getAsLong());
+    // A hold may have begun since this frame was judged, and have looked for it too early.
+    int length = answerLate(position, captureScratch, out);
+    if (length == 0) {
+      return DropReason.NOT_OWNED.verdict();
+    }
+    counters.countDrop(DropReason.NOT_OWNED);
+    return length;
+  }
+
+  private int answerLate(int position, byte[] scratch, byte[] out) {
+    long now = clock.getAsLong();
+    return isPermitted(now) ? unanswered.answer(position, published, now, scratch, out) : 0;
   }
 
   /**

@@ -14,6 +14,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.observe.Question;
 import dev.starling.chaos.upgrade.Build;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -77,9 +79,10 @@ class RestartIT extends ServedCase {
     try (var streams =
         new EchoStreams(lab.network().client(), lab.plan().serviceIps(), CONNECTIONS)) {
       for (int signal : List.of(Posix.SIGUSR1, Posix.SIGKILL)) {
-        end(signal);
+        long ended = end(signal);
         lab.network().client().ip("neigh flush dev " + Network.CARD + "\n");
         awaitServedBy(owner);
+        awaitEachRequestAnswered(ended);
         assertThat(addresses(heir)).isEmpty();
         startIfEnded(owner);
         Steadiness.await(lab);
@@ -170,6 +173,24 @@ class RestartIT extends ServedCase {
       lab.files().configure(old, settings);
       speaker(old).startAgain(setup().launcher());
     }
+  }
+
+  /** The observer never repeats a request, and some come before the hold begins. */
+  private void awaitEachRequestAnswered(long sinceNanos) {
+    Watch watch = Watch.since(lab, sinceNanos);
+    int asked = watch.questions().size();
+    Supplier<List<Question>> open =
+        () ->
+            watch.questions().stream()
+                .limit(asked)
+                .filter(each -> each.answers().isEmpty())
+                .toList();
+    assertThat(asked).isPositive();
+    Patience.await(
+        "a reply to each request",
+        Duration.ofSeconds(2),
+        () -> open.get().isEmpty(),
+        () -> open.get().toString());
   }
 
   /** Ends the owner's speaker, and returns the moment before. */

@@ -236,10 +236,14 @@ public final class Port {
     answers.own(ips);
   }
 
-  /** Answers for these in the name of other hosts from now on. */
+  /** Answers for these in the name of other hosts from now on, and their recent requests too. */
   void proxy(Map<ServiceIp, MacAddress> hosts) {
     proxied = hosts.keySet();
     answers.proxy(hosts);
+    Link open = link;
+    if (open != null && !hosts.isEmpty()) {
+      responder().answerRecent(open::send);
+    }
   }
 
   Set<ServiceIp> proxied() {

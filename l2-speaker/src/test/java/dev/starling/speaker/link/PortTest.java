@@ -17,6 +17,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.l2.LinkAddresses;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -42,6 +43,19 @@ class PortTest {
 
   PortTest() {
     port.configure(WISH, List.of());
+  }
+
+  @Test
+  void aHoldAnswersTheRequestThatCameBeforeIt() {
+    port.seen(UP, 0);
+    InMemoryLink link = (InMemoryLink) Objects.requireNonNull(port.link());
+    MacAddress client = new MacAddress(0x0200_0000_0077L);
+    link.deliver(WitnessProbe.frame(IPV4.address(), client, List.of()).orElseThrow());
+    assertThat(link.takeSent()).isEmpty();
+
+    port.proxy(Map.of(IPV4, new MacAddress(0x0200_0000_0002L)));
+
+    assertThat(link.takeSent()).hasSize(1);
   }
 
   @Test
