@@ -174,6 +174,7 @@ public final class Speaker {
   @Internal
   public void fellBehind() {
     listening.fellBehind();
+    isolation.fellBehind();
   }
 
   /** When to step with {@link Event.TimePassed} at the latest; {@link Long#MAX_VALUE} for never. */

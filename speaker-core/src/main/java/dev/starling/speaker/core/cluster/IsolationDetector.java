@@ -80,6 +80,11 @@ public final class IsolationDetector {
     witness.heard(nowNanos);
   }
 
+  /** The loop is so far behind that a witness's reply may be dropped or unread. */
+  public void fellBehind() {
+    witness.fellBehind();
+  }
+
   public boolean witnessAnswers() {
     return witness.answers();
   }

@@ -17,6 +17,9 @@ final class WitnessMonitor {
   /** How long an answer counts. */
   static final long FRESH_NANOS = 350_000_000L;
 
+  /** How much longer it counts at most, while a backlog may drop or delay the next answers. */
+  static final long EXCUSED_MAX_NANOS = 3 * FRESH_NANOS;
+
   /** Which links are known to work. */
   enum Verdict {
     NONE,
@@ -34,6 +37,9 @@ final class WitnessMonitor {
   private long nextAskNanos;
   private long heardNanos;
   private boolean heard;
+  private boolean behind;
+  private boolean wasFresh;
+  private long excusedNanos;
 
   boolean answers() {
     return verdict != Verdict.NONE;
@@ -45,7 +51,7 @@ final class WitnessMonitor {
 
   /** Whether a witness has answered lately. */
   boolean isFresh(long nowNanos) {
-    return heard && nowNanos - heardNanos <= FRESH_NANOS;
+    return heard && nowNanos - heardNanos <= FRESH_NANOS + excusedNanos;
   }
 
   /** Whether the witnesses have had the time to answer, and none does. */
@@ -56,6 +62,12 @@ final class WitnessMonitor {
   void heard(long nowNanos) {
     heard = true;
     heardNanos = nowNanos;
+    excusedNanos = 0;
+  }
+
+  /** The silence up to the next update proves nothing. That revives no expired answer. */
+  void fellBehind() {
+    behind = true;
   }
 
   /**
@@ -67,6 +79,11 @@ final class WitnessMonitor {
    */
   List<String> update(
       boolean needed, Collection<LinkState> links, Predicate<LinkState> proven, long nowNanos) {
+    if (behind && wasFresh) {
+      excusedNanos = Math.min(nowNanos - heardNanos, EXCUSED_MAX_NANOS);
+    }
+    behind = false;
+    wasFresh = needed && isFresh(nowNanos);
     if (!needed) {
       verdict = Verdict.NONE;
       asking = false;

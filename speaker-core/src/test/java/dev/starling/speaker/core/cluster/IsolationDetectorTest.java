@@ -44,6 +44,26 @@ class IsolationDetectorTest {
     assertThat(effects).isEqualTo(asks ? List.of(ASK) : List.of());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // the backlog begins, it ends, the last moment at which the speaker may claim
+    "100, 600,  950",
+    "100, 5000, 1400",
+    "360, 5000, 350"
+  })
+  void aBacklogExcusesASilentWitnessForABoundedTime(int begins, int ends, int last) {
+    var alone = new IsolationDetector.GroupState(true, false, false);
+    isolation.witnessHeard(0);
+    isolation.update(alone, WITNESSED, _ -> false, 0);
+    for (int millis = 30; millis < 2_000; millis++) {
+      if (millis >= begins && millis <= ends) {
+        isolation.fellBehind();
+      }
+      isolation.update(alone, WITNESSED, _ -> false, millis * MILLI_NANOS);
+      assertThat(isolation.mayClaimAlone()).as("at %d ms", millis).isEqualTo(millis <= last);
+    }
+  }
+
   @Test
   void foresightEndsASecondAfterTheSuspicion() {
     var pair = new IsolationDetector.GroupState(false, true, false);
