@@ -11,6 +11,7 @@ import dev.starling.chaos.Watch;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,12 +27,8 @@ class PartedSpeakerIT {
 
   @Test
   void itClaimsNothingThatTheMajorityAnswersFor() {
-    // If a peer's collection pause ended the owner's lease, no node would answer the probes.
     LabSetup setup =
-        LabSetup.of(3, Needs.lab())
-            .withNetworkBehind()
-            .with(SpeakerSettings::onBackNetwork)
-            .with(settings -> settings.with("detection", "{timeout: 1s}"));
+        LabSetup.of(3, Needs.lab()).withNetworkBehind().with(SpeakerSettings::onBackNetwork);
     List<String> ips = Ips.ofFirstOwner(Plan.of(3), IPS);
     try (ManyIps many = new ManyIps(setup, _ -> ips);
         Announced announced = new Announced(many.lab().network().client(), ips)) {
@@ -39,7 +36,12 @@ class PartedSpeakerIT {
       String parted = lab.plan().nextOwner();
       long cut = lab.network().onSwitch("link set " + Network.backPort(parted) + " down\n");
       // A thousand are asked for in a second.
-      Patience.pause(IPS + 5_000);
+      Patience.pause(IPS / 2);
+      // Too short for an eviction, and long enough for a hundred probes.
+      lab.speaker(lab.plan().firstOwner()).signal(Posix.SIGSTOP);
+      Patience.pause(100);
+      lab.speaker(lab.plan().firstOwner()).signal(Posix.SIGCONT);
+      Patience.pause(IPS / 2 + 5_000);
 
       try {
         assertThat(Watch.since(lab, cut).views().get(parted)).contains(List.of(parted));

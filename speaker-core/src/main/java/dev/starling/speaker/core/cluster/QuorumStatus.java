@@ -42,6 +42,11 @@ public record QuorumStatus(
     return 2 * members <= expected;
   }
 
+  /** Whether the missing nodes are enough for a majority of their own. */
+  public boolean missesMajority() {
+    return 2 * members < expected;
+  }
+
   /** Whether time alone will make it ask. */
   public boolean mustAskSoon() {
     return !majority() && !mustAsk();

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  *   HELD    not claimed, another host answers --  30 ms of silence  -->  CLEAR
  *   CLEAR   claimed, or about to be           --  a foreign claim   -->  HELD
  *
+ * While one of the LargeOwners may have the IP, 30 ms of silence are not enough: that host must be
+ * gone, or the IP must stay unanswered for as long, in several rounds.
+ *
  * If two speakers claim at the same moment, the lower MAC wins and probes again soon after. A host
  * that claims an IP which has been answered for a while has a quorum or missed the replies, and
  * wins. Claimed IPs are probed now and then too, because an announcement can be lost.
@@ -62,6 +65,12 @@ public final class DuplicateAddressProbe {
 
   private static final int LATE_MAX = 3;
 
+  /** The unanswered rounds that free an IP while a large owner answers for others. */
+  private static final int SILENT_ROUNDS = 3;
+
+  /** The wait between those rounds. */
+  private static final long RETRY_NANOS = 250_000_000L;
+
   private enum Phase {
     ASKING,
     HELD,
@@ -75,6 +84,9 @@ public final class DuplicateAddressProbe {
     long round;
     int questions;
     int late;
+    int silentRounds;
+    long silentSinceNanos;
+    @Nullable String answeredBy;
     long firstNanos;
     long gaps;
     long dueNanos;
@@ -106,11 +118,13 @@ public final class DuplicateAddressProbe {
   private final SplittableRandom jitter;
   private final ListeningClock clock;
   private final PauseDetector pauses = new PauseDetector();
+  private final LargeOwners largeOwners = new LargeOwners();
   private long clearedNanos = NEVER;
   private boolean cleared;
   private long round;
   private long changes;
   private int held;
+  private int newlySought;
 
   /** Has not asked for anything yet; {@code seed} differs from speaker to speaker. */
   public DuplicateAddressProbe(long seed, ListeningClock clock) {
@@ -155,6 +169,7 @@ public final class DuplicateAddressProbe {
     timed.clear();
     waiting.clear();
     repeated.clear();
+    largeOwners.clear();
     held = 0;
     cleared = false;
   }
@@ -178,6 +193,17 @@ public final class DuplicateAddressProbe {
   /** Begins an election: whatever is not named to {@link #admits} until the end is forgotten. */
   public void begin() {
     round++;
+    newlySought = 0;
+  }
+
+  /**
+   * Says, before {@link #end}, that the missing nodes may be a majority. The same view change then
+   * keeps their owner busy, and it may miss the whole first burst of probes.
+   */
+  void majorityIsMissing(long nowNanos) {
+    if (newlySought > ProbeQueue.BURST) {
+      largeOwners.presume(clock.when(nowNanos));
+    }
   }
 
   /** Ends an election. */
@@ -209,6 +235,7 @@ public final class DuplicateAddressProbe {
         check.claimedNanos = clock.when(nowNanos) - SAME_MOMENT_NANOS;
         at(check, nowNanos + WAIT_MIN_NANOS);
       } else {
+        newlySought++;
         ask(check);
       }
     } else if (check.claimed && !goesOn) {
@@ -227,6 +254,17 @@ public final class DuplicateAddressProbe {
     return check.isClear();
   }
 
+  /** Names the host of the next {@link #heard}. A member's silence needs no second look. */
+  void answeredBy(ServiceIp ip, String mac, boolean member, long nowNanos) {
+    Check check = checks.get(ip);
+    if (check != null) {
+      check.answeredBy = mac;
+      if (!member) {
+        largeOwners.heard(mac, ip, clock.when(nowNanos));
+      }
+    }
+  }
+
   /**
    * Somebody else has claimed the IP, or answered for it.
    *
@@ -240,7 +278,7 @@ public final class DuplicateAddressProbe {
       return true;
     }
     if (!check.claimed) {
-      if (check.questions > 0 || check.isClear()) {
+      if (check.questions > 0 || check.late > 0 || check.silentRounds > 0 || check.isClear()) {
         hold(check, nowNanos);
       }
       return true;
@@ -269,7 +307,11 @@ public final class DuplicateAddressProbe {
   public void evaluate(boolean alone, long nowNanos) {
     if (pauses.hasPaused(alone, nowNanos, clock.when(nowNanos))) {
       checks.values().stream().filter(each -> each.claimed).forEach(this::restart);
+      checks.values().forEach(each -> each.silentRounds = 0);
       changes++;
+    }
+    if (largeOwners.expire(clock.gaps(), clock.when(nowNanos))) {
+      clearOrphans(nowNanos);
     }
     while (!timed.isEmpty() && Instants.hasCome(timed.first().dueNanos, nowNanos)) {
       Check check = timed.removeFirst();
@@ -337,6 +379,31 @@ public final class DuplicateAddressProbe {
       return;
     }
     check.late = 0;
+    if (!check.isClear() && largeOwners.mayOwn(check.answeredBy)) {
+      if (check.silentRounds++ == 0) {
+        check.silentSinceNanos = check.firstNanos;
+      }
+      if (check.silentRounds < SILENT_ROUNDS
+          || nowNanos - check.silentSinceNanos < LargeOwners.SILENCE_NANOS) {
+        at(check, nowNanos + RETRY_NANOS);
+        return;
+      }
+    }
+    clear(check, nowNanos);
+  }
+
+  /* One more probe of each would add a second for every thousand. */
+  private void clearOrphans(long nowNanos) {
+    for (Check check : checks.values()) {
+      if (check.silentRounds > 0 && !largeOwners.mayOwn(check.answeredBy)) {
+        waiting.remove(check.ip);
+        check.questions = 0;
+        clear(check, nowNanos);
+      }
+    }
+  }
+
+  private void clear(Check check, long nowNanos) {
     boolean again = check.isClear();
     check.waitNanos = again ? Math.min(2 * check.waitNanos, CLAIMED_MAX_NANOS) : WAIT_MIN_NANOS;
     cleared |= !again;
@@ -353,6 +420,7 @@ public final class DuplicateAddressProbe {
     check.claimed = false;
     changes += check.isClear() ? 1 : 0;
     enter(check, Phase.HELD);
+    waiting.remove(check.ip);
     at(check, nowNanos + check.waitNanos + jitterNanos);
   }
 
@@ -372,7 +440,11 @@ public final class DuplicateAddressProbe {
     waiting.add(check.ip, reason(check));
   }
 
-  private static ProbeQueue.Reason reason(Check check) {
+  private ProbeQueue.Reason reason(Check check) {
+    // While no host answers, retries must not keep the other IPs from their first round.
+    if (check.silentRounds > 0 && !largeOwners.anyHeardAfter(clock.when(check.firstNanos))) {
+      return ProbeQueue.Reason.HELD;
+    }
     return switch (check.phase) {
       case ASKING -> ProbeQueue.Reason.SOUGHT;
       case HELD -> ProbeQueue.Reason.HELD;
@@ -383,6 +455,8 @@ public final class DuplicateAddressProbe {
   private void enter(Check check, Phase next) {
     held += (next == Phase.HELD ? 1 : 0) - (check.phase == Phase.HELD ? 1 : 0);
     check.phase = next;
+    check.late = 0;
+    check.silentRounds = 0;
   }
 
   private void at(Check check, long nanos) {

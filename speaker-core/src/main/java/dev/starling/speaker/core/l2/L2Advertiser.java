@@ -54,6 +54,7 @@ public final class L2Advertiser implements Advertiser {
   private SortedSet<String> deadLinks = Collections.emptySortedSet();
 
   private @Nullable Plan plan;
+  private boolean missesMajority;
   private Input input = new Input(Collections.emptySortedMap(), false, false, 0);
   private Assignment assignment = Assignment.NONE;
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
@@ -208,6 +209,8 @@ public final class L2Advertiser implements Advertiser {
   private boolean survivesClaim(Event.ForeignClaim claim, LinkState link, long nowNanos) {
     boolean lower = link.mac() != null && claim.mac().compareTo(link.mac()) < 0;
     lastClaim = claim;
+    boolean member = members.claimant(claim.mac()) != null;
+    probe.answeredBy(claim.ip(), claim.mac(), member, listening.at(nowNanos));
     return probe.heard(claim.ip(), lower || deference.defers(claim.ip()), listening.at(nowNanos));
   }
 
@@ -241,6 +244,7 @@ public final class L2Advertiser implements Advertiser {
       probe.forget();
     }
     probe.evaluate(quorum.isAlone(), listening.at(nowNanos));
+    missesMajority = quorum.missesMajority();
     draining = now.draining();
     lacksWitness = now.lacksWitness();
     // Without a quorum the next owner probes first, and would hear this speaker's answers.
@@ -299,6 +303,9 @@ public final class L2Advertiser implements Advertiser {
     deference.update(input.mustProbe() ? deferred : Collections.emptySortedSet(), out);
     if (next.election() != assignment.election()) {
       assignment = next;
+      if (missesMajority) {
+        probe.majorityIsMissing(listening.at(nowNanos));
+      }
       probe.end();
       probe.begin();
       moves.elected(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The IPs that wait for a duplicate address probe, rate-limited, by priority and then by age. */
 final class ProbeQueue {
   /** At once; the radar has room for the answers of four to each. */
-  private static final int BURST = 500;
+  static final int BURST = 500;
 
   /** Why an IP is asked for; the first are asked for first. */
   enum Reason {
