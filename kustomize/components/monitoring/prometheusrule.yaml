@@ -172,7 +172,7 @@ spec:
             severity: warning
           annotations:
             summary: '{{ $labels.node }} is short of processor time'
-            description: No IP moves for it, but a failure of this node takes 0.8 s. Raise the speaker's CPU request.
+            description: Its IPs move if it stalls for longer than detection.stallGrace. Raise the speaker's CPU request.
         # Assigning IPs. The series move with the leader, so the rules drop the node.
         - alert: StarlingAllocatorWaiting
           expr: max by (namespace) (starling_allocator_active) == 0

@@ -167,7 +167,7 @@ public final class Metrics {
           "starling_strained",
           Metric.Type.GAUGE,
           List.of(),
-          "1 while this speaker is short of CPU, which lengthens failure detection.");
+          "1 while this speaker is short of CPU, so that its timers are often late.");
   static final Metric CONFIG_RELOADS =
       new Metric(
           "starling_config_reload_total",

@@ -195,8 +195,8 @@ final class ClusterVerdict {
     warn(
         "cpu_starved",
         named(node -> node.report() != null && node.report().fields().flag("strained")),
-        "is short of CPU time, so its failure is detected late.",
-        "are short of CPU time, so their failure is detected late.",
+        "is short of CPU time, so its speaker may stall.",
+        "are short of CPU time, so their speakers may stall.",
         "Run `starling doctor` there. Lower the node's load or lift a CPU limit, or set `realtime: true`.");
   }
 

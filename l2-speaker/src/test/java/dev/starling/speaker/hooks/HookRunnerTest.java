@@ -71,6 +71,22 @@ class HookRunnerTest {
   }
 
   @Test
+  void aPermitThatIsLostReleasesOnlyAfterTheStallGrace() throws InterruptedException {
+    long graceNanos = 3 * HookRunner.PERMIT_GRACE_NANOS / 2;
+    finish.release(100);
+    runner.tolerate(() -> graceNanos);
+    runner.configure(config(web(BOTH)));
+    own("n1");
+    assertThat(next()).isEqualTo("web claim MASTER start");
+
+    long lost = System.nanoTime();
+    permit = false;
+
+    assertThat(next()).isEqualTo("web release BACKUP permit-lost");
+    assertThat(System.nanoTime() - lost).isGreaterThan(graceNanos);
+  }
+
+  @Test
   void aRenamedServiceRunsNothing() throws InterruptedException {
     finish.release(100);
     runner.configure(config(web(BOTH)));

@@ -227,6 +227,10 @@ public final class StatusTable {
       }
     }
     hostProbe(membership.object("hostProbe"));
+    if (membership.has("stallGraceMillis")) {
+      long graceMillis = membership.whole("stallGraceMillis");
+      line("stalls", graceMillis == 0 ? "no grace" : "grace of " + graceMillis + " ms");
+    }
     membership.objects("stalls").stream().limit(STALLS_MAX).forEach(this::stall);
     JsonTree drops = membership.object("drops");
     String dropped =
