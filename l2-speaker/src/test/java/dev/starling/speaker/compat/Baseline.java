@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 
-/** The baseline's lists and files. */
+/** The baselines' lists and files. */
 final class Baseline {
   /** The current build's lists are written here, as a source for the next release's. */
   private static final Path CURRENT = Path.of("target", "compat");
@@ -21,12 +21,16 @@ final class Baseline {
 
   /** Fails unless {@code current} has every line of the baseline's list. */
   static void assertKept(String list, Collection<String> current) {
+    writeCurrent(list, current);
+    assertNoneMissing(list, missing(list, current));
+  }
+
+  static void writeCurrent(String list, Collection<String> current) {
     try {
       Files.write(Files.createDirectories(CURRENT).resolve(list), new TreeSet<>(current));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    assertNoneMissing(list, missing(list, current));
   }
 
   /** Fails with the lines that the current build lacks, if there are any. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class CommandSurfaceTest {
   @Test
@@ -72,6 +73,27 @@ class CommandSurfaceTest {
       }
     }
     Baseline.assertNoneMissing("scripts.txt", missing);
+  }
+
+  @Test
+  void commandsKeepTheirFlags() {
+    List<String> lines = new ArrayList<>();
+    Starling starling = new Starling(_ -> 0, _ -> null, "1");
+    addFlags(starling.model(), lines);
+    addFlags(starling.asPlugin("kubectl").model(), lines);
+    Baseline.assertKept("flags.txt", lines);
+  }
+
+  private static void addFlags(CommandLine command, List<String> lines) {
+    String name = command.getCommandSpec().qualifiedName();
+    lines.add(name);
+    command
+        .getCommandSpec()
+        .optionsMap()
+        .forEach(
+            (flag, option) ->
+                lines.add(name + " " + flag + (option.arity().min() > 0 ? " VALUE" : "")));
+    command.getSubcommands().values().forEach(each -> addFlags(each, lines));
   }
 
   private record Result(int code, String out, String err) {}

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,34 @@ class KubernetesSurfaceTest {
       }
     }
     Baseline.assertKept("manifests.txt", lines);
+  }
+
+  @Test
+  void chartValuesKustomizeFoldersAndAlertsKeepTheirNames() throws IOException {
+    Path root = Baseline.repository();
+    String values = Files.readString(root.resolve("charts/starling/values.yaml"));
+    List<String> lines = new ArrayList<>();
+    addKeys("value ", new Load(LoadSettings.builder().build()).loadFromString(values), lines);
+    try (Stream<Path> files = Files.walk(root.resolve("kustomize"))) {
+      files
+          .filter(file -> file.endsWith("kustomization.yaml"))
+          .forEach(file -> lines.add(root.relativize(file).toString()));
+    }
+    Pattern.compile("alert: (\\w+)")
+        .matcher(Files.readString(root.resolve("charts/starling/files/prometheusrule.yaml")))
+        .results()
+        .forEach(alert -> lines.add("alert " + alert.group(1)));
+    Baseline.assertKept("installation.txt", lines);
+  }
+
+  private static void addKeys(String path, @Nullable Object value, List<String> lines) {
+    if (value instanceof Map<?, ?> map) {
+      map.forEach(
+          (key, item) -> {
+            lines.add(path + "." + key);
+            addKeys(path + "." + key, item, lines);
+          });
+    }
   }
 
   /** List elements are told apart by name, so that their order is free. */

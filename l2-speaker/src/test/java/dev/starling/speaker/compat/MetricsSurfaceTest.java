@@ -16,6 +16,7 @@ import java.lang.classfile.MethodModel;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,24 @@ class MetricsSurfaceTest {
       }
     }
     Baseline.assertKept("lost-kinds.txt", lines);
+  }
+
+  /** The table is generated from the registry, and also has the metrics without an example here. */
+  @Test
+  void theManualKeepsEveryMetricWithItsTypeAndLabels() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (String row : Files.readAllLines(Baseline.repository().resolve("docs/metrics.md"))) {
+      if (row.startsWith("| `starling_")) {
+        String[] cells = row.replace("`", "").split(" *\\| *", -1);
+        lines.add(cells[1] + " is " + cells[2]);
+        if (!cells[3].isEmpty()) {
+          for (String label : cells[3].split(", *", -1)) {
+            lines.add(cells[1] + " has " + label);
+          }
+        }
+      }
+    }
+    Baseline.assertKept("metrics-table.txt", lines);
   }
 
   /** Every static method from {@link Event} to {@link String}. */

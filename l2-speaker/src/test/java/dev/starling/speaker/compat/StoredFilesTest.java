@@ -1,20 +1,40 @@
 package dev.starling.speaker.compat;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.ipam.claims.Claim;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyStretching;
+import dev.starling.speaker.control.Control;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.kube.KubeCache;
+import dev.starling.speaker.kube.assign.json.Bodies;
+import dev.starling.speaker.kube.assign.json.ClaimReader;
 import dev.starling.speaker.kube.model.bgp.BgpKind;
 import dev.starling.speaker.kube.model.bgp.SpecValue;
 import dev.starling.speaker.kube.store.BgpCache;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The baseline wrote these files: the keys with {@code keygen}, the cache as a running speaker. */
+/**
+ * A file of each stored format, as the baselines write it. Settings are in {@link
+ * SettingsSurfaceTest}.
+ */
 class StoredFilesTest {
   @Test
   void theKeyFileGivesTheSameKeys() {
@@ -43,5 +63,63 @@ class StoredFilesTest {
           .containsEntry("myASN", new SpecValue.Whole(65_001))
           .containsEntry("holdTime", new SpecValue.Text("1m30s"));
     }
+  }
+
+  /** A baseline reads these files after a rollback. */
+  @Test
+  void bothCachesAreWrittenInTheSameFormat(@TempDir Path old, @TempDir Path folder)
+      throws IOException {
+    Path stored = Baseline.copy("cache", old);
+    Baseline.copy("cache.bgp", old);
+    try (var cache = new KubeCache(folder.resolve("cache"), 0);
+        var bgp = new BgpCache(folder.resolve("cache"), 0);
+        var storedBgp = new BgpCache(stored, 0)) {
+      cache.start();
+      cache.offer(((KubeCache.Found.Good) KubeCache.load(stored)).snapshot());
+      bgp.start();
+      bgp.offer(storedBgp.load());
+      for (String name : List.of("cache", "cache.bgp")) {
+        await().atMost(LoopbackSpeaker.DEADLINE).until(() -> Files.exists(folder.resolve(name)));
+        assertThat(formatAndValues(folder.resolve(name)))
+            .containsAll(formatAndValues(old.resolve(name)));
+      }
+    }
+  }
+
+  @Test
+  void aClaimIsReadAndWrittenInFormat1() throws IOException {
+    String stored = Baseline.text("files/claim.json");
+    try (JsonParser json = new JsonFactory().createParser(stored)) {
+      json.nextToken();
+      Claim claim = requireNonNull(requireNonNull(new ClaimReader().read(json)).kept());
+      Baseline.assertKept(
+          "claim.txt", Lines.jsonValues(Bodies.newClaim(claim.ip(), claim.holders())));
+    }
+  }
+
+  @Test
+  void theDrainFileKeepsTheNodeDrained(@TempDir Path folder) throws IOException {
+    Baseline.copy("drain-shop", folder);
+    InetAddress bind = InetAddress.getLoopbackAddress();
+    List<String> reasons = new ArrayList<>();
+    try (var control =
+        new Control(
+            Map.of("STARLING_STATE_DIR", folder.toString()),
+            new Control.Identity("n1", "shop", new InetSocketAddress(bind, 1)),
+            change -> reasons.add(change.plan().drain()))) {
+      control.post(
+          new Event.PlanChanged(
+              new Plan(Examples.set("n1"), List.of(), ""),
+              new LinkPolicy("n1", bind, new LinkPolicy.BindLink(), List.of(), Set.of(), false),
+              /* asked= */ true));
+    }
+    assertThat(reasons).containsExactly("starling drain");
+  }
+
+  private static List<String> formatAndValues(Path cache) throws IOException {
+    String[] parts = Files.readString(cache).split("\n", 2);
+    List<String> lines = new ArrayList<>(Lines.jsonValues(parts[1]));
+    lines.add(parts[0].replaceFirst(" [0-9a-f]{64} [0-9]+$", " DIGEST LENGTH"));
+    return lines;
   }
 }

@@ -7,11 +7,15 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.FieldCodec;
 import dev.starling.speaker.core.PeerMessage;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +38,9 @@ class WireProtocolTest {
     Map<String, PeerMessage> messages =
         Map.of(
             "described", described,
+            "extended",
+                new PeerMessage.Extended(
+                    described, new TreeMap<>(Map.of(200, List.of((byte) 1, (byte) 2)))),
             "applied", new PeerMessage.Applied(7),
             "relayed", new PeerMessage.Relayed(n1, n2, described));
 
@@ -49,5 +56,30 @@ class WireProtocolTest {
     messages.forEach(
         (name, message) ->
             assertThat(PeerMessage.parse(PeerMessage.encode(message))).as(name).isEqualTo(message));
+  }
+
+  @Test
+  void capabilitiesKeepTheirBitsAndFieldsTheirTypes() {
+    List<String> lines = new ArrayList<>();
+    for (int bit = 0; bit < 40; bit++) {
+      var described =
+          new PeerMessage.Described(
+              1,
+              new ViewId(MemberId.of("n1", 1), 1),
+              new Description(true, false, Examples.set("eth0"), new TreeSet<>()),
+              true,
+              new TreeSet<>(List.of(new MacAddress(0x530000000000L | (1L << bit)))));
+      for (Capability capability : Capability.values()) {
+        if (capability.isIn(described)) {
+          lines.add("bit " + bit + " is " + capability.word());
+        }
+      }
+    }
+    lines.add("field " + FieldCodec.LINK_REPORTS + " has the link reports");
+    lines.add("field " + FieldCodec.SERVICE_LIST + " has the service list");
+    lines.add("field " + FieldCodec.STANDING + " has the standing");
+    lines.add("field " + FieldCodec.ROUTES + " has the routes");
+    lines.add("field " + FieldCodec.RESTART + " has the restart grace");
+    Baseline.assertKept("wire-extensions.txt", lines);
   }
 }

@@ -5,6 +5,8 @@ import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.doctor.Finding;
+import dev.starling.speaker.doctor.Topic;
 import dev.starling.speaker.kube.KindStatus;
 import dev.starling.speaker.kube.model.FaultReason;
 import dev.starling.speaker.kube.model.NodeExclusion;
@@ -41,6 +43,8 @@ class WordsSurfaceTest {
     names("not-announced", FaultReason.values());
     words("not-announced", WithheldReason.values(), WithheldReason::word);
     words("not-announced", Absence.values(), Absence::word);
+    words("doctor-check", Topic.values(), Topic::word);
+    names("doctor-level", Finding.Level.values());
     words("write-kind", WriteKind.values(), WriteKind::text);
     words("write-dropped", DropReason.values(), DropReason::text);
     words("rotation", KeyRotation.Verdict.values(), KeyRotation.Verdict::text);
