@@ -20,7 +20,7 @@ jobs:
     env:
       STARLING_KUBE_ASSETS: ${{ github.workspace }}/.kube
     steps:
-      # The upgrade tests build the baseline from the history, and .ci/lint compares with it.
+      # The upgrade tests build the baselines from the history, and .ci/lint compares with the first.
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0

@@ -15,7 +15,7 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Question;
-import dev.starling.chaos.upgrade.Build;
+import dev.starling.chaos.upgrade.Baseline;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -159,7 +159,7 @@ class RestartIT extends ServedCase {
                 .without("restartGrace")
                 .withoutServices()
                 .withService("web", lab.plan().serviceIps(), "policy: available"));
-    speaker(old).startAgain(Build.baseline().launcher());
+    speaker(old).startAgain(Baseline.FIRST.build().launcher());
     try {
       Steadiness.await(lab);
       Watch watch = Watch.since(lab, end(Posix.SIGUSR1));

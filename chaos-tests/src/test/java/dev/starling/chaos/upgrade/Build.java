@@ -26,11 +26,11 @@ public record Build(String name, Path launcher, Path lib) {
         "current", home.resolve("bin/starling"), home.resolve("l2-speaker/target/starling/lib"));
   }
 
-  /** Builds the baseline unless it is cached. The script has its own deadlines. */
-  public static Build baseline() {
+  /** Builds a baseline unless it is cached. The script has its own deadlines. */
+  static Build released(String commit) {
     try {
       Process script =
-          new ProcessBuilder(Needs.home().resolve("bin/lib/baseline").toString())
+          new ProcessBuilder(Needs.home().resolve("bin/lib/baseline").toString(), commit)
               .redirectErrorStream(true)
               .start();
       String output = new String(script.getInputStream().readAllBytes(), UTF_8);
@@ -38,7 +38,7 @@ public record Build(String name, Path launcher, Path lib) {
       Needs.need(code != EXIT_NO_HISTORY, output);
       assertThat(code).as("exit code of bin/lib/baseline: %s", output).isZero();
       Path folder = Path.of(output.lines().toList().getLast());
-      return new Build("baseline", folder.resolve("bin/starling"), folder.resolve("lib"));
+      return new Build(commit, folder.resolve("bin/starling"), folder.resolve("lib"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -32,9 +32,13 @@ class MixedRingIT extends ChaosCase {
 
   private final long createdNanos = System.nanoTime();
 
+  Baseline baseline() {
+    return Baseline.SECOND;
+  }
+
   @Override
   protected LabSetup setup() {
-    return LabSetup.of(7, Needs.lab()).withObserver().withLauncher(Build.baseline().launcher());
+    return LabSetup.of(7, Needs.lab()).withObserver().withLauncher(baseline().build().launcher());
   }
 
   @Test
@@ -42,7 +46,7 @@ class MixedRingIT extends ChaosCase {
     List<String> rest = others(owner, heir);
     Watch upgrade = Watch.start(lab);
     // The youngest member is not the coordinator, which a newcomer must hear.
-    replace(rest.get(0), Build.baseline());
+    replace(rest.get(0), baseline().build());
     joinWithoutHearing(rest.get(1), rest.get(0));
     replace(rest.get(2), Build.current());
     replace(heir, Build.current());
@@ -51,7 +55,7 @@ class MixedRingIT extends ChaosCase {
     cutTheOwnersPower();
     speaker(owner).startAgain(Build.current().launcher());
     Steadiness.await(lab);
-    replace(heir, Build.baseline());
+    replace(heir, baseline().build());
     cutTheOwnersPower();
 
     for (String node : nodes) {

@@ -3,14 +3,16 @@ package dev.starling.chaos.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("upgrade")
 @Tag("parallel")
 class PublicTypesIT {
-  @Test
-  void theBaselinesPublicTypesStayBinaryAndSourceCompatible() throws Exception {
-    ApiComparison api = ApiComparison.of(Build.baseline().jars(), Build.current().jars());
+  @ParameterizedTest
+  @EnumSource
+  void theBaselinesPublicTypesStayBinaryAndSourceCompatible(Baseline baseline) throws Exception {
+    ApiComparison api = ApiComparison.of(baseline.build().jars(), Build.current().jars());
 
     assertThat(api.promised())
         .as("compared types, one of each of the baseline's modules")

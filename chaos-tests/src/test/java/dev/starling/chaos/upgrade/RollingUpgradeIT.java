@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,9 +61,13 @@ class RollingUpgradeIT extends ChaosCase {
     }
   }
 
+  Baseline baseline() {
+    return Baseline.SECOND;
+  }
+
   @Override
   protected LabSetup setup() {
-    return LabSetup.of(3, Needs.lab()).withObserver().withLauncher(Build.baseline().launcher());
+    return LabSetup.of(3, Needs.lab()).withObserver().withLauncher(baseline().build().launcher());
   }
 
   @AfterAll
@@ -75,7 +80,7 @@ class RollingUpgradeIT extends ChaosCase {
   @Test
   void speakersCanBeUpgradedAndRolledBackOneByOne() throws IOException {
     nodes.forEach(node -> servers.add(new TcpNameServer(lab.network().node(node), node)));
-    Build baseline = Build.baseline();
+    Build baseline = baseline().build();
     for (String node : nodes) {
       assertRuns(node, baseline);
     }
@@ -96,32 +101,39 @@ class RollingUpgradeIT extends ChaosCase {
     String last = others(owner, heir).getFirst();
     replace(heir, build);
     cutTheOwnersPower();
-    assertCapabilityWaitsFor(upgrade ? heir : last, upgrade ? List.of(owner, last) : List.of(heir));
+    assertNewCapabilitiesWaitFor(
+        upgrade ? heir : last, upgrade ? List.of(owner, last) : List.of(heir));
     replace(owner, build);
     replace(last, build);
     if (upgrade) {
       for (String node : nodes) {
-        assertCapabilityWaitsFor(node, List.of());
+        assertNewCapabilitiesWaitFor(node, List.of());
       }
     }
   }
 
-  private void assertCapabilityWaitsFor(String node, List<String> baselineNodes)
+  private void assertNewCapabilitiesWaitFor(String node, List<String> baselineNodes)
       throws IOException {
-    JsonNode capability =
+    Set<String> shared = baseline().capabilities();
+    JsonNode capabilities =
         new ObjectMapper()
             .readTree(Ledger.page(lab, node, "/status"))
-            .at("/membership/capabilities/0");
-    assertThat(capability.path("name").asText()).isEqualTo("extension-fields");
-    assertThat(capability.path("active").asBoolean()).isEqualTo(baselineNodes.isEmpty());
-    assertThat(capability.path("waitingFor").valueStream().map(JsonNode::asText))
-        .containsExactlyInAnyOrderElementsOf(baselineNodes);
-    assertOverviewLacksReportsOf(node, baselineNodes);
+            .at("/membership/capabilities");
+    assertThat(capabilities.findValuesAsText("name"))
+        .contains("extension-fields")
+        .containsAll(shared);
+    for (JsonNode capability : capabilities) {
+      String name = capability.path("name").asText();
+      List<String> lacking = shared.contains(name) ? List.of() : baselineNodes;
+      assertThat(capability.path("active").asBoolean()).as(name).isEqualTo(lacking.isEmpty());
+      assertThat(capability.path("waitingFor").valueStream().map(JsonNode::asText))
+          .as(name)
+          .containsExactlyInAnyOrderElementsOf(lacking);
+    }
+    assertOverviewLacksReportsOf(node, shared.contains("reports") ? List.of() : baselineNodes);
   }
 
-  /**
-   * The check of the logs after the next step shows that no baseline speaker was sent a request.
-   */
+  /** The check of the logs after the next step shows that none of them was sent a request. */
   private void assertOverviewLacksReportsOf(String node, List<String> baselineNodes)
       throws IOException {
     JsonNode cluster = new ObjectMapper().readTree(Ledger.page(lab, node, "/api/cluster"));
