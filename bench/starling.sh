@@ -63,7 +63,7 @@ start() { speaker; }
 speaker() {
   mkdir -p "$BENCH_FOLDER/tmp"
   # What a JVM that is killed leaves in the temporary folder goes with the bench's own.
-  export STARLING_JAVA_OPTS="-XX:-UsePerfData -Djava.io.tmpdir=$BENCH_FOLDER/tmp -Djna.tmpdir=$BENCH_FOLDER/tmp"
+  export STARLING_JAVA_OPTS="-Djava.io.tmpdir=$BENCH_FOLDER/tmp -Djna.tmpdir=$BENCH_FOLDER/tmp"
   exec "$BENCH_HOME/bin/starling" speaker --config "$BENCH_FOLDER/starling.yaml" --log-format json
 }
 

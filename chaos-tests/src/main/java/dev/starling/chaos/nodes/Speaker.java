@@ -194,6 +194,6 @@ public final class Speaker {
 
   /** Keeps what a JVM that is killed leaves in the temporary folder inside of the lab's own. */
   private static String javaOptions(Path scratch) {
-    return "-XX:-UsePerfData -Djava.io.tmpdir=%1$s -Djna.tmpdir=%1$s".formatted(scratch);
+    return "-Djava.io.tmpdir=%1$s -Djna.tmpdir=%1$s".formatted(scratch);
   }
 }

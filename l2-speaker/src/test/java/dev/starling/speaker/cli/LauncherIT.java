@@ -164,6 +164,30 @@ class LauncherIT {
     assertThat(flag(flags, "MaxNewSize")).isBetween(1L, flag(flags, "MaxHeapSize") / 4);
   }
 
+  @Test
+  void theJvmKeepsNoCountersOnADisk() throws IOException, InterruptedException {
+    environment.put("STARLING_JAVA_OPTS", "-XX:+PrintFlagsFinal -version");
+    assertThat(run(LAUNCHER, "speaker").out()).containsPattern(" UsePerfData += false ");
+  }
+
+  /** Otherwise their figures would not hold for the packages, which run the plain launcher. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "bench/starling.sh",
+        "bin/lib/image-command",
+        "chaos-tests/src/main/java/dev/starling/chaos/nodes/Speaker.java",
+        "manifests/starling.service",
+        "packaging/starling.service"
+      })
+  void nothingElseTunesTheJvmOfASpeaker(String file) throws IOException {
+    // The image is read-only, and these two options only keep the JVM from creating files.
+    String text =
+        Files.readString(Path.of("..", file))
+            .replace("-XX:+ErrorFileToStderr -XX:+DisableAttachMechanism", "");
+    assertThat(text).doesNotContainPattern("-X(X:|m[nsx]|ss)");
+  }
+
   private static long flag(String flags, String name) {
     return flags
         .lines()
