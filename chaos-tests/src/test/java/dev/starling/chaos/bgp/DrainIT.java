@@ -3,6 +3,7 @@ package dev.starling.chaos.bgp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.Steps;
 import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.netns.Patience;
@@ -14,13 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /** One maintenance of n1 with {@code starling drain} and {@code undrain}, in order. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Steps
 class DrainIT extends BgpCase {
   private static final String NEAR = "10.77.0.128";
   private static final List<String> ROUTED = List.of(BgpLab.IPV4);

@@ -6,6 +6,7 @@ import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.Steps;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
@@ -24,17 +25,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /** Makes each mistake on real namespaces, reads the doctor's finding, and runs the printed fix. */
 @Tag("parallel")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Steps
 final class DoctorIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String STRANGER = "stranger";

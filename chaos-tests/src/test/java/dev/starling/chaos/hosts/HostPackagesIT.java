@@ -3,6 +3,7 @@ package dev.starling.chaos.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steps;
 import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
@@ -17,12 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,8 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * package, and the other host the archive. They are made of the jars of this build; {@code
  * -Dpackages=FOLDER} takes those of {@code bin/package} instead.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Steps
 @Tag("parallel")
 class HostPackagesIT {
   private static final String UNPACKED = "/opt/my programs";

@@ -7,22 +7,19 @@ import static dev.starling.chaos.kube.ControlNodes.RANKED;
 import static dev.starling.chaos.kube.ControlNodes.without;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.Steps;
 import dev.starling.chaos.netns.Command;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The life of a control plane behind the static Pod. Each test continues the one before. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Steps
 class ApiServerAddressIT {
   /** Last by the hash, so each node that joins would take the IP if nothing held it back. */
   private static final String FIRST = RANKED.getLast();

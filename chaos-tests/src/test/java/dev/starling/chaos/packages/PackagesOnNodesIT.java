@@ -3,6 +3,7 @@ package dev.starling.chaos.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.chaos.Steps;
 import dev.starling.chaos.kube.Images;
 import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.kube.KubeClusterSetup;
@@ -20,12 +21,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,8 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What real kubelets make of the packages. In the speaker's place is a small web server that says
  * that it is well, so that it is the package that is tested, and nothing else.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Steps
 @Tag("parallel")
 final class PackagesOnNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);

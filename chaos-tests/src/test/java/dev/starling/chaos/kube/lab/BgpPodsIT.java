@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steps;
 import dev.starling.chaos.bgp.router.Client;
 import dev.starling.chaos.bgp.router.Neighbor;
 import dev.starling.chaos.bgp.router.Router;
@@ -29,17 +30,13 @@ import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Both images and the shipped overlays in real Pods on two nodes, with BIRD as the router. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Steps
 class BgpPodsIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String IP = "198.51.100.100";

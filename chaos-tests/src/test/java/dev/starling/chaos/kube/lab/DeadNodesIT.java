@@ -3,6 +3,7 @@ package dev.starling.chaos.kube.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steps;
 import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.Outcome;
@@ -19,19 +20,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Marking on real kubelets, with Kubernetes' default of 50 s. The power cut is last: it is final.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Steps
 class DeadNodesIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String ACCOUNT =

@@ -148,12 +148,16 @@ class KubeScaleIT extends SpeakersCase {
 
   @Test
   @Order(2)
-  void whileNothingChangesNothingIsAsked() {
+  void whileNothingChangesNothingIsAskedAndMemoryStaysSmall() {
     // What the starts before have left to be written is written at a bounded rate.
     long began = System.nanoTime();
     long requests = awaitQuiet(lab.plan().nodes(), LONG_QUIET);
     tell("quiet after %.0f s, with %d requests of all", seconds(began), requests);
     assertThat(requests).as("those until now, if they are counted at all").isPositive();
+
+    List<Long> resident = resident();
+    tell("RSS with %d Services, KiB: %s", SERVICES, resident);
+    assertThat(resident).allMatch(kib -> kib < RESIDENT_KIB);
   }
 
   /** Returns how many requests the speakers of {@code nodes} have made in all. */
@@ -169,15 +173,6 @@ class KubeScaleIT extends SpeakersCase {
 
   @Test
   @Order(3)
-  void memoryStaysSmall() {
-    List<Long> resident = resident();
-
-    tell("RSS with %d Services, KiB: %s", SERVICES, resident);
-    assertThat(resident).allMatch(kib -> kib < RESIDENT_KIB);
-  }
-
-  @Test
-  @Order(4)
   void aChangeIsOnTheWireSoonThoughAThousandServicesChangeAllTheTime()
       throws IOException, InterruptedException {
     cluster.addNodes(MANY_NODES - lab.plan().nodes().size());
