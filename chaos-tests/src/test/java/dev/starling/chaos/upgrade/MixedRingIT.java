@@ -15,6 +15,7 @@ import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.membership.MemberId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -43,10 +44,9 @@ class MixedRingIT extends ChaosCase {
 
   @Test
   void bothBuildsKeepOneOwner() {
-    List<String> rest = others(owner, heir);
+    // A newcomer must hear the coordinator, which after a merge may be any member.
+    List<String> rest = others(owner, heir, coordinator());
     Watch upgrade = Watch.start(lab);
-    // The youngest member is not the coordinator, which a newcomer must hear.
-    replace(rest.get(0), baseline().build());
     joinWithoutHearing(rest.get(1), rest.get(0));
     replace(rest.get(2), Build.current());
     replace(heir, Build.current());
@@ -81,6 +81,15 @@ class MixedRingIT extends ChaosCase {
     lab.network().heal();
     await().atMost(LIMIT).until(() -> !peer(node, unheard).path("newestKeyId").asText().isEmpty());
     Steadiness.await(lab);
+  }
+
+  /** The epoch names the creator of the view by the first half of its node's hash. */
+  private String coordinator() {
+    String epoch = lab.status(owner).orElseThrow().epoch();
+    return nodes.stream()
+        .filter(node -> epoch.contains("@" + MemberId.of(node, 1).toString().substring(0, 8)))
+        .findFirst()
+        .orElseThrow();
   }
 
   private JsonNode peer(String node, String name) throws IOException {
