@@ -5,11 +5,17 @@ package dev.starling.chaos;
  * was, what {@code docs/failures.md} promises.
  */
 public final class Bounds {
-  /** From silence (no power, no cable, frozen) to the next owner's first frame; measured 195. */
+  /** From silence (no power, no cable) to the next owner's first frame; measured 195. */
   public static final double SILENCE_MILLIS = 600;
 
   /** The same where nobody else is left, and the witness is asked first; not measured. */
   public static final double LAST_ONE_MILLIS = 1_350;
+
+  /** The default of {@code detection.stallGrace}. */
+  public static final double STALL_GRACE_MILLIS = 3_000;
+
+  /** From the silence of a speaker whose kernel answers to the next owner's first frame. */
+  public static final double FROZEN_MILLIS = STALL_GRACE_MILLIS + SILENCE_MILLIS;
 
   /** From a card's loss of carrier to the next owner's first frame: twice the promised 250. */
   public static final double CARRIER_MILLIS = 500;

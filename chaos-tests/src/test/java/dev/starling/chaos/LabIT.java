@@ -105,10 +105,11 @@ class LabIT {
       watch.suspectedByCrashHint(lab.plan().firstOwner());
     }
     double goal = fault == Fault.KILL ? 80 : 250;
+    double limit = goal * SLACK + (fault == Fault.FREEZE ? Bounds.STALL_GRACE_MILLIS : 0);
     for (Failover failover : both) {
       assertThat(failover.newOwner()).as("%s", failover).isEqualTo(lab.plan().nextOwner());
       assertThat(failover.millis().view()).as("%s", failover).isNotNull();
-      assertThat(failover.millis().firstFrame()).as("%s", failover).isLessThan(goal * SLACK);
+      assertThat(failover.millis().firstFrame()).as("%s", failover).isLessThan(limit);
       assertThat(failover.millis().firstReply())
           .as("%s", failover)
           .isLessThan(requireNonNull(failover.millis().firstFrame()) + 15 * SLACK);

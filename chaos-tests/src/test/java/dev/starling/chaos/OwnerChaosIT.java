@@ -41,7 +41,7 @@ class OwnerChaosIT extends ChaosCase {
   void anOwnerThatThawsSaysNothingBeforeItIsConfirmed() {
     Watch frozen = Watch.since(lab, speaker(owner).signal(Posix.SIGSTOP));
     Steadiness.await(lab, Expected.of(others(owner)));
-    frozen.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    frozen.oneOwner().takenOverWithin(owner, Bounds.FROZEN_MILLIS).clientEndsAt(heir);
 
     Watch thawed = Watch.since(lab, speaker(owner).signal(Posix.SIGCONT));
     Steadiness.await(lab);
@@ -102,6 +102,7 @@ class OwnerChaosIT extends ChaosCase {
     drain(owner, true);
     List<String> live = others(bystander);
     Steadiness.await(lab, Expected.of(live).withCandidates(others(owner, bystander)));
+    watch.takenOverWithin(owner, Bounds.STALL_GRACE_MILLIS / 2);
     watch.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().clientEndsAt(heir);
 
     speaker(bystander).signal(Posix.SIGCONT);

@@ -24,8 +24,9 @@ class PauseChaosIT extends ChaosCase {
     return LabSetup.of(5, Needs.lab()).withObserver();
   }
 
+  /** The longer pause ends together with the stall grace. */
   @ParameterizedTest
-  @ValueSource(ints = {300, 1_000})
+  @ValueSource(ints = {300, 3_100})
   void aPausedOwnerNeverAnswersBesideAnother(int millis) {
     pauseOwnerFor(millis);
   }

@@ -13,6 +13,7 @@ import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.nodes.SpeakerSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,9 +42,10 @@ class FloodAttackIT extends AttackCase {
 
   private List<Datagram> overheard;
 
+  /** The stall grace would hide by how much a flood delays the failover of a frozen owner. */
   @Override
   protected LabSetup setup() {
-    return speakers(5);
+    return speakers(5).with(SpeakerSettings::withoutStallGrace);
   }
 
   /** For each test anew: what is older than a minute is refused for that alone. */

@@ -7,6 +7,7 @@ import dev.starling.chaos.Watch;
 import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.observe.Question;
 import java.util.Arrays;
 import java.util.List;
@@ -37,9 +38,10 @@ class NeighbourFloodIT extends AttackCase {
   /** The rate that a flood reached, and the share of honest questions that nobody answered. */
   private record Outcome(double perSecond, double unanswered) {}
 
+  /** The stall grace would hide by how much a flood delays the failover of a frozen owner. */
   @Override
   protected LabSetup setup() {
-    return speakers(3);
+    return speakers(3).with(SpeakerSettings::withoutStallGrace);
   }
 
   @Test

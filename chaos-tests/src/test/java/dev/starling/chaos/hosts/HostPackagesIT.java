@@ -226,7 +226,8 @@ class HostPackagesIT {
     assertThat(deb.unit("MainPID")).isEqualTo(pid);
     awaitServedBy(plan.firstOwner());
     deb.run("kill -STOP $1", pid);
-    awaitServedBy(plan.nextOwner());
+    // Whether the IP moves depends on what ends first, the stall grace or the watchdog's time.
+    deb.await("test $(systemctl show -P NRestarts starling) = 1 && systemctl is-active starling");
     awaitServedBy(plan.firstOwner());
     assertThat(deb.journal()).contains("Watchdog timeout");
     assertThat(deb.unit("NRestarts")).isEqualTo("1");

@@ -9,7 +9,7 @@ enum Row {
   BFD("gap after a power cut, BFD 3 x 50 ms", "ms", "200"),
   FAST("gap after a power cut, fast withdrawal", "ms", "350"),
   HOLD("gap after a power cut, hold timer of 9 s alone", "ms", ""),
-  FREEZE("speaker frozen, to route gone", "ms", "700"),
+  FREEZE("speaker frozen, to route gone", "ms", "3700"),
   DRAIN("lost by a drain", "datagrams", "0"),
   CHECK("lost by a failed check", "datagrams", "0"),
   MEMORY("memory that BGP adds to a node", "MiB", "40");

@@ -103,7 +103,13 @@ class KubeSpeakersIT extends SpeakersCase {
 
     assertThat(moved).as("somebody took over").isTrue();
     tell("%s, API server %s: first frame %s ms", fault, api, firstFrames(watch));
-    watch.takenOverWithin(owner, fault == Fault.KILL ? KILL_LIMIT_MILLIS : Bounds.SILENCE_MILLIS);
+    watch.takenOverWithin(
+        owner,
+        switch (fault) {
+          case KILL -> KILL_LIMIT_MILLIS;
+          case FREEZE -> Bounds.FROZEN_MILLIS;
+          case CUT, MUTE -> Bounds.SILENCE_MILLIS;
+        });
     if (fault == Fault.KILL) {
       watch.suspectedByCrashHint(owner);
     }
