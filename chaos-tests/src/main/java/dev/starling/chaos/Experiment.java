@@ -22,6 +22,7 @@ public final class Experiment {
   private static final long AFTERMATH_MILLIS = 300;
   private static final long HEARTBEAT_MILLIS = 50;
   private static final long CONTROL_MILLIS = 1_500;
+  private static final long STALL_MILLIS = 1_000;
   private static final long LATE_REPLY_MILLIS = 100;
 
   /** The moments that divide one experiment. */
@@ -59,8 +60,8 @@ public final class Experiment {
   }
 
   private void awaitTakeover(long struck) {
-    if (fault == Fault.NONE) {
-      Patience.pause(CONTROL_MILLIS);
+    if (fault == Fault.NONE || fault == Fault.STALL) {
+      Patience.pause(fault == Fault.STALL ? STALL_MILLIS : CONTROL_MILLIS);
       return;
     }
     // Not reached: then there is no new owner, and the result says so.
@@ -80,9 +81,10 @@ public final class Experiment {
   private Failover result(Family family, String ip, Moments moments) {
     Observed observed = observe(ip, moments.fault());
     String newOwner = observed.newOwner(moments.fault());
-    // A restart is one planned act: what is lost while the speaker returns is lost by it.
-    long end = fault == Fault.RESTART ? moments.steady() : moments.mended();
-    Double home = fault == Fault.NONE ? null : observed.home(moments.mended());
+    // A restart or a stall is one act: what is lost while the speaker returns is lost by it.
+    long end = fault == Fault.RESTART || fault == Fault.STALL ? moments.steady() : moments.mended();
+    boolean stayed = fault == Fault.NONE || (fault == Fault.STALL && newOwner == null);
+    Double home = stayed ? null : observed.home(moments.mended());
     return new Failover(
         fault,
         family,

@@ -35,7 +35,7 @@ final class Injector implements AutoCloseable {
         switch (fault) {
           case CUT, GRACE -> lab.network().armPorts();
           case ONEWAY, SPLIT -> lab.network().armRules();
-          case KILL, FREEZE, DRAIN, RESTART, APP, NONE -> null;
+          case KILL, FREEZE, STALL, DRAIN, RESTART, APP, NONE -> null;
         };
   }
 
@@ -43,7 +43,7 @@ final class Injector implements AutoCloseable {
   long strike() {
     return switch (fault) {
       case KILL -> speaker().end(Posix.SIGKILL);
-      case FREEZE -> speaker().signal(Posix.SIGSTOP);
+      case FREEZE, STALL -> speaker().signal(Posix.SIGSTOP);
       case RESTART -> speaker().end(Posix.SIGTERM);
       case DRAIN -> drain(true);
       case CUT, GRACE -> fire(Network.cut(victim));
@@ -70,7 +70,7 @@ final class Injector implements AutoCloseable {
                 speaker().startAgain();
                 return healed;
               };
-          case FREEZE -> () -> speaker().signal(Posix.SIGCONT);
+          case FREEZE, STALL -> () -> speaker().signal(Posix.SIGCONT);
           case DRAIN -> () -> drain(false);
           case CUT, ONEWAY, SPLIT -> lab.network()::heal;
           case APP -> lab.application(victim)::restart;

@@ -16,6 +16,7 @@ import dev.starling.chaos.nodes.StatusPage;
 import dev.starling.chaos.observe.Application;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Capture;
+import dev.starling.chaos.observe.OpenConnections;
 import dev.starling.chaos.observe.Prober;
 import dev.starling.chaos.page.OpenPages;
 import java.time.Duration;
@@ -234,6 +235,11 @@ public final class Lab implements AutoCloseable {
             .map(network::node)
             .toList(),
         count);
+  }
+
+  /** Opens TCP connections from the client to {@code ip}, which the first owner must serve. */
+  public OpenConnections openConnections(String ip, int count) {
+    return new OpenConnections(network.client(), network.node(plan.firstOwner()), ip, count);
   }
 
   /** Leaves the network and the speakers in place when this lab is closed. */

@@ -7,6 +7,7 @@ import dev.starling.chaos.netns.BusyLoops;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.observe.OpenConnections;
 import dev.starling.chaos.observe.Prober;
 import dev.starling.chaos.page.OpenPages;
 import dev.starling.chaos.page.PageForwarder;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Also: bin/lab --down removes a lab that was kept, and whatever a killed one left.",
-      "Exit code: 0 all measured, 1 the lab failed or --hold saw an eviction, 2 wrong options."
+      "Exit code: 0 all measured, 1 the lab failed or --hold, --stalls or --quota saw harm,"
+          + " 2 wrong options."
     })
 public final class LabCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 16;
@@ -62,8 +65,8 @@ public final class LabCommand implements Callable<Integer> {
       names = "--fault",
       paramLabel = "FAULT",
       description =
-          "What to do to the owner: kill, freeze, cut, oneway, drain, split, restart, app, grace or"
-              + " none (nothing happens: the control). Repeatable (default: all but grace).")
+          "What to do to the owner: kill, freeze, stall, cut, oneway, drain, split, restart, app,"
+              + " grace or none (the control). Repeatable (default: all but grace).")
   private List<Fault> faults = new ArrayList<>();
 
   @Option(
@@ -90,6 +93,18 @@ public final class LabCommand implements Callable<Integer> {
       paramLabel = "MINUTES",
       description = "Break nothing for MINUTES, and count false failovers.")
   private @Nullable Integer holdMinutes;
+
+  @Option(
+      names = "--stalls",
+      paramLabel = "N",
+      description = "Stop the owner's speaker N times for 0.1 to 2 s; count moves and resets.")
+  private @Nullable Integer stalls;
+
+  @Option(
+      names = "--quota",
+      paramLabel = "MINUTES",
+      description = "Limit the owner's speaker to a tenth of a core; count moves and resets.")
+  private @Nullable Integer quotaMinutes;
 
   @Option(names = "--json", paramLabel = "FILE", description = "Write the figures to this file.")
   private @Nullable Path json;
@@ -135,11 +150,13 @@ public final class LabCommand implements Callable<Integer> {
       System.err.println("--fault grace sets restartGrace, with which --fault kill moves no IP");
       return 2;
     }
-    if (holdMinutes != null && (holdMinutes < 1 || !faults.isEmpty() || json != null)) {
-      System.err.println("--hold takes 1 minute or more, and neither --fault nor --json");
+    List<Integer> counts =
+        Stream.of(holdMinutes, stalls, quotaMinutes).filter(Objects::nonNull).toList();
+    if (counts.stream().anyMatch(count -> count < 1 || !faults.isEmpty() || json != null)) {
+      System.err.println("--hold, --stalls and --quota take 1 or more, and no --fault or --json");
       return 2;
     }
-    if (faults.isEmpty() && holdMinutes == null) {
+    if (faults.isEmpty() && counts.isEmpty()) {
       // Another speaker may be of a version without health checks.
       faults =
           Stream.of(Fault.values())
@@ -238,6 +255,8 @@ public final class LabCommand implements Callable<Integer> {
     try (BusyLoops _ = busy ? new BusyLoops(lab.network().client()) : null;
         OpenPages open = lab.openPages(pages)) {
       boolean held = holdMinutes == null || new Hold(lab, screen).run(holdMinutes);
+      held &= stalls == null || new LateOwner(lab, screen).stall(stalls);
+      held &= quotaMinutes == null || new LateOwner(lab, screen).throttle(quotaMinutes);
       for (int run = 1; run <= runs; run++) {
         for (Fault fault : faults) {
           experiment(screen, lab, fault, run);
@@ -256,9 +275,22 @@ public final class LabCommand implements Callable<Integer> {
   private void experiment(Screen screen, Lab lab, Fault fault, int run) {
     String count = runs == 1 ? "" : String.format(Locale.ROOT, " (%d of %d)", run, runs);
     screen.say("%n%s%s: %s".formatted(screen.bold(fault.word()), count, fault.story()));
-    List<Failover> both = new Experiment(lab, fault).run();
+    if (fault != Fault.STALL) {
+      show(screen, new Experiment(lab, fault).run());
+      return;
+    }
+    try (OpenConnections ipv4 = lab.openConnections(lab.plan().ipv4(), LateOwner.CONNECTIONS);
+        OpenConnections ipv6 = lab.openConnections(lab.plan().ipv6(), LateOwner.CONNECTIONS)) {
+      Timeline timeline = show(screen, new Experiment(lab, fault).run());
+      screen.say(timeline.resetRow(ipv4.broken(), ipv6.broken(), LateOwner.CONNECTIONS));
+    }
+  }
+
+  private Timeline show(Screen screen, List<Failover> both) {
     results.addAll(both);
-    screen.say(String.join("\n", new Timeline(screen, both.getFirst(), both.getLast()).lines()));
+    Timeline timeline = new Timeline(screen, both.getFirst(), both.getLast());
+    screen.say(String.join("\n", timeline.lines()));
+    return timeline;
   }
 
   /** Also after a failure: what was measured until then is worth as much. */

@@ -48,6 +48,10 @@ class LabCommandTest {
         "--hold=0",
         "--hold=1 --fault=cut",
         "--hold=1 --json=figures.json",
+        "--stalls=0",
+        "--stalls=1 --fault=cut",
+        "--quota=0",
+        "--quota=1 --json=figures.json",
         "--fault=flood",
         "--colour"
       })

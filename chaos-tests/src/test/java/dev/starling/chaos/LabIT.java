@@ -136,10 +136,11 @@ class LabIT {
     }
   }
 
-  @Test
-  void nothingMovesWithoutACause() {
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "STALL"})
+  void nothingMovesWithoutACause(Fault fault) {
     long start = System.nanoTime();
-    List<Failover> both = new Experiment(lab, Fault.NONE).run();
+    List<Failover> both = new Experiment(lab, fault).run();
 
     assertThat(both).allSatisfy(run -> assertThat(run.newOwner()).isNull());
     assertNothingLost(both);

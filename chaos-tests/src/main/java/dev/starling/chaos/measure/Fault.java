@@ -8,6 +8,8 @@ public enum Fault {
   KILL("the owner's speaker is killed (kill -9); its host goes on forwarding"),
   /** SIGSTOP: the process exists and does nothing. */
   FREEZE("the owner's speaker is frozen (SIGSTOP); its host goes on forwarding"),
+  /** SIGSTOP, and SIGCONT a second later. */
+  STALL("the owner's speaker stands still for 1 s; its host goes on forwarding"),
   /** The switch port goes down. */
   CUT("the owner's cable is pulled"),
   /** Frames from the owner are lost, frames to it are not. */

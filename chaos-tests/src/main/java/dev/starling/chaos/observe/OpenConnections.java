@@ -38,10 +38,9 @@ public final class OpenConnections implements AutoCloseable {
   /** Opens {@code count} connections to {@code ip}, which {@code server} must serve now. */
   public OpenConnections(Namespace client, Namespace server, String ip, int count) {
     try {
-      ServerSocketChannel listener =
-          server.call(() -> ServerSocketChannel.open().bind(new InetSocketAddress(PORT)));
-      sockets.add(listener);
       InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral(ip), PORT);
+      ServerSocketChannel listener = server.call(() -> ServerSocketChannel.open().bind(address));
+      sockets.add(listener);
       listener.socket().setSoTimeout(CONNECT_MILLIS);
       for (int i = 0; i < count; i++) {
         connections.add(connect(client.call(SocketChannel::open), listener, address));

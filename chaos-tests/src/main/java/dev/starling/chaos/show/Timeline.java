@@ -35,7 +35,7 @@ public final class Timeline {
 
   /** The table's lines. */
   public List<String> lines() {
-    if (ipv4.fault() == Fault.NONE) {
+    if (ipv4.fault() == Fault.NONE || (ipv4.fault() == Fault.STALL && ownerStayed())) {
       return control();
     }
     List<String> lines = new ArrayList<>();
@@ -95,10 +95,18 @@ public final class Timeline {
         new Phase("first reply", a.firstReply(), b.firstReply(), heir + " answers the client"));
   }
 
+  /** The row for the open TCP connections that broke, of {@code each} in a family. */
+  public String resetRow(int ipv4Broken, int ipv6Broken, int each) {
+    return lostRow("reset", ipv4Broken, ipv6Broken, "of " + each + " open TCP connections each");
+  }
+
+  private boolean ownerStayed() {
+    return ipv4.newOwner() == null && ipv6.newOwner() == null;
+  }
+
   private List<String> control() {
-    boolean quiet = ipv4.newOwner() == null && ipv6.newOwner() == null;
     String owner =
-        quiet ? screen.good("the owner stayed") : screen.bad("an owner changed without a reason");
+        ownerStayed() ? screen.good("the owner stayed") : screen.bad("an owner changed without a reason");
     return List.of(
         "  " + owner, lostRow("lost probes", ipv4.lostProbes(), ipv6.lostProbes(), probesNote()));
   }
