@@ -8,6 +8,7 @@ import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +37,26 @@ class FastWithdrawalIT extends BgpCase {
 
     lab.network().heal();
     assertServed(BgpLab.IPS, ALL);
+  }
+
+  /** Neither the guard, at its default timeout, nor the others' MED takes the node out. */
+  @Test
+  void aStallOfTwoSecondsWithdrawsNoRoute() {
+    startLab(3);
+    long med = awaitOneMed();
+    assertServed(BgpLab.IPS, ALL);
+
+    long stalled = speakers.signal("n1", Posix.SIGSTOP);
+    Patience.pause(2_000);
+    speakers.signal("n1", Posix.SIGCONT);
+    // A speaker that wakes up needs time for a mistake.
+    Patience.pause(1_000);
+
+    assertServed(BgpLab.IPS, ALL);
+    for (String ip : BgpLab.IPS) {
+      assertThat(lab.router().table().changes(ip, stalled)).as(ip).isEmpty();
+    }
+    assertThat(awaitOneMed()).isEqualTo(med);
   }
 
   @Test
