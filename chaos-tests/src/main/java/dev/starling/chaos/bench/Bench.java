@@ -71,7 +71,8 @@ public final class Bench implements AutoCloseable {
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private final List<Cost> costs = new CopyOnWriteArrayList<>();
   private final List<Strain> strains = new CopyOnWriteArrayList<>();
-  private final List<Rollout> rollouts = new CopyOnWriteArrayList<>();
+  private final List<Resets> stalls = new CopyOnWriteArrayList<>();
+  private final List<Resets> rollouts = new CopyOnWriteArrayList<>();
   private final List<ColdStart> starts = new CopyOnWriteArrayList<>();
   private final SequencedMap<String, String> titles = new LinkedHashMap<>();
   private volatile Duration steadyLimit = Steady.LIMIT;
@@ -163,7 +164,7 @@ public final class Bench implements AutoCloseable {
 
   /**
    * What each product takes when idle; then, with some minutes, what it does at full load; then
-   * what a rollout does to open connections; then how long a start takes.
+   * what a stall and a rollout do to open connections; then how long a start takes.
    *
    * @param restMinutes from the start until the idle time: a JVM compiles for its first minutes
    */
@@ -202,6 +203,7 @@ public final class Bench implements AutoCloseable {
         fullLoad(all, loadMinutes);
         save.run();
       }
+      all.forEach((product, bed) -> attempt(product + ", stall", () -> stall(product, bed)));
       all.forEach((product, bed) -> attempt(product + ", rollout", () -> rollout(product, bed)));
       save.run();
       all.forEach((product, bed) -> attempt(product + ", start", () -> coldStart(product, bed)));
@@ -221,6 +223,7 @@ public final class Bench implements AutoCloseable {
         failures,
         costs,
         strains,
+        stalls,
         rollouts,
         starts);
   }
@@ -386,15 +389,28 @@ public final class Bench implements AutoCloseable {
     each(all, "idle", (product, _) -> costs.add(requireNonNull(meters.get(product)).finish()));
   }
 
+  private void stall(String product, Bed bed) {
+    try {
+      bed.probe();
+      bed.inquire();
+      Steady.await(bed);
+      Resets stall = Resets.byStall(bed, product);
+      stalls.add(stall);
+      say.accept(ResultsText.line(stall, "stall"));
+    } finally {
+      bed.hush();
+    }
+  }
+
   /** Leaves the bed without daemons, so that the starts have the machine to themselves. */
   private void rollout(String product, Bed bed) {
     try {
       bed.probe();
       bed.inquire();
       Steady.await(bed);
-      Rollout rollout = Rollout.measure(bed, product);
+      Resets rollout = Resets.byRollout(bed, product);
       rollouts.add(rollout);
-      say.accept(ResultsText.line(rollout));
+      say.accept(ResultsText.line(rollout, "rollout"));
     } finally {
       bed.hush();
       bed.installation().killAll();

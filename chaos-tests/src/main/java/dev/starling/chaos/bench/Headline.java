@@ -27,7 +27,7 @@ record Headline(Duration limit, int runs, double restMinutes, double loadMinutes
 
   private static final Set<BenchFault> FAULTS = EnumSet.of(BenchFault.KILL, BenchFault.POWEROFF);
 
-  /** Starting the beds side by side, the idle time, the rollouts and the starts. */
+  /** Starting the beds side by side, the idle time, the stalls, the rollouts and the starts. */
   private static final Duration RESERVE = Duration.ofMinutes(5);
 
   /** For a last round that takes longer than the one before. */

@@ -55,10 +55,8 @@ final class HeadlineTable {
     times("power cut: first announcement, ms", BenchFault.POWEROFF, "firstFrameMillis");
     times("power cut: client's wait, ms", BenchFault.POWEROFF, "waitMillis");
     times("crash of the daemon: client's wait, ms", BenchFault.KILL, "waitMillis");
-    row(
-        "restart of every daemon: TCP connections reset",
-        name -> entries("rollouts", name).findFirst(),
-        each -> each.path("reset").asText() + " of " + each.path("connections").asText());
+    resets("owner's daemon stalls for 1 s", "stalls");
+    resets("restart of every daemon", "rollouts");
     row(
         "false failovers in %s minutes of full load".formatted(first("fullLoad", "minutes")),
         name -> entries("fullLoad", name).findFirst(),
@@ -97,6 +95,13 @@ final class HeadlineTable {
                 .filter(cell -> cell.path("fault").asText().equals(fault.word()) && cell.has(field))
                 .findAny(),
         cell -> medianAndWorst(cell.path(field)));
+  }
+
+  private void resets(String event, String list) {
+    row(
+        event + ": TCP connections reset",
+        name -> entries(list, name).findFirst(),
+        each -> each.path("reset").asText() + " of " + each.path("connections").asText());
   }
 
   private static String medianAndWorst(JsonNode times) {

@@ -14,6 +14,7 @@ import java.util.SortedMap;
  * @param failures trials that could not be measured, as {@code product fault: reason}
  * @param costs what each product takes when idle; empty if it was not measured
  * @param strains what happened at full load; empty if it was not measured
+ * @param stalls what a stall of the owner's daemon did; empty if it was not measured
  * @param rollouts what a restart of every node did; empty if it was not measured
  * @param starts how long a start of all nodes took; empty if it was not measured
  */
@@ -26,7 +27,8 @@ public record Results(
     List<String> failures,
     List<Cost> costs,
     List<Strain> strains,
-    List<Rollout> rollouts,
+    List<Resets> stalls,
+    List<Resets> rollouts,
     List<ColdStart> starts) {
   /** Copies the lists. */
   public Results {
@@ -35,6 +37,7 @@ public record Results(
     failures = List.copyOf(failures);
     costs = List.copyOf(costs);
     strains = List.copyOf(strains);
+    stalls = List.copyOf(stalls);
     rollouts = List.copyOf(rollouts);
     starts = List.copyOf(starts);
   }

@@ -45,6 +45,8 @@ final class ResultsJson {
     results.costs().forEach(cost -> put(idle.addObject(), cost));
     ArrayNode load = root.putArray("fullLoad");
     results.strains().forEach(strain -> put(load.addObject(), strain));
+    ArrayNode stalls = root.putArray("stalls");
+    results.stalls().forEach(stall -> put(stalls.addObject(), stall));
     ArrayNode rollouts = root.putArray("rollouts");
     results.rollouts().forEach(rollout -> put(rollouts.addObject(), rollout));
     ArrayNode starts = root.putArray("starts");
@@ -112,11 +114,11 @@ final class ResultsJson {
         .put("lostProbes", strain.lostProbes());
   }
 
-  private static void put(ObjectNode object, Rollout rollout) {
+  private static void put(ObjectNode object, Resets resets) {
     object
-        .put("product", rollout.product())
-        .put("connections", rollout.connections())
-        .put("reset", rollout.reset());
+        .put("product", resets.product())
+        .put("connections", resets.connections())
+        .put("reset", resets.reset());
   }
 
   private static void put(ObjectNode object, ColdStart start) {

@@ -26,9 +26,13 @@ final class ResultsText {
     if (!results.strains().isEmpty()) {
       lines.addAll(strains(results));
     }
+    if (!results.stalls().isEmpty()) {
+      lines.addAll(List.of("", "The owner's daemon stopped for 1 s"));
+      results.stalls().forEach(stall -> lines.add(line(stall, "stall")));
+    }
     if (!results.rollouts().isEmpty()) {
       lines.addAll(List.of("", "Every node restarted in turn"));
-      results.rollouts().forEach(rollout -> lines.add(line(rollout)));
+      results.rollouts().forEach(rollout -> lines.add(line(rollout, "rollout")));
     }
     if (!results.starts().isEmpty()) {
       lines.addAll(List.of("", "All nodes started at once"));
@@ -70,13 +74,14 @@ final class ResultsText {
         .formatted(start.product(), start.millis());
   }
 
-  static String line(Rollout rollout) {
+  static String line(Resets resets, String cause) {
     return String.format(
         Locale.ROOT,
-        "%-20s%3d of %d open TCP connections reset by a rollout",
-        rollout.product(),
-        rollout.reset(),
-        rollout.connections());
+        "%-20s%3d of %d open TCP connections reset by a %s",
+        resets.product(),
+        resets.reset(),
+        resets.connections(),
+        cause);
   }
 
   private static String line(Cell cell) {

@@ -38,6 +38,7 @@ class EarlierResultsTest {
             List.of(),
             List.of(),
             List.of(),
+            List.of(),
             List.of());
 
     ObjectNode merged = EarlierResults.read(file, 5).with(ResultsJson.tree(latest));

@@ -35,7 +35,8 @@ final class SampleResults {
                 30,
                 List.of(new Cost.PerNode(1, 90, 160, 161), new Cost.PerNode(2, 100, 162, 159)))),
         List.of(new Strain("starling", 5, 4, 0, 60_000, 2)),
-        List.of(new Rollout("starling", 100, 0), new Rollout("a<b&c", 100, 97)),
+        List.of(new Resets("starling", 100, 0), new Resets("a<b&c", 100, 100)),
+        List.of(new Resets("starling", 100, 0), new Resets("a<b&c", 100, 97)),
         List.of(new ColdStart("starling", List.of(1_900.0, 2_400.0, 2_100.0))));
   }
 
@@ -46,6 +47,7 @@ final class SampleResults {
         3,
         List.of("starling"),
         new TreeMap<>(),
+        List.of(),
         List.of(),
         List.of(),
         List.of(),
