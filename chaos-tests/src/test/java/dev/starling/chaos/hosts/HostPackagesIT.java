@@ -270,8 +270,8 @@ class HostPackagesIT {
   @Test
   @Order(9)
   void anUpgradeRestartsOnlyARunningSpeakerAndKeepsTheIpAndTheFiles() {
-    // Other tests and dpkg may stall a speaker, and a lost lease would rightly run onRelease.
-    String patient = "echo 'detection: {timeout: 5s}\nsettle: 5s' >>/etc/starling/starling.yaml";
+    // Other tests and dpkg may delay the meeting of a new speaker with its peer.
+    String patient = "echo 'settle: 5s' >>/etc/starling/starling.yaml";
     deb.run(patient);
     archive.run(patient + "; systemctl restart starling");
     String files = deb.run(FILES);

@@ -80,21 +80,6 @@ final class Installation {
     return nanos;
   }
 
-  /** Appends a line to the settings, and replaces all speakers at once. */
-  void addSetting(String line) {
-    String name =
-        kubectl.run("-n", NAMESPACE, "get", DAEMONS, "-o=jsonpath={..configMap.name}").strip();
-    String map = "configmap/" + name;
-    String text = kubectl.run("-n", NAMESPACE, "get", map, "-o=jsonpath={.data.starling\\.yaml}");
-    String file = "--from-literal=starling.yaml=" + text + "\n" + line + "\n";
-    String next =
-        kubectl.run(
-            "-n", NAMESPACE, "create", "configmap", name, file, "--dry-run=client", "-o=yaml");
-    kubectl.run(List.of("replace", "-f", "-"), next);
-    kubectl.run("-n", NAMESPACE, "delete", "pods", "--selector=" + LABEL);
-    awaitRollout();
-  }
-
   /** The unique ids of the speakers' Pods. */
   List<String> pods() {
     String ids =

@@ -28,8 +28,6 @@ public final class Rollout {
 
   /** The same, with something done as soon as the rollout has begun. */
   KubeFigures.Rollout run(Runnable meanwhile) {
-    // A speaker that has just started may pause in its warm-up, and lose its IPs unplanned.
-    lab.awaitCalm();
     lab.awaitSteadyAnew();
     List<String> ips = List.of(lab.balancedIp(), lab.plan().ipv6());
     try (var streams = new EchoStreams(lab.cluster().network().client(), ips, CONNECTIONS)) {

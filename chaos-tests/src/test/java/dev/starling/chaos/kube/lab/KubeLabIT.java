@@ -152,9 +152,6 @@ class KubeLabIT {
   @Test
   @Order(Integer.MAX_VALUE)
   void aRolloutMovesNoIpAndBreaksNoConnectionThoughTheKeyChanges() {
-    // A starting JVM shares its cores with the other nodes, and may stall them beyond the default.
-    lab.installation().addSetting("detection: {timeout: 2s}");
-    lab.awaitSteadyAnew();
     List<String> before = keys();
     String key = lab.installation().newKey();
     KubeFigures.Rollout rollout = new Rollout(lab).run(() -> lab.installation().replaceKey(key));

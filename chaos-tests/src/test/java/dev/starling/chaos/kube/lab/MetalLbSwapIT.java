@@ -149,7 +149,12 @@ class MetalLbSwapIT extends SwapCase {
     restart(owner);
     Steadiness.await(lab);
     assertPoolsAndPeersCanBeWritten();
-    assertThat(lately()).as("without MetalLB").isEqualTo(before);
+    // The last second may still hold answers from the time of the restart.
+    Patience.await(
+        "the same owners as before, without MetalLB",
+        LIMIT,
+        () -> lately().equals(before),
+        () -> lately() + " " + Steadiness.describe(lab));
     removal.nothingLost().clientEndsAt(owner);
     return key;
   }
