@@ -68,15 +68,13 @@ speaker() {
 }
 
 # The status page names the state, and tells of each member of the view once whether it is this one.
-# Five JVMs that start at once on few cores are short of them, and bear longer with each other for
-# the next ten seconds: that is no cluster at rest yet.
 ready() {
   local page count=0 peers
   exec 3<>/dev/tcp/127.0.0.1/7473 || return 1
   printf 'GET /status HTTP/1.0\r\n\r\n' >&3
   page=$(cat <&3)
   exec 3>&-
-  [[ $page == *'"name":"ACTIVE"'* && $page == *'"strained":false'* ]] || return 1
+  [[ $page == *'"name":"ACTIVE"'* ]] || return 1
   while [[ $page == *'"self":'* ]]; do
     page=${page#*'"self":'}
     count=$((count + 1))

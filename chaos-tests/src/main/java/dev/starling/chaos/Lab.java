@@ -106,7 +106,7 @@ public final class Lab implements AutoCloseable {
 
   /**
    * Starts the speakers of these nodes a few at a time. More at once would starve one another on
-   * two cores, and then use long timeouts for ten seconds (decision 24).
+   * two cores.
    */
   public void startSpeakersInWaves(List<String> nodes) {
     for (List<String> wave : nodes.stream().gather(Gatherers.windowFixed(WAVE)).toList()) {

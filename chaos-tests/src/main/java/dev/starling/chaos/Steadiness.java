@@ -16,18 +16,8 @@ public final class Steadiness {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long HOLD_NANOS = 500_000_000L;
 
-  /**
-   * A warm-up ends with a full garbage collection, which delays answers to heartbeats. An observer
-   * then uses four times the timeout, for up to eight more answers (decision 28). No status shows
-   * that, so the lab lets this time pass.
-   */
-  public static final Duration AFTER_WARM_UP = Duration.ofSeconds(1);
-
-  /**
-   * A steady lab that is still not calm after this time is taken as it is: some are overloaded on
-   * purpose. A warm-up may take ten seconds, and a strain ends ten seconds after its last pause.
-   */
-  private static final long CALM_NANOS_MAX = 30_000_000_000L;
+  /** A steady lab that has not warmed up by then is taken as it is: some are overloaded. */
+  private static final long WARM_UP_NANOS_MAX = 30_000_000_000L;
 
   /**
    * What is expected of one connected part of a lab.
@@ -72,8 +62,8 @@ public final class Steadiness {
   }
 
   /**
-   * Waits until a part of {@code lab} has been as {@code expected} for half a second, and is calm:
-   * its speakers would detect a failure within the ordinary timeout.
+   * Waits until a part of {@code lab} has been as {@code expected} for half a second, and its
+   * speakers have warmed up: a warm-up takes CPU time and memory, and writes to the log.
    */
   public static void await(Lab lab, Expected expected) {
     long[] since = {Long.MIN_VALUE};
@@ -91,8 +81,7 @@ public final class Steadiness {
           }
           long steadyNanos = since[0] == Long.MIN_VALUE ? 0 : now - since[0];
           return steadyNanos >= HOLD_NANOS
-              && (steadyNanos >= CALM_NANOS_MAX
-                  || (isWarm(lab, expected, now) && !isStrained(lab, expected)));
+              && (steadyNanos >= WARM_UP_NANOS_MAX || isWarm(lab, expected));
         },
         () -> describe(lab));
   }
@@ -157,15 +146,8 @@ public final class Steadiness {
                         && (!expected.withClient() || serves(lab, expected.ownerOf(ip), ip, now)));
   }
 
-  private static boolean isWarm(Lab lab, Expected expected, long now) {
-    return expected.members().stream()
-        .allMatch(node -> lab.speaker(node).hasWarmedUpBefore(now - AFTER_WARM_UP.toNanos()));
-  }
-
-  private static boolean isStrained(Lab lab, Expected expected) {
-    return expected.members().stream()
-        .flatMap(node -> lab.status(node).stream())
-        .anyMatch(NodeStatus::strained);
+  private static boolean isWarm(Lab lab, Expected expected) {
+    return expected.members().stream().allMatch(node -> lab.speaker(node).hasWarmedUp());
   }
 
   private static boolean isOwned(Lab lab, Expected expected, String ip) {

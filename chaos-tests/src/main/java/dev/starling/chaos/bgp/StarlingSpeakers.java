@@ -1,6 +1,5 @@
 package dev.starling.chaos.bgp;
 
-import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -146,7 +145,7 @@ public final class StarlingSpeakers implements Speakers {
   @Override
   public void awaitCalm() {
     awaitGroup(lab.nodes());
-    Patience.within(CALM_LIMIT, () -> lab.nodes().stream().allMatch(this::isCalm));
+    Patience.within(CALM_LIMIT, () -> lab.nodes().stream().map(this::speaker).allMatch(Speaker::hasWarmedUp));
   }
 
   /** Whether a node drains, as a member of exactly this group. */
@@ -182,11 +181,6 @@ public final class StarlingSpeakers implements Speakers {
         .filter(
             status -> status.isServing() && Set.copyOf(status.members()).equals(Set.copyOf(group)))
         .isPresent();
-  }
-
-  private boolean isCalm(String node) {
-    return speaker(node).hasWarmedUpBefore(System.nanoTime() - Steadiness.AFTER_WARM_UP.toNanos())
-        && status(node).filter(status -> !status.strained()).isPresent();
   }
 
   private void close() {

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /** The speaker of one node: a process that can be started, stopped, frozen and killed. */
 public final class Speaker {
@@ -24,7 +23,7 @@ public final class Speaker {
   private Process process;
   private long startedNanos;
   private boolean retired;
-  private Optional<Long> warmNanos = Optional.empty();
+  private boolean warm;
   private volatile boolean told;
 
   /** Starts the speaker of {@code node} with the program {@code launcher}. */
@@ -55,19 +54,8 @@ public final class Speaker {
 
   /** Whether all that follows the start of its present life is over. */
   public boolean hasWarmedUp() {
-    if (warmNanos.isEmpty()) {
-      warmNanos =
-          log.eventsSince(startedNanos).stream()
-              .filter(LogEvent::endsWarmUp)
-              .map(LogEvent::nanos)
-              .findFirst();
-    }
-    return warmNanos.isPresent();
-  }
-
-  /** Whether the warm-up of its present life ended before {@code nanos}. */
-  public boolean hasWarmedUpBefore(long nanos) {
-    return hasWarmedUp() && warmNanos.orElseThrow() - nanos < 0;
+    warm = warm || log.eventsSince(startedNanos).stream().anyMatch(LogEvent::endsWarmUp);
+    return warm;
   }
 
   /** Starts it again after it has ended. */
@@ -76,7 +64,7 @@ public final class Speaker {
     startedNanos = System.nanoTime();
     process = launch();
     told = false;
-    warmNanos = Optional.empty();
+    warm = false;
   }
 
   /** Starts it again after it has ended, with another program from now on. */

@@ -108,14 +108,14 @@ class ApiServerAddressLongIT {
   /** Waits out the failback too, so that the fault hits the owner. */
   private static String awaitSteadyOwner(ControlNodes lab) {
     lab.await(
-        "all are healthy members, and none lacks processor time",
+        "all are healthy members",
         () ->
             lab.holders(IP).equals(NODES)
                 && NODES.stream()
                     .allMatch(
                         node ->
                             lab.status(node)
-                                .filter(it -> it.members().size() == 3 && !it.strained())
+                                .filter(it -> it.members().size() == 3)
                                 .isPresent()));
     String owner = lab.awaitOwnerAmong(IP, List.of(ControlNodes.RANKED.getFirst()));
     lab.awaitServed(lab.plane().kubectl(), "/readyz");

@@ -141,7 +141,7 @@ final class DeadNodeLab {
     List<String> victims = Plan.order(lab.plan().nodes(), lab.balancedIp()).subList(0, runs);
     for (String victim : victims) {
       lab.awaitSteadyAnew();
-      lab.awaitCalm();
+      lab.awaitWarmUp();
       awaitServed();
       Instant before = Instant.now();
       Cut cut = cut(victim);

@@ -38,7 +38,7 @@ public final class KubeLab implements AutoCloseable {
   private static final int STATUS_PERIOD_MILLIS = 50;
   private static final Duration STEADY_LIMIT = Duration.ofSeconds(90);
   private static final Duration ANNOUNCED_LIMIT = Duration.ofSeconds(30);
-  private static final Duration CALM_LIMIT = Duration.ofSeconds(30);
+  private static final Duration WARM_UP_LIMIT = Duration.ofSeconds(30);
   private static final Duration REPLY_LIMIT = Duration.ofSeconds(3);
 
   /** For one client, until the next one tries. */
@@ -168,26 +168,14 @@ public final class KubeLab implements AutoCloseable {
     awaitSteady();
   }
 
-  /**
-   * Waits until the speakers would detect a failure within the ordinary timeout: each has warmed
-   * up, and none is short of CPU time, as all are when many Pods have just started. Each of the two
-   * waits gives up after half a minute.
-   */
-  void awaitCalm() {
-    Patience.within(CALM_LIMIT, () -> plan().nodes().stream().allMatch(this::hasWarmedUp));
-    Patience.pause(Steadiness.AFTER_WARM_UP.toMillis());
-    Patience.within(CALM_LIMIT, () -> !isStrained());
+  /** Waits for up to half a minute until no warm-up takes CPU time from a measurement. */
+  void awaitWarmUp() {
+    Patience.within(WARM_UP_LIMIT, () -> plan().nodes().stream().allMatch(this::hasWarmedUp));
   }
 
   private boolean hasWarmedUp(String node) {
     return installation().log(node, Instant.EPOCH).stream()
         .anyMatch(line -> line.contains("warmed up"));
-  }
-
-  private boolean isStrained() {
-    return plan().nodes().stream()
-        .flatMap(node -> status(node).stream())
-        .anyMatch(NodeStatus::strained);
   }
 
   private BooleanSupplier steady() {

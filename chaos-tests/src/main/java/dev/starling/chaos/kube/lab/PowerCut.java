@@ -40,7 +40,7 @@ public final class PowerCut {
   /** Runs it; the lab is steady before and after. */
   public KubeFigures.Outage run() {
     lab.awaitSteadyAnew();
-    lab.awaitCalm();
+    lab.awaitWarmUp();
     Instant before = Instant.now();
     long fault = cut();
     Double notReady = awaitMissed(fault);

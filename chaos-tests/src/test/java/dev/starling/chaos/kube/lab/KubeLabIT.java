@@ -176,7 +176,7 @@ class KubeLabIT {
   @Test
   @Tag("long")
   void aNodeThatTheDaemonSetStopsSelectingHandsOverAtOnce() {
-    lab.awaitCalm();
+    lab.awaitWarmUp();
     String owner = lab.plan().firstOwner();
     Kubectl kubectl = lab.cluster().plane().kubectl();
     long since = System.nanoTime();
