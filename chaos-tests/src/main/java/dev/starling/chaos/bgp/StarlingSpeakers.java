@@ -145,7 +145,8 @@ public final class StarlingSpeakers implements Speakers {
   @Override
   public void awaitCalm() {
     awaitGroup(lab.nodes());
-    Patience.within(CALM_LIMIT, () -> lab.nodes().stream().map(this::speaker).allMatch(Speaker::hasWarmedUp));
+    Patience.within(
+        CALM_LIMIT, () -> lab.nodes().stream().map(this::speaker).allMatch(Speaker::hasWarmedUp));
   }
 
   /** Whether a node drains, as a member of exactly this group. */

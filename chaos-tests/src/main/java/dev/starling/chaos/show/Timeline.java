@@ -106,7 +106,9 @@ public final class Timeline {
 
   private List<String> control() {
     String owner =
-        ownerStayed() ? screen.good("the owner stayed") : screen.bad("an owner changed without a reason");
+        ownerStayed()
+            ? screen.good("the owner stayed")
+            : screen.bad("an owner changed without a reason");
     return List.of(
         "  " + owner, lostRow("lost probes", ipv4.lostProbes(), ipv6.lostProbes(), probesNote()));
   }

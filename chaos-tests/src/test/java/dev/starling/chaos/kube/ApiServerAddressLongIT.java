@@ -114,9 +114,7 @@ class ApiServerAddressLongIT {
                 && NODES.stream()
                     .allMatch(
                         node ->
-                            lab.status(node)
-                                .filter(it -> it.members().size() == 3)
-                                .isPresent()));
+                            lab.status(node).filter(it -> it.members().size() == 3).isPresent()));
     String owner = lab.awaitOwnerAmong(IP, List.of(ControlNodes.RANKED.getFirst()));
     lab.awaitServed(lab.plane().kubectl(), "/readyz");
     return owner;

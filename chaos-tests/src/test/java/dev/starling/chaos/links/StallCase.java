@@ -36,7 +36,8 @@ abstract class StallCase extends ServedCase {
   static LabSetup speakers(int count) {
     String command =
         "[sh, -c, 'echo $STARLING_STATE >>%s/$STARLING_NODE.commands']".formatted(folder);
-    String more = "address: owner, together: true, onClaim: %1$s, onRelease: %1$s".formatted(command);
+    String more =
+        "address: owner, together: true, onClaim: %1$s, onRelease: %1$s".formatted(command);
     return LabSetup.of(count, Needs.lab())
         .withObserver()
         .with(all -> all.withoutServices().withService("web", Plan.of(count).serviceIps(), more));
@@ -49,7 +50,8 @@ abstract class StallCase extends ServedCase {
   @BeforeAll
   final void leaveTheAddressesToTheSpeakers() throws IOException {
     for (String node : nodes) {
-      new ProcessBuilder(lab.network().node(node).command(List.of("ip", "-o", "monitor", "address")))
+      new ProcessBuilder(
+              lab.network().node(node).command(List.of("ip", "-o", "monitor", "address")))
           .redirectOutput(addresses(node))
           .start();
       lab.network().node(node).ip("address flush dev lo scope global\n");

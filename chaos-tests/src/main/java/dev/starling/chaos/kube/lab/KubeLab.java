@@ -1,6 +1,5 @@
 package dev.starling.chaos.kube.lab;
 
-import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.kube.KubeClusterSetup;
 import dev.starling.chaos.kube.Kubectl;
