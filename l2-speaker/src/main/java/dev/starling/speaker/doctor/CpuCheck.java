@@ -45,8 +45,7 @@ public final class CpuCheck {
       if (!strained.isEmpty()) {
         found.add(
             Topic.CPU.warning(
-                "The speaker runs late on " + Phrases.some(strained) + ", and may stall.",
-                REMEDY));
+                "The speaker runs late on " + Phrases.some(strained) + ", and may stall.", REMEDY));
       }
       good.add("The speaker runs on time.");
     }

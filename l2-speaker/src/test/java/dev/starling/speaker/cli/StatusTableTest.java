@@ -203,6 +203,18 @@ class StatusTableTest {
   }
 
   @Test
+  void aStallIsShownWithItsLength() throws IOException {
+    String json =
+        """
+        {"membership":{"stallGraceMillis":3000,
+        "stalls":[{"node":"n2","millis":640,"outcome":"resumed","ageMillis":12400}]}}
+        """;
+
+    assertThat(table(json.getBytes(UTF_8)))
+        .contains("stalls     grace of 3000 ms", "stall      n2 for 640 ms, 12 s ago: resumed");
+  }
+
+  @Test
   void whatAnOtherSpeakerDoesNotTellIsLeftOut() throws IOException {
     assertThat(table("{}".getBytes(UTF_8)))
         .contains("view       none yet")

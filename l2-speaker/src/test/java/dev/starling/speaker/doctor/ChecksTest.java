@@ -104,7 +104,7 @@ class ChecksTest {
         .allMatch(Finding::isBad)
         .extracting(Finding::message)
         .containsExactly(
-            "The speaker runs late on n2, so failovers are slower.",
+            "The speaker runs late on n2, and may stall.",
             "Tasks waited for a CPU during 75% of the last minute.");
     SpeakerView realtime = view("{'self':true,'report':{'scheduling':'realtime'}}");
     assertThat(levels(CpuCheck.judge(busy, realtime, false))).containsExactly("pass");

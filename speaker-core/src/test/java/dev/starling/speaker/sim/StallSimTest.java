@@ -149,7 +149,7 @@ class StallSimTest {
           run.cluster.runMillis(1_000);
           run.placed.start(run.peer);
           run.cluster.nodes.get(run.peer).legacy = true;
- run.placed.reload(run.peer);
+          run.placed.reload(run.peer);
           run.cluster.runMillis(3_000);
           assertThat(run.cluster.nodes.get(run.victim).speaker.diagnosis().stalls().graceNanos())
               .isZero();

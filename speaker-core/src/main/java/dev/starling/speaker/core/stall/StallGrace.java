@@ -49,7 +49,10 @@ public final class StallGrace implements Advertiser {
 
   /** The inputs of the holds, beside the silent peers. */
   private record Input(
-      long election, SortedMap<String, SortedSet<String>> usableLinks, boolean holdsUnique, boolean permitHeld) {}
+      long election,
+      SortedMap<String, SortedSet<String>> usableLinks,
+      boolean holdsUnique,
+      boolean permitHeld) {}
 
   private final String node;
   private final long timeoutNanos;
@@ -210,7 +213,8 @@ public final class StallGrace implements Advertiser {
     }
     review(nowNanos, out);
     boolean holdsUnique = now.quorum().silence(true) == null && !guard.isSparse();
-    var next = new Input(assignment.election(), links.resolve(now.usableLinks()), holdsUnique, permitHeld);
+    var next =
+        new Input(assignment.election(), links.resolve(now.usableLinks()), holdsUnique, permitHeld);
     if (!next.equals(input)) {
       input = next;
       holds = new TreeMap<>();
@@ -275,7 +279,8 @@ public final class StallGrace implements Advertiser {
       String before = peer.knownOwners.get(want.ip());
       String owner = table.owners().get(want.ip());
       if (!peer.node.equals(owner)) {
-        // This speaker cannot take over from a dead node while stalled observers withhold its lease.
+        // This speaker cannot take over from a dead node while stalled observers withhold its
+        // lease.
         boolean orphaned = before != null && !before.equals(owner) && !others.containsKey(before);
         if (orphaned && !now.permitHeld && !want.service().unique()) {
           neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
