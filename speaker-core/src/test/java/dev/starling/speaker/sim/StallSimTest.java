@@ -50,7 +50,7 @@ class StallSimTest {
             for (int node = 0; node < run.placed.size; node++) {
               if (round == 0 || run.random.nextBoolean()) {
                 run.cluster.pause(node, run.random.nextLong(100, 2_000));
-                run.expectUnmoved(run.random.nextInt(3) * 50);
+                run.expectUnmoved(run.random.nextInt(3) * 50L);
               }
             }
             run.expectUnmoved(2_300);

@@ -244,7 +244,7 @@ public final class StatusTable {
   private void stall(JsonTree stall) {
     line(
         "stall",
-        "%s for %d ms, %d s ago: %s"
+        "%s for %s ms, %s s ago: %s"
             .formatted(
                 stall.text("node"),
                 stall.whole("millis"),
