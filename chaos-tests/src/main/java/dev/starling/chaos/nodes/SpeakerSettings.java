@@ -81,11 +81,6 @@ public record SpeakerSettings(
     return with("detection", "{hostProbe: true}");
   }
 
-  /** The same without the stall grace, and otherwise the default detection. */
-  public SpeakerSettings withoutStallGrace() {
-    return with("detection", "{stallGrace: 0s}");
-  }
-
   /** The same with a setting of the top level changed. */
   public SpeakerSettings with(String name, String yaml) {
     TreeMap<String, String> changed = new TreeMap<>(others);

@@ -13,7 +13,6 @@ import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
-import dev.starling.chaos.nodes.SpeakerSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -42,10 +41,9 @@ class FloodAttackIT extends AttackCase {
 
   private List<Datagram> overheard;
 
-  /** The stall grace would hide by how much a flood delays the failover of a frozen owner. */
   @Override
   protected LabSetup setup() {
-    return speakers(5).with(SpeakerSettings::withoutStallGrace);
+    return speakers(5);
   }
 
   /** For each test anew: what is older than a minute is refused for that alone. */
@@ -154,7 +152,7 @@ class FloodAttackIT extends AttackCase {
     try (Flood flood = flooding.begin()) {
       for (int i = 0; i < RUNS; i++) {
         long overflown = overflown();
-        for (Failover failover : new Experiment(lab, Fault.FREEZE).run()) {
+        for (Failover failover : new Experiment(lab, Fault.CUT).run()) {
           assertThat(failover.newOwner())
               .as(
                   "%s, %s; %d datagrams found the next owner's buffer full",

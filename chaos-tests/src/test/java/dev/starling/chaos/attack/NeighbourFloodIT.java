@@ -7,7 +7,6 @@ import dev.starling.chaos.Watch;
 import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
-import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.observe.Question;
 import java.util.Arrays;
 import java.util.List;
@@ -38,10 +37,9 @@ class NeighbourFloodIT extends AttackCase {
   /** The rate that a flood reached, and the share of honest questions that nobody answered. */
   private record Outcome(double perSecond, double unanswered) {}
 
-  /** The stall grace would hide by how much a flood delays the failover of a frozen owner. */
   @Override
   protected LabSetup setup() {
-    return speakers(3).with(SpeakerSettings::withoutStallGrace);
+    return speakers(3);
   }
 
   @Test
@@ -99,11 +97,11 @@ class NeighbourFloodIT extends AttackCase {
 
   @Test
   void aFloodOfQuestionsHoldsUpNoFailover() {
-    double quiet = firstFrameMillis(Fault.FREEZE);
+    double quiet = firstFrameMillis(Fault.CUT);
     List<byte[]> asked = lab.plan().serviceIps().stream().map(this::question).toList();
     double flooded;
     try (Flood flood = stranger.flood(FLOOD_PER_SECOND, number -> asked.get(number % 2))) {
-      flooded = firstFrameMillis(Fault.FREEZE);
+      flooded = firstFrameMillis(Fault.CUT);
       Figures.tell(
           "failover under %.0f questions a second: %.0f ms, quiet %.0f ms",
           flood.perSecond(), flooded, quiet);

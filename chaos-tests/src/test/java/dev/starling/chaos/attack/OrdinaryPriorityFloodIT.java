@@ -2,7 +2,6 @@ package dev.starling.chaos.attack;
 
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.nodes.SpeakerSettings;
 import org.junit.jupiter.api.Tag;
 
 /** The same floods at speakers as they are by default: without real-time priority. */
@@ -10,6 +9,6 @@ import org.junit.jupiter.api.Tag;
 class OrdinaryPriorityFloodIT extends FloodAttackIT {
   @Override
   protected LabSetup setup() {
-    return LabSetup.of(5, Needs.lab()).withObserver().with(SpeakerSettings::withoutStallGrace);
+    return LabSetup.of(5, Needs.lab()).withObserver();
   }
 }
