@@ -25,6 +25,9 @@ public final class Experiment {
   private static final long STALL_MILLIS = 1_000;
   private static final long LATE_REPLY_MILLIS = 100;
 
+  /** A host spends its budget of ICMP errors while its speaker is down; the crash hint needs it. */
+  private static final long ICMP_RECOVERY_MILLIS = 5_000;
+
   /** The moments that divide one experiment. */
   private record Moments(long fault, long mended, long steady) {}
 
@@ -42,6 +45,10 @@ public final class Experiment {
   /** Runs it and returns one result for each family; the lab is steady before and after. */
   public List<Failover> run() {
     Steadiness.await(lab);
+    if (fault == Fault.KILL) {
+      long upMillis = (System.nanoTime() - lab.speaker(victim).startedNanos()) / 1_000_000;
+      Patience.pause(Math.max(0, ICMP_RECOVERY_MILLIS - upMillis));
+    }
     Moments moments;
     try (Injector injector = new Injector(lab, fault, victim)) {
       // The armed command has started by then, and the last experiment's repeats are over.

@@ -37,6 +37,8 @@ class UniqueChaosIT extends ChaosCase {
 
   @Test
   void anOwnerThatDiesIsReplacedWhenItsPermitWouldHaveEnded() {
+    // A rejecting firewall spends the host's ICMP errors. Without one, a crash looks like a stall.
+    Patience.pause(3_000);
     Watch watch = Watch.start(lab);
     kill(owner);
     Steadiness.await(lab, Expected.of(others(owner)));
