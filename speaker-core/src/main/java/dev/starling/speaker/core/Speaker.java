@@ -400,7 +400,7 @@ public final class Speaker {
     }
     holdDown.update(nowNanos);
     restarts.forEachHeard((name, heardNanos) -> ownership.held(name, heardNanos, nowNanos));
-    restarts.update(own, nowNanos, out);
+    restarts.update(own, stalls.isAnyPeerSilent(), nowNanos, out);
     guard.update(nowNanos);
     checkLinks(nowNanos, out);
     checkIsolation(nowNanos, out);

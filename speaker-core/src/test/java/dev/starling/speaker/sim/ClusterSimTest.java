@@ -1,12 +1,14 @@
 package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterSimTest {
   /** Few histories show this sabotage. If the scenarios change, the search finds another one. */
@@ -25,6 +27,13 @@ class ClusterSimTest {
                 Histories.COUNT / 4,
                 seed -> Scenarios.run(seed, cluster -> withStallGrace(cluster, seed))))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {906, 1946})
+  void anEvictedOwnerDoesNotTakeItsPeersForStalled(long seed) {
+    assertThatNoException()
+        .isThrownBy(() -> Scenarios.run(seed, cluster -> withStallGrace(cluster, seed)));
   }
 
   private static void withStallGrace(Cluster cluster, long seed) {

@@ -134,7 +134,10 @@ class StallSimTest {
           run.cluster.step(leaver, new Event.RestartRequested());
           run.expectUnmoved(50);
           run.cluster.pause(sleeper.index, 1_500);
-          run.owners.values().removeIf(leaver.name::equals);
+          // Two of four are no quorum.
+          run.owners
+              .keySet()
+              .removeIf(ip -> run.placed.size == 4 && ip.equals(run.cluster.uniqueIp));
           run.expectUnmoved(3_000);
           run.expectServed(50);
         });

@@ -156,6 +156,15 @@ final class AbsentNodes {
         && members.nodesKnownToLack(Capability.RESTART_GRACE).isEmpty();
   }
 
+  /** A stalled peer declares a grace only when it wakes up, so the wait for that starts again. */
+  void awaitDeclarations(long nowNanos) {
+    for (AbsentNode each : all()) {
+      if (each.declaredByNanos != Instants.NEVER) {
+        each.declaredByNanos = nowNanos + DECLARE_NANOS;
+      }
+    }
+  }
+
   /**
    * Ends each grace that is over.
    *

@@ -86,7 +86,10 @@ public final class RestartGrace {
   }
 
   /** Brings the graces up to date, before the speaker describes itself. */
-  public void update(LocalMemberState local, long nowNanos, StepEffects out) {
+  public void update(LocalMemberState local, boolean peerStalled, long nowNanos, StepEffects out) {
+    if (peerStalled) {
+      absent.awaitDeclarations(nowNanos);
+    }
     if (peers.update()) {
       peersRevision += absent.all().isEmpty() ? 0 : 1;
       List<List<ServiceIp>> ours =

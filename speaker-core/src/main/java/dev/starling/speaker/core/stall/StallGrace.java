@@ -65,6 +65,10 @@ public final class StallGrace implements Advertiser {
   private final OwnerHistory history;
   private final SortedMap<MemberId, SilentPeer> silent = new TreeMap<>();
 
+  /** The last takeover of an IP of this node, and the last of any other. */
+  private final Map<Boolean, Takeover> takeovers = new TreeMap<>();
+
+  private long evictedNanos = Instants.NEVER;
   private long configuredNanos;
   private boolean permitHeld = true;
   private boolean sealedLease = true;
@@ -76,7 +80,6 @@ public final class StallGrace implements Advertiser {
 
   private @Nullable Conditions conditions;
   private @Nullable Input input;
-  private @Nullable Takeover takeover;
   private Map<String, Map<ServiceIp, MacAddress>> holds = Map.of();
   private StallStatus status = StallStatus.NONE;
 
@@ -108,6 +111,10 @@ public final class StallGrace implements Advertiser {
     return holds;
   }
 
+  public boolean isAnyPeerSilent() {
+    return !silent.isEmpty();
+  }
+
   public StallStatus stalls() {
     return status;
   }
@@ -126,7 +133,7 @@ public final class StallGrace implements Advertiser {
       case Event.ForeignClaim claim when claim.states() && isActive() -> {
         MemberId member = members.claimant(claim.mac());
         if (member != null && isOwnedByAnother(claim.ip(), member)) {
-          takeover = new Takeover(member, claim.ip(), nowNanos);
+          takeovers.put(isOwn(claim.ip()), new Takeover(member, claim.ip(), nowNanos));
         }
       }
       default -> {}
@@ -211,7 +218,7 @@ public final class StallGrace implements Advertiser {
       holds = Map.of();
       return;
     }
-    review(nowNanos, out);
+    review(now.draining(), nowNanos, out);
     boolean holdsUnique = now.quorum().silence(true) == null && !guard.isSparse();
     var next =
         new Input(assignment.election(), links.resolve(now.usableLinks()), holdsUnique, permitHeld);
@@ -244,14 +251,25 @@ public final class StallGrace implements Advertiser {
     }
   }
 
-  private void review(long nowNanos, StepEffects out) {
-    // A silent peer that takes an IP is not stalled: it runs in a view without this speaker.
-    Takeover last = takeover;
-    boolean evicted =
-        last != null
-            && nowNanos - last.nanos < 2 * timeoutNanos
-            && silent.containsKey(last.member)
-            && isOwnedByAnother(last.ip, last.member);
+  private boolean isOwn(ServiceIp ip) {
+    return node.equals(table.owners().get(ip));
+  }
+
+  /** Whether the peers are not stalled, but run in a view without this speaker. */
+  private boolean showsEviction(Takeover takeover, boolean draining, long nowNanos) {
+    // In a large cluster this speaker may not observe its successor.
+    boolean unobserved = guard.isSparse() && !draining && isOwn(takeover.ip);
+    return nowNanos - takeover.nanos < 2 * timeoutNanos
+        && (unobserved || silent.containsKey(takeover.member))
+        && isOwnedByAnother(takeover.ip, takeover.member);
+  }
+
+  private void review(boolean draining, long nowNanos, StepEffects out) {
+    if (takeovers.values().stream().anyMatch(it -> showsEviction(it, draining, nowNanos))) {
+      evictedNanos = nowNanos;
+    }
+    // The peers fall silent one by one.
+    boolean evicted = evictedNanos != Instants.NEVER && nowNanos - evictedNanos < timeoutNanos;
     int misses = HostMonitor.missesWithin(timeoutNanos);
     long listeningNanos = listening.at(nowNanos);
     for (SilentPeer peer : silent.values()) {
