@@ -81,7 +81,8 @@ public final class Steadiness {
           }
           long steadyNanos = since[0] == Long.MIN_VALUE ? 0 : now - since[0];
           return steadyNanos >= HOLD_NANOS
-              && (steadyNanos >= WARM_UP_NANOS_MAX || isWarm(lab, expected));
+              && (steadyNanos >= WARM_UP_NANOS_MAX
+                  || (isWarm(lab, expected) && !extendsTimeouts(lab, expected)));
         },
         () -> describe(lab));
   }
@@ -148,6 +149,13 @@ public final class Steadiness {
 
   private static boolean isWarm(Lab lab, Expected expected) {
     return expected.members().stream().allMatch(node -> lab.speaker(node).hasWarmedUp());
+  }
+
+  /* Beside a baseline's speaker there is no stall grace, and a starved node gets four timeouts. */
+  private static boolean extendsTimeouts(Lab lab, Expected expected) {
+    return expected.members().stream()
+        .flatMap(node -> lab.status(node).stream())
+        .anyMatch(status -> status.strained() && !status.stallGrace());
   }
 
   private static boolean isOwned(Lab lab, Expected expected, String ip) {

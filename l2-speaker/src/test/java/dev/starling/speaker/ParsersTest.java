@@ -142,6 +142,7 @@ class ParsersTest {
           Map.entry(ARP_NDP + "pcap.CaptureFilter", "reads configured addresses"),
           Map.entry(ARP_NDP + "pcap.PcapWarmUp", "reads what it has written"),
           Map.entry(ARP_NDP + "responder.AddressIndex", "reads configured addresses"),
+          Map.entry(ARP_NDP + "responder.UnansweredRequests", "reads what Responder has checked"),
           Map.entry(ARP_NDP + "responder.WitnessProbe", "reads configured addresses"),
           Map.entry(ARP_NDP + "wire.Octets", "a part of the parsers that call it"),
           Map.entry(MEMBERSHIP + "MasterKey", "reads a hash of its own"),

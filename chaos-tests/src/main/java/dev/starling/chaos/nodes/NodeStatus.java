@@ -18,7 +18,8 @@ import java.util.TreeMap;
  * @param members the nodes of the view, oldest first
  * @param ips each service IP
  * @param newestKey the newest key that this speaker holds
- * @param strained whether it is short of processor time, and silences count later
+ * @param strained whether it is short of processor time
+ * @param stallGrace whether the stall grace is in force
  */
 public record NodeStatus(
     String state,
@@ -26,7 +27,8 @@ public record NodeStatus(
     List<String> members,
     SortedMap<String, Ip> ips,
     Key newestKey,
-    boolean strained) {
+    boolean strained,
+    boolean stallGrace) {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   /**
@@ -69,7 +71,8 @@ public record NodeStatus(
               List.copyOf(members),
               ips,
               newestKey(page.path("membership").path("keys")),
-              page.path("membership").path("strained").asBoolean()));
+              page.path("membership").path("strained").asBoolean(),
+              page.path("membership").path("stallGraceMillis").asLong() > 0));
     } catch (JsonProcessingException e) {
       return Optional.empty();
     }

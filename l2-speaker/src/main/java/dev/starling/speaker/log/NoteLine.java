@@ -233,8 +233,8 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
   private static NoteLine stallEnded(Note.StallEnded ended) {
     return new Draft("stall-ended", Level.WARN)
         .with("node", ended.node())
-        .with("millis", ended.millis())
         .with("outcome", ended.outcome())
+        .with("millis", ended.millis())
         .says(
             "the stall of "
                 + ended.node()

@@ -45,7 +45,7 @@ class ConfigFileTest {
         interfaces: *links
       witness: [10.0.0.254, 2001:db8::1]
       drain: true
-      detection: {interval: 25ms, timeout: 1s, observers: 6, hostProbe: true}
+      detection: {interval: 25ms, timeout: 1s, observers: 6, hostProbe: true, stallGrace: 5s}
       settle: 1m
       realtime: true
       restartGrace: 45s

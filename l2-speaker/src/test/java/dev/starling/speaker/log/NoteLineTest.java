@@ -42,6 +42,8 @@ class NoteLineTest {
       WARN grace-began: the speaker of n2 has crashed; the node keeps its IPs for up to 30000 ms
       WARN grace-ended: the restart grace of n2 has ended: its host has stopped answering
       WARN grace-unsupported: handing the IPs over, because restartGrace needs a newer speaker on n3
+      INFO stall-began: the speaker of n2 is silent, but its host answers; the node keeps its IPs for up to 3000 ms
+      WARN stall-ended: the stall of n2 has ended after 640 ms: resumed
       INFO drain-finished: drained after 180 ms: every IP has its owner
       WARN drain-finished: drained after 1000 ms: nobody owns 3 of the IPs; not confirmed by 2 of the other speakers
       """;

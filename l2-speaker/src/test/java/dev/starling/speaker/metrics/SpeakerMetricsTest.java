@@ -410,6 +410,17 @@ class SpeakerMetricsTest {
   }
 
   @Test
+  void stallsAreCountedWithTheirLength() {
+    metrics.note(new Note.StallEnded("n2", "resumed", 500));
+    metrics.note(new Note.StallEnded("n3", "resumed", 1_250));
+
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "starling_stalls_total{outcome=\"resumed\"} 2.0",
+            "starling_stall_seconds_total{outcome=\"resumed\"} 1.75");
+  }
+
+  @Test
   void aRestartGraceIsCountedWhileItRunsAndWhenItEnds() {
     metrics.readGraces(() -> List.of(Samples.grace("10.0.0.80")));
     metrics.note(new Note.GraceEnded("n3", Grace.End.EXPIRED, 2));
