@@ -8,6 +8,7 @@ import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.core.address.AddressMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -49,6 +50,11 @@ final class CheckWarnings {
     if (config.hostProbe() && (pair || base.detection().observers() < 2)) {
       warnings.add(
           "detection.hostProbe: it has no effect with fewer than three nodes or two observers");
+    }
+    Duration grace = config.stallGrace();
+    boolean chosen = grace.isPositive() && !grace.equals(ExtendedConfig.STALL_GRACE);
+    if (chosen && grace.compareTo(base.detection().timeout()) <= 0) {
+      warnings.add("detection.stallGrace: it has no effect unless it exceeds detection.timeout");
     }
     return warnings;
   }

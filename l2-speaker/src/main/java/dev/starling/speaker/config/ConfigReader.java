@@ -85,7 +85,7 @@ final class ConfigReader {
     Detection detection = detection(detecting, byFile);
     checkUniqueObservers(detecting, services, peers.size(), detection.observers());
     boolean hostProbe = flag(detecting, Settings.DETECTION_HOST_PROBE);
-    Duration stallGrace = duration(detecting, Settings.DETECTION_STALL_GRACE);
+    Duration stallGrace = stallGrace(detecting);
     ProcessSettings process = process(file);
     if (faults.count() > 0 || bind == null) {
       return null;
@@ -118,6 +118,12 @@ final class ConfigReader {
         process.httpHosts,
         process.restartGrace,
         stallGrace);
+  }
+
+  private Duration stallGrace(Section detecting) {
+    return RestartGraceReader.isOff(detecting.value(Settings.DETECTION_STALL_GRACE))
+        ? Duration.ZERO
+        : duration(detecting, Settings.DETECTION_STALL_GRACE);
   }
 
   /** The settings of the process itself, which depend on no other. */

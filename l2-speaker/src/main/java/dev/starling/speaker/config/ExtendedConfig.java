@@ -49,6 +49,9 @@ public record ExtendedConfig(
     List<String> httpHosts,
     Duration restartGrace,
     Duration stallGrace) {
+  /** The default of {@code detection.stallGrace}. */
+  public static final Duration STALL_GRACE = Duration.ofSeconds(3);
+
   /** Copies the map. */
   public ExtendedConfig {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));

@@ -164,11 +164,17 @@ public final class Settings {
                   + " if the kernel is silent. A short pause of a switch or virtual machine then"
                   + " moves IPs.");
   static final Setting DETECTION_STALL_GRACE =
-      optional("detection.stallGrace", Kind.DURATION, "3s", 0, 8_000, true)
+      optional(
+              "detection.stallGrace",
+              Kind.DURATION,
+              ExtendedConfig.STALL_GRACE.toSeconds() + "s",
+              0,
+              8_000,
+              true)
           .saying(
               "How long a node keeps its IPs while its speaker is silent and its kernel answers. A"
                   + " host whose user space hangs is left after this time. `0s`, or a time within"
-                  + " the timeout, turns it off. The same on every node.");
+                  + " the timeout, turns it off. The shortest value of all nodes applies.");
 
   static final Setting SETTLE =
       optional("settle", Kind.DURATION, "1s", 100, 60_000, false)

@@ -58,6 +58,10 @@ public final class HookRunner {
   private volatile @Nullable Election owners;
   private volatile @Nullable Thread thread;
   private volatile boolean stopping;
+
+  /** Whether the speaker has settled again since it last had its permit, as after an eviction. */
+  private volatile boolean resettled;
+
   private volatile LongSupplier stallGraceNanos = () -> 0;
   private boolean stopped;
   private boolean restarting;
@@ -176,6 +180,9 @@ public final class HookRunner {
 
   /** Takes the owners after a change, on the loop's thread. It never blocks. */
   public void ownersChanged(Owners latest, boolean settled) {
+    if (!settled) {
+      resettled = true;
+    }
     owners = new Election(latest, settled);
     LockSupport.unpark(thread);
   }
@@ -250,9 +257,12 @@ public final class HookRunner {
     // A speaker has no permit to lose before its first election.
     boolean held = owners == null || permitHeld.getAsBoolean();
     // The permit is read up to a tick before a pause, and up to a tick after its return.
-    long graceNanos = Math.max(PERMIT_GRACE_NANOS, stallGraceNanos.getAsLong() + 2 * TICK_NANOS);
+    long stallNanos = resettled ? 0 : stallGraceNanos.getAsLong() + 2 * TICK_NANOS;
+    if (held) {
+      resettled = false;
+    }
     // This also catches a pause of the whole process, during which a peer ran its onClaim.
-    boolean lapsed = nowNanos - permitNanos > graceNanos;
+    boolean lapsed = nowNanos - permitNanos > Math.max(PERMIT_GRACE_NANOS, stallNanos);
     permitNanos = held ? nowNanos : permitNanos;
     if (stopped || lapsed) {
       observe(stopped ? Invocation.STOP : "permit-lost", nowNanos);

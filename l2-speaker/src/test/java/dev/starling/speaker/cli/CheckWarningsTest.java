@@ -30,4 +30,28 @@ class CheckWarningsTest {
     assertThat(CheckWarnings.about(Path.of("starling.yaml"), Configs.extended(yaml)))
         .hasSize(warnings);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "stallGrace: 100ms, 100, 1",
+    "stallGrace: 5s, 5000, 0",
+    "stallGrace: off, 0, 0",
+    "stallGrace: 0, 0, 0",
+    "timeout: 5s, 3000, 0"
+  })
+  void aChosenStallGraceWithinTheTimeoutGetsAWarning(String setting, long millis, int warnings) {
+    var config =
+        Configs.extended(
+            """
+        node: n1
+        keyFile: key
+        peers: [{name: n1, address: 192.0.2.1}, {name: n2, address: 192.0.2.2}]
+        detection: {%s}
+        services: [{name: web, ips: [192.0.2.100]}]
+        """
+                .formatted(setting));
+
+    assertThat(config.stallGrace()).hasMillis(millis);
+    assertThat(CheckWarnings.about(Path.of("starling.yaml"), config)).hasSize(warnings);
+  }
 }

@@ -87,6 +87,21 @@ class HookRunnerTest {
   }
 
   @Test
+  void aSpeakerThatWasEvictedWithinTheStallGraceReleases() throws InterruptedException {
+    finish.release(100);
+    runner.tolerate(() -> TimeUnit.MINUTES.toNanos(1));
+    runner.configure(config(web(BOTH)));
+    own("n1");
+    assertThat(next()).isEqualTo("web claim MASTER start");
+
+    permit = false;
+    own("n1", false);
+    own("n1");
+
+    assertThat(next()).isEqualTo("web release BACKUP permit-lost");
+  }
+
+  @Test
   void aRenamedServiceRunsNothing() throws InterruptedException {
     finish.release(100);
     runner.configure(config(web(BOTH)));

@@ -61,7 +61,7 @@ final class StallProbes {
     KernelWatch watch = subject.kernel;
     if (nowNanos - dueNanos(subject) >= 0) {
       if (watch == null) {
-        watch = new KernelWatch(subject.heardNanos, nowNanos);
+        watch = new KernelWatch(subject.lastAckNanos, nowNanos);
         subject.kernel = watch;
         watches.put(member, watch);
       }

@@ -15,9 +15,6 @@ final class Subject {
   /** When it last answered; at the start, when the watching began. */
   long lastAckNanos;
 
-  /** The same without the pauses of ours that were forgiven. */
-  long heardNanos;
-
   /** When it fell {@link #silent}. */
   long silentSinceNanos;
 
@@ -105,7 +102,6 @@ final class Subject {
     roundTrips.answered(number, nowNanos);
     lastAck = number;
     lastAckNanos = nowNanos;
-    heardNanos = nowNanos;
     kernel = null;
     pauses = 0;
   }

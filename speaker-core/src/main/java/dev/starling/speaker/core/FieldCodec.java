@@ -29,6 +29,9 @@ public final class FieldCodec {
   /** The field with a member's restart grace, and the graces of peers that it honours. */
   public static final int RESTART = 5;
 
+  /** The field with a member's stall grace. */
+  public static final int STALL = 6;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

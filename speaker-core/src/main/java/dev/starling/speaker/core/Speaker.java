@@ -450,7 +450,7 @@ public final class Speaker {
 
   private void place(long nowNanos) {
     int used = linkChecks.field().size() + size(serviceLists.field()) + size(bgp.field());
-    int room = restarts.fit(ExtensionFields.BYTES_MAX - used);
+    int room = restarts.fit(ExtensionFields.BYTES_MAX - used - size(stalls.field()));
     placement.update(ownership.table().owners(), room, nowNanos);
   }
 
@@ -465,6 +465,7 @@ public final class Speaker {
     fields.compute(FieldCodec.STANDING, (_, _) -> placement.field());
     fields.compute(FieldCodec.ROUTES, (_, _) -> bgp.field());
     fields.compute(FieldCodec.RESTART, (_, _) -> restarts.field());
+    fields.compute(FieldCodec.STALL, (_, _) -> stalls.field());
     return fields;
   }
 

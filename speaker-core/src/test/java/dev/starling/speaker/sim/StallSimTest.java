@@ -144,6 +144,33 @@ class StallSimTest {
   }
 
   @Test
+  void theShortestGraceOfAllMembersApplies() {
+    simulate(
+        2,
+        run -> {
+          for (long nanos : List.of(1_000_000_000L, 0L, 8_000_000_000L)) {
+            run.cluster.step(run.cluster.nodes.get(run.peer), new Event.StallConfigured(nanos));
+            run.expectServed(50);
+            assertThat(run.cluster.nodes)
+                .extracting(node -> node.speaker.diagnosis().stalls().graceNanos())
+                .containsOnly(Math.min(nanos, run.cluster.stallNanos));
+          }
+        });
+  }
+
+  @Test
+  void anObserverLeavesItsOwnPauseOutOfAStall() {
+    simulate(
+        2,
+        run -> {
+          run.cluster.pause(run.peer, 1_500);
+          run.cluster.pause(run.victim, 2_000);
+          run.expectUnmoved(2_300);
+          assertThat(run.lastStallSeenBy(run.peer).millis(0)).isBetween(450L, 700L);
+        });
+  }
+
+  @Test
   void theGraceWaitsForAnOlderMember() {
     simulate(
         3,

@@ -42,9 +42,14 @@ public final class RestartGraceReader {
     return Objects.requireNonNullElse(grace, Duration.ZERO);
   }
 
+  /** Whether {@code node} is a word that turns a grace off. */
+  public static boolean isOff(@Nullable YamlNode node) {
+    return node instanceof YamlNode.Scalar(_, _, String text, _)
+        && OFF.contains(text.strip().toLowerCase(Locale.ROOT));
+  }
+
   private static @Nullable Duration parse(YamlNode node, String path, Setting setting, Faults to) {
-    if (node instanceof YamlNode.Scalar(_, _, String text, _)
-        && OFF.contains(text.strip().toLowerCase(Locale.ROOT))) {
+    if (isOff(node)) {
       return Duration.ZERO;
     }
     // The errors give the default as their example, and 0s is a poor one.

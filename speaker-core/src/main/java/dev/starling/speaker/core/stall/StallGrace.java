@@ -7,7 +7,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
-import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -109,6 +108,11 @@ public final class StallGrace implements Advertiser {
   /** Returns, by link, the MAC address to answer with; the same map until that may have changed. */
   public Map<String, Map<ServiceIp, MacAddress>> heldIps() {
     return holds;
+  }
+
+  /** Returns this speaker's field of a description, or null. */
+  public @Nullable List<Byte> field() {
+    return StallField.encode(configuredNanos);
   }
 
   public boolean isAnyPeerSilent() {
@@ -236,9 +240,9 @@ public final class StallGrace implements Advertiser {
   private void updatePolicy(Assignment assignment, StepEffects out) {
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
-      boolean on =
-          configuredNanos > 0 && members.nodesKnownToLack(Capability.STALL_GRACE).isEmpty();
-      StallPolicy next = on ? new StallPolicy(configuredNanos, sealedLease) : StallPolicy.OFF;
+      long graceNanos = StallField.shortestNanos(configuredNanos, members);
+      StallPolicy next =
+          graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease) : StallPolicy.OFF;
       if (!next.equals(policy)) {
         policy = next;
         out.frame(new Effect.SetStallPolicy(next));

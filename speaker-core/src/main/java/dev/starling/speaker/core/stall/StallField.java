@@ -1,0 +1,41 @@
+package dev.starling.speaker.core.stall;
+
+import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.cluster.MemberTable;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's {@code detection.stallGrace} on the wire: milliseconds in two bytes; absent if off.
+ */
+final class StallField {
+  private static final long MILLI_NANOS = 1_000_000;
+
+  private StallField() {}
+
+  static @Nullable List<Byte> encode(long graceNanos) {
+    long millis = Math.min(graceNanos / MILLI_NANOS, 0xffff);
+    return millis == 0 ? null : List.of((byte) (millis >> 8), (byte) millis);
+  }
+
+  /** Returns the shortest grace of all members, so that each one knows how long the others wait. */
+  static long shortestNanos(long ownNanos, MemberTable members) {
+    if (ownNanos == 0 || !members.nodesKnownToLack(Capability.STALL_GRACE).isEmpty()) {
+      return 0;
+    }
+    Map<String, List<Byte>> graces = members.field(FieldCodec.STALL);
+    // A member without link reports has sent no fields yet.
+    return members.field(FieldCodec.LINK_REPORTS).keySet().stream()
+        .mapToLong(node -> nanosOf(graces.getOrDefault(node, List.of())))
+        .reduce(ownNanos, Math::min);
+  }
+
+  private static long nanosOf(List<Byte> field) {
+    return field.size() < 2
+        ? 0
+        : MILLI_NANOS
+            * ((Byte.toUnsignedInt(field.get(0)) << 8) | Byte.toUnsignedInt(field.get(1)));
+  }
+}
