@@ -36,6 +36,13 @@ class RestartIT extends ServedCase {
   private static final int CONNECTIONS = 100;
   private static final Duration GRACE = Duration.ofSeconds(15);
 
+  private static final String DROP_ICMP_ERRORS =
+      """
+      add table ip quiet
+      add chain ip quiet out { type filter hook output priority 0; }
+      add rule ip quiet out icmp type destination-unreachable drop
+      """;
+
   @TempDir static Path folder;
 
   private final List<ServerSocket> servers = new ArrayList<>();
@@ -91,6 +98,21 @@ class RestartIT extends ServedCase {
     }
     assertThat(watch.claims()).allMatch(frame -> frame.mac().equals(Plan.macOf(owner)));
     assertThat(releases()).isEqualTo(before);
+  }
+
+  @Test
+  void connectionsSurviveACrashThatTheHostDoesNotReport() throws IOException {
+    var host = lab.network().node(owner);
+    Command.run(host.command(List.of("nft", DROP_ICMP_ERRORS)));
+    try (var streams =
+        new EchoStreams(lab.network().client(), lab.plan().serviceIps(), CONNECTIONS)) {
+      end(Posix.SIGKILL);
+      startIfEnded(owner);
+      Steadiness.await(lab);
+      assertThat(streams.finish()).as("broken connections").isZero();
+    } finally {
+      Command.run(host.command(List.of("nft", "delete table ip quiet")));
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.StallPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -299,6 +300,14 @@ public final class Detector {
     return effects;
   }
 
+  /** The late member that {@code sender} has replaced on its node: as good as a closed port. */
+  @Internal
+  public Optional<MemberId> replacedBy(MemberId sender) {
+    return stalls.lateMembers().stream()
+        .filter(late -> late.node() == sender.node() && !late.equals(sender))
+        .findFirst();
+  }
+
   /** The time {@link #nextDeadlineNanos} has come. Harmless at any other time. */
   public List<Effect> tick(long nowNanos) {
     if (members.size() == 1) {
@@ -384,6 +393,10 @@ public final class Detector {
       knock(id, nowNanos, effects);
       probing.ask(id, subject, nowNanos, effects);
     } else if (round && subject.isDue(nowNanos, settings)) {
+      if (subject.kernel != null) {
+        // A kernel rations its ICMP errors, and an error for a heartbeat would reach no socket.
+        effects.add(new Effect.Knock(id));
+      }
       probing.ask(id, subject, nowNanos, effects);
     }
     if (subject.silent && !subject.borrowed) {

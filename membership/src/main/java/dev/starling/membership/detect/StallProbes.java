@@ -3,6 +3,7 @@ package dev.starling.membership.detect;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +122,10 @@ final class StallProbes {
       subjects.timeoutShortened(member);
       lease.forgetKernel(member);
     }
+  }
+
+  Set<MemberId> lateMembers() {
+    return watches.keySet();
   }
 
   boolean isStalled(MemberId member) {

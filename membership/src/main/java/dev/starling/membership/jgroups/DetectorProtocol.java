@@ -279,6 +279,17 @@ final class DetectorProtocol extends Protocol {
 
   private void portUnreachable(MemberId member) {
     portsUnreachable.increment();
+    crashed(member);
+  }
+
+  /* A new speaker may open the port before the kernel has reported it closed. */
+  private void noticeReplacement(Address sender) {
+    Addresses.member(sender)
+        .flatMap(from -> locked(() -> detector.replacedBy(from)))
+        .ifPresent(this::crashed);
+  }
+
+  private void crashed(MemberId member) {
     listener.portClosed(member, System.nanoTime());
     step(now -> detector.portUnreachable(member, now));
   }
@@ -383,6 +394,7 @@ final class DetectorProtocol extends Protocol {
   public Object up(Message message) {
     SignalHeader header = message.getHeader(id);
     if (header == null) {
+      noticeReplacement(message.getSrc());
       return up_prot.up(message);
     }
     Addresses.member(message.getSrc()).ifPresent(from -> received(from, header));
@@ -399,6 +411,7 @@ final class DetectorProtocol extends Protocol {
       }
     }
     if (!batch.isEmpty()) {
+      noticeReplacement(batch.sender());
       up_prot.up(batch);
     }
   }

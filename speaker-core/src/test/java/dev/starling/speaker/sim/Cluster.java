@@ -194,7 +194,7 @@ final class Cluster {
     node.alive = false;
     node.endedNanos = nowNanos();
     for (SimNode other : nodes) {
-      if (other != node && random.nextInt(3) > 0) {
+      if (other != node && random.nextInt(3) > 0 && !kernels.withoutErrors.contains(index)) {
         timeline.in(
             random.nextLong(30 * MS),
             () -> {

@@ -73,6 +73,7 @@ final class Groups {
     if (node.view != null) {
       return;
     }
+    cluster.nodes.forEach(other -> discover(node, other));
     for (SimNode other : cluster.nodes) {
       View view = other.view;
       if (other != node
@@ -85,6 +86,12 @@ final class Groups {
       }
     }
     cluster.timeline.in(100 * MS, () -> cluster.whenAwake(node, () -> seek(node)));
+  }
+
+  private void discover(SimNode node, SimNode other) {
+    if (other.isAwake(cluster.nowNanos()) && cluster.faults.areConnected(node.index, other.index)) {
+      other.detector.replacedBy(node.id).ifPresent(old -> cluster.portClosed(other, old));
+    }
   }
 
   private void join(SimNode node, SimNode coordinator) {
@@ -202,6 +209,7 @@ final class Groups {
     if (!node.alive) {
       return;
     }
+    cluster.nodes.forEach(other -> discover(node, other));
     cluster.timeline.in(
         HELLO_NANOS,
         () ->

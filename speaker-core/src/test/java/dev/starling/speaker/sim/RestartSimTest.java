@@ -112,6 +112,24 @@ class RestartSimTest {
   }
 
   @Test
+  void aCrashWithoutAnIcmpErrorMovesNoIpIfTheNewSpeakerStartsWithinTheStallGrace() {
+    simulate(
+        2,
+        run -> {
+          run.cluster.stallNanos = 3_000_000_000L;
+          run.cluster.nodes.forEach(
+              node -> run.cluster.step(node, new Event.StallConfigured(run.cluster.stallNanos)));
+          run.expectUnmoved(500);
+          run.cluster.kernels.withoutErrors.add(run.victim);
+          run.cluster.kill(run.victim);
+          run.expectUnmoved(run.placed.random.nextLong(250, 2_500));
+          run.placed.start(run.victim);
+          run.expectUnmoved(5_000);
+          assertThat(run.placed.agreedOwners()).isEqualTo(run.owners);
+        });
+  }
+
+  @Test
   void aPowerCutDuringTheGraceCostsNoMoreThanAnyOther() {
     simulate(
         2,

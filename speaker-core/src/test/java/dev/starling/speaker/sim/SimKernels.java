@@ -21,6 +21,9 @@ final class SimKernels {
   /** The nodes whose firewalls drop the probes. */
   final Set<Integer> filtering = new HashSet<>();
 
+  /** The nodes that have spent their budget of ICMP errors. */
+  final Set<Integer> withoutErrors = new HashSet<>();
+
   private final Cluster cluster;
   private final SplittableRandom random;
 
@@ -57,6 +60,8 @@ final class SimKernels {
   boolean hasClosed(SimNode target, SimNode asker) {
     return cluster.stallNanos > 0
         && !target.alive
+        && !cluster.nodes.get(target.index).alive
+        && !withoutErrors.contains(target.index)
         && cluster.faults.areConnected(asker.index, target.index);
   }
 

@@ -87,7 +87,7 @@ final class AbsentNodes {
     Set<MemberId> witnesses = Set.copyOf(next.members());
     for (MemberId member : members.others()) {
       String node = members.nodeOf(member);
-      if (node == null || next.members().contains(member) || !isGranted(member, node, nowNanos)) {
+      if (node == null || !hasRestarted(member, node, next, nowNanos) || !isGranted(member, node)) {
         continue;
       }
       RestartField field = peers.of(node);
@@ -143,12 +143,20 @@ final class AbsentNodes {
             .anyMatch(member -> !honours(members.nameOf(member), absent));
   }
 
-  private boolean isGranted(MemberId member, String node, long nowNanos) {
-    RestartField field = peers.of(node);
-    Description last = members.descriptionOf(member);
+  /* A new speaker may join before a view has dropped its crashed predecessor. */
+  private boolean hasRestarted(MemberId member, String node, View next, long nowNanos) {
     Long closedNanos = portClosedNanos.get(member);
-    return field.graceMillis() > 0
-        && (field.restarting() || (closedNanos != null && nowNanos - closedNanos < HINT_NANOS))
+    boolean ended =
+        peers.of(node).restarting() || (closedNanos != null && nowNanos - closedNanos < HINT_NANOS);
+    boolean replaced =
+        next.members().stream()
+            .anyMatch(each -> each.node() == member.node() && !members.members().contains(each));
+    return replaced || (ended && !next.members().contains(member));
+  }
+
+  private boolean isGranted(MemberId member, String node) {
+    Description last = members.descriptionOf(member);
+    return peers.of(node).graceMillis() > 0
         && last.settled()
         && !last.draining()
         && !byNode.containsKey(node)
