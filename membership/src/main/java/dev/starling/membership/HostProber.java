@@ -11,7 +11,10 @@ public interface HostProber extends AutoCloseable {
   /** Sends the probe {@code number}, and returns whether this host's kernel has taken it. */
   boolean send(InetAddress host, long number);
 
-  /** Passes on the number of each reply that waits, and returns whether none is left. */
+  /**
+   * Passes on the number of each reply and {@link Beacon} that waits, and returns whether none is
+   * left.
+   */
   boolean read(LongConsumer replied);
 
   @Override
@@ -21,6 +24,6 @@ public interface HostProber extends AutoCloseable {
   @FunctionalInterface
   interface Opener {
     /** Returns a new prober, or none after a failure, which the opener reports itself. */
-    Optional<HostProber> open();
+    Optional<HostProber> open(int beaconAddress);
   }
 }

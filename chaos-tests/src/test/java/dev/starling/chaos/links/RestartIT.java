@@ -58,6 +58,9 @@ class RestartIT extends ServedCase {
             all ->
                 all.withoutServices()
                     .withService("web", Plan.of(NODES).serviceIps(), service)
+
+                    // The time for a JVM to start after a crash that its host does not report.
+                    .with("detection", "{stallGrace: 8s}")
                     .with("restartGrace", GRACE.toSeconds() + "s"));
   }
 
@@ -179,6 +182,7 @@ class RestartIT extends ServedCase {
             old,
             settings
                 .without("restartGrace")
+                .without("detection")
                 .withoutServices()
                 .withService("web", lab.plan().serviceIps(), "policy: available"));
     speaker(old).startAgain(Baseline.FIRST.build().launcher());

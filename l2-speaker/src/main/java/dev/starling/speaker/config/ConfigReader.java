@@ -117,7 +117,8 @@ final class ConfigReader {
         hostProbe,
         process.httpHosts,
         process.restartGrace,
-        stallGrace);
+        stallGrace,
+        detecting.value(Settings.DETECTION_INTERVAL) == null);
   }
 
   private Duration stallGrace(Section detecting) {

@@ -34,6 +34,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param httpHosts the setting {@code http.hosts}, in lower case and without a final dot
  * @param restartGrace zero if a restart hands the IPs over
  * @param stallGrace the setting {@code detection.stallGrace}
+ * @param beacons whether {@code detection.interval} is left to the speaker
  */
 @Internal
 public record ExtendedConfig(
@@ -48,7 +49,8 @@ public record ExtendedConfig(
     boolean hostProbe,
     List<String> httpHosts,
     Duration restartGrace,
-    Duration stallGrace) {
+    Duration stallGrace,
+    boolean beacons) {
   /** The default of {@code detection.stallGrace}. */
   public static final Duration STALL_GRACE = Duration.ofSeconds(3);
 
@@ -132,7 +134,8 @@ public record ExtendedConfig(
         hostProbe,
         httpHosts,
         restartGrace,
-        stallGrace);
+        stallGrace,
+        beacons);
   }
 
   /** Whether this node keeps an IP of the service during a restart. An owner's route must move. */

@@ -20,9 +20,10 @@ public final class EchoProbers implements HostProber.Opener {
   }
 
   @Override
-  public Optional<HostProber> open() {
+  public Optional<HostProber> open(int beaconAddress) {
     try {
-      HostProber prober = new Prober(new EchoSocket(bind, new SecureRandom().nextLong()));
+      HostProber prober =
+          new Prober(new EchoSocket(bind, new SecureRandom().nextLong(), beaconAddress));
       failure = "";
       return Optional.of(prober);
     } catch (IOException e) {

@@ -47,6 +47,10 @@ public final class Loop {
   private final Consumer<Throwable> broken;
   private final Thread thread;
 
+  /** The core's deadline, or an earlier time. Most turns only look at the permit. */
+  private long deadlineNanos;
+
+  private boolean deadlineIsStale = true;
   private volatile boolean permitHeld = true;
   private volatile boolean stopped;
   private volatile boolean settled;
@@ -210,6 +214,7 @@ public final class Loop {
     long now = clock.getAsLong();
     turnNanos = now;
     if (item != null) {
+      deadlineIsStale = true;
       lagNanos = now - item.sinceNanos();
       if (lagNanos > BEHIND_NANOS || queue.isBacklogged()) {
         core.fellBehind();
@@ -263,6 +268,7 @@ public final class Loop {
   }
 
   private void step(Event event, long now) {
+    deadlineIsStale = true;
     executor.execute(core.step(event, now), now);
     // Before the owners, whose listeners read it.
     settled = core.isSettled();
@@ -271,13 +277,21 @@ public final class Loop {
     diagnosis = core.diagnosis();
   }
 
+  private long deadlineNanos(long now) {
+    if (deadlineIsStale || (deadlineNanos != Long.MAX_VALUE && deadlineNanos - now <= 0)) {
+      deadlineIsStale = false;
+      deadlineNanos = core.nextDeadlineNanos();
+    }
+    return deadlineNanos;
+  }
+
   private boolean isDue(long now) {
-    long deadline = core.nextDeadlineNanos();
+    long deadline = deadlineNanos(now);
     return deadline != Long.MAX_VALUE && deadline - now <= 0;
   }
 
   private long restNanos(long now) {
-    long deadline = core.nextDeadlineNanos();
+    long deadline = deadlineNanos(now);
     long rest = Math.min(REST_MAX_NANOS, permitRestNanos(now));
     return deadline == Long.MAX_VALUE ? rest : Math.clamp(deadline - now, REST_MIN_NANOS, rest);
   }

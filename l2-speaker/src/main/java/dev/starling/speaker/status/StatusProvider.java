@@ -132,8 +132,7 @@ public final class StatusProvider {
         Instant.now(),
         status(),
         MembershipReport.fields(
-            parts.membership.status(),
-            parts.membership.hostProbe(),
+            parts.membership,
             parts.loop.capabilities(),
             parts.loop.diagnosis().stalls(),
             clock.getAsLong()),

@@ -1,5 +1,6 @@
 package dev.starling.membership.detect;
 
+import dev.starling.membership.Beacon;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ObserverRings;
@@ -54,6 +55,7 @@ public final class Detector {
   private final Suspicions suspicions;
   private final HostProbes hostProbes;
   private final StallProbes stalls;
+  private final Beacons beacons;
   private long nextRoundNanos;
   private long answersLateNanos;
   private boolean answersAwaited;
@@ -78,6 +80,7 @@ public final class Detector {
     suspicions = new Suspicions(settings);
     hostProbes = new HostProbes(self, hostProbe, subjects, probing, this::observersOf);
     stalls = new StallProbes(settings, subjects, lease);
+    beacons = new Beacons(self, settings, subjects, lease, probing, hostProbes, suspicions);
     members = List.of(self);
   }
 
@@ -207,6 +210,7 @@ public final class Detector {
   public void stallPolicy(StallPolicy policy, long nowNanos) {
     subjects.grace(policy.graceNanos());
     lease.policy(policy);
+    beacons.allow(policy.beacons());
     renewPermit(nowNanos);
   }
 
@@ -230,14 +234,18 @@ public final class Detector {
   /** This host's kernel has taken the {@link Effect.ProbeHost} with this number. */
   @Internal
   public void hostProbeLeft(long number, long nowNanos) {
-    if (!StallProbes.isOwn(number)) {
+    if (!StallProbes.isOwn(number) && !Beacon.isBeacon(number)) {
       hostProbes.left(number, nowNanos);
     }
   }
 
-  /** A kernel has replied to the {@link Effect.ProbeHost} with this number. */
+  /** Takes the reply to the {@link Effect.ProbeHost} with this number, or a peer's beacon. */
   @Internal
   public void hostReplied(long number, long nowNanos) {
+    if (Beacon.isBeacon(number)) {
+      beacons.read(Beacon.of(number), nowNanos);
+      return;
+    }
     hostProbes.replied(number, nowNanos);
     stalls.replied(number);
     renewPermit(nowNanos);
@@ -246,7 +254,7 @@ public final class Detector {
   /** Whether the replies are to be read, and {@link #hostRepliesRead} is to be called. */
   @Internal
   public boolean awaitsHostReplies(long nowNanos) {
-    return stalls.awaitsReplies() || hostProbes.isDue(nowNanos);
+    return beacons.awaitsReplies() || stalls.awaitsReplies() || hostProbes.isDue(nowNanos);
   }
 
   /**
@@ -318,6 +326,12 @@ public final class Detector {
     subjects.looked(nextRoundNanos, nowNanos);
     boolean round = nowNanos - nextRoundNanos >= 0;
     subjects.endRollCalls(nowNanos);
+    if (beacons.check(nowNanos, effects)) {
+      renewPermit(nowNanos);
+    }
+    if (round) {
+      beacons.send(nowNanos, effects);
+    }
     stalls.probe(nowNanos, effects);
     subjects.forEach((id, subject) -> watch(id, subject, round, nowNanos, effects));
     subjects.forEach((id, subject) -> continueVerification(id, subject, nowNanos, effects));
@@ -345,6 +359,7 @@ public final class Detector {
     }
     long next = subjects.nextVerificationNanos(subjects.nextTimeoutNanos(nextRoundNanos));
     next = stalls.nextNanos(hostProbes.nextNanos(subjects.nextOverdueNanos(next)));
+    next = beacons.nextNanos(next);
     return answersAwaited && answersLateNanos - next < 0 ? answersLateNanos : next;
   }
 
@@ -360,6 +375,12 @@ public final class Detector {
   /** Whom this member observes: for the crash hint's sockets. */
   public SortedSet<MemberId> subjects() {
     return subjects.observed();
+  }
+
+  /** How many peers get slow heartbeats. */
+  @Internal
+  public int restingPeers() {
+    return beacons.resting();
   }
 
   /** How long most answers wait in queues at present; 0 while they come in time. */
@@ -392,7 +413,9 @@ public final class Detector {
     if (subject.isOverdue(nowNanos)) {
       knock(id, nowNanos, effects);
       probing.ask(id, subject, nowNanos, effects);
-    } else if (round && subject.isDue(nowNanos, settings)) {
+    } else if (round
+        && subject.isDue(nowNanos, settings)
+        && !beacons.replaceHeartbeat(id, subject, nowNanos)) {
       if (subject.kernel != null) {
         // A kernel rations its ICMP errors, and an error for a heartbeat would reach no socket.
         effects.add(new Effect.Knock(id));
@@ -415,6 +438,9 @@ public final class Detector {
       return;
     }
     subjects.answered(subject, number, nowNanos);
+    if (beacons.roundTrip(from, subject, subject.roundTrips.sentNanos(number))) {
+      renewPermit(nowNanos);
+    }
     stalls.report(nowNanos, effects);
     hostProbes.speakerAnswered(from, number);
     Verification running = subject.verification;

@@ -11,6 +11,7 @@ final class Subject {
   private static final int PAUSES_MAX = 2;
 
   final RoundTrips roundTrips;
+  final BeaconPath beacons;
 
   /** When it last answered; at the start, when the watching began. */
   long lastAckNanos;
@@ -91,6 +92,7 @@ final class Subject {
     lastUrgentProbe = lastProbe;
     lastAckNanos = nowNanos;
     echoTestNanos = nowNanos;
+    beacons = new BeaconPath(nowNanos);
   }
 
   boolean isBeingVerified() {
@@ -101,7 +103,13 @@ final class Subject {
   void answered(long number, long nowNanos) {
     roundTrips.answered(number, nowNanos);
     lastAck = number;
-    lastAckNanos = nowNanos;
+    beacons.heartbeatNanos = nowNanos;
+    heard(nowNanos);
+  }
+
+  /** Its speaker ran at {@code nanos}, and was in reach. */
+  void heard(long nanos) {
+    lastAckNanos = nanos - lastAckNanos > 0 ? nanos : lastAckNanos;
     kernel = null;
     pauses = 0;
   }
@@ -197,7 +205,7 @@ final class Subject {
     return new Signal.Probe(lastProbe, lastAck, isAccusing(nowNanos), answered, patient, strained);
   }
 
-  private boolean isAccusing(long nowNanos) {
+  boolean isAccusing(long nowNanos) {
     return accused && (silent || accusingUntilNanos - nowNanos > 0);
   }
 }

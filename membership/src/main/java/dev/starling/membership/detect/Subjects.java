@@ -3,6 +3,7 @@ package dev.starling.membership.detect;
 import dev.starling.membership.MemberId;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -231,6 +232,10 @@ final class Subjects {
       subject.leaving = true;
       eased.add(member);
     }
+  }
+
+  Set<Map.Entry<MemberId, Subject>> entries() {
+    return probed.entrySet();
   }
 
   Collection<Subject> all() {

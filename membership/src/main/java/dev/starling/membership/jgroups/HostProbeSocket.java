@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
 /** The prober of the peers' kernels. While it is not open, no probe leaves. */
 final class HostProbeSocket implements HostProber {
   private final Opener opener;
+  private final int beaconAddress;
   private volatile @Nullable HostProber open;
   private boolean closed;
 
-  HostProbeSocket(Opener opener) {
+  HostProbeSocket(Opener opener, int beaconAddress) {
+    this.beaconAddress = beaconAddress;
     this.opener = opener;
   }
 
@@ -20,7 +22,7 @@ final class HostProbeSocket implements HostProber {
    */
   synchronized void open() {
     if (open == null && !closed) {
-      open = opener.open().orElse(null);
+      open = opener.open(beaconAddress).orElse(null);
     }
   }
 

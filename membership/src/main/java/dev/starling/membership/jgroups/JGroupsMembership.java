@@ -2,6 +2,7 @@ package dev.starling.membership.jgroups;
 
 import static java.util.function.Predicate.not;
 
+import dev.starling.membership.Beacon;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.HostProber;
 import dev.starling.membership.Keyring;
@@ -124,7 +125,7 @@ public final class JGroupsMembership implements Membership {
   @Internal
   public void probeHostsBy(HostProber.Opener opener, boolean evictEarly) {
     evictsEarly = evictEarly;
-    prober = new HostProbeSocket(opener);
+    prober = new HostProbeSocket(opener, Beacon.addressOf(self));
   }
 
   @Override
@@ -396,6 +397,12 @@ public final class JGroupsMembership implements Membership {
         .detector()
         .hostProbeStatus()
         .named(member -> hosts.of(member.node()).map(Hosts.Host::name).orElse(member.toString()));
+  }
+
+  @Override
+  public int restingPeers() {
+    ProtocolStack current = stack;
+    return current == null ? 0 : current.detector().restingPeers();
   }
 
   @Override

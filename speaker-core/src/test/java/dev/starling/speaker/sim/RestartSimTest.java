@@ -118,7 +118,8 @@ class RestartSimTest {
         run -> {
           run.cluster.stallNanos = 3_000_000_000L;
           run.cluster.nodes.forEach(
-              node -> run.cluster.step(node, new Event.StallConfigured(run.cluster.stallNanos)));
+              node ->
+                  run.cluster.step(node, new Event.StallConfigured(run.cluster.stallNanos, true)));
           run.expectUnmoved(500);
           run.cluster.kernels.withoutErrors.add(run.victim);
           run.cluster.kill(run.victim);

@@ -149,7 +149,8 @@ class StallSimTest {
         2,
         run -> {
           for (long nanos : List.of(1_000_000_000L, 0L, 8_000_000_000L)) {
-            run.cluster.step(run.cluster.nodes.get(run.peer), new Event.StallConfigured(nanos));
+            run.cluster.step(
+                run.cluster.nodes.get(run.peer), new Event.StallConfigured(nanos, true));
             run.expectServed(50);
             assertThat(run.cluster.nodes)
                 .extracting(node -> node.speaker.diagnosis().stalls().graceNanos())

@@ -18,6 +18,7 @@ final class Comparison {
   private static final int STEPS_PER_UNPROMPTED_STATUS = 20;
 
   private static final int LAST_STEPS_SHOWN = 6;
+  private static final int TRIES_MAX = 3;
 
   private final Side metalLb;
   private final Side starling;
@@ -65,13 +66,24 @@ final class Comparison {
     World before = world;
     steps.add(steps.size() + ": " + before.describeStepTo(next));
     write(next);
+    // MetalLB may repeat a failed write after the barrier has passed.
+    for (int tries = 1; !compare(before); tries++) {
+      if (tries == TRIES_MAX) {
+        throw new LabException("MetalLB's assignments keep changing");
+      }
+    }
+    agreed = ours;
+  }
+
+  /** Returns false if MetalLB's assignments have changed during the comparison. */
+  private boolean compare(World before) {
     Patience.await(
         "both allocators have made the same assignments",
         Side.LIMIT,
         () -> readAssignments() && differing().allMatch(each -> isExplained(each, before)),
         this::describeDifferences);
     List<ServiceDraft> departed = differing().toList();
-    for (ServiceDraft service : next.services().values()) {
+    for (ServiceDraft service : world.services().values()) {
       Transition transition = transition(service, before);
       if (departed.contains(service)) {
         departure(transition).ifPresent(this::count);
@@ -83,7 +95,11 @@ final class Comparison {
       remove(departed);
     }
     comparePoolStatus();
-    agreed = ours;
+    return !hasMetalLbChanged();
+  }
+
+  private boolean hasMetalLbChanged() {
+    return !new Observed(metalLb.assignments()).equals(theirs);
   }
 
   private void write(World next) {
@@ -128,8 +144,14 @@ final class Comparison {
     Patience.await(
         "each pool has the same status",
         Side.LIMIT,
-        this::hasSamePoolStatus,
-        () -> "MetalLB " + metalLb.poolStatus() + ", Starling " + starling.poolStatus());
+        () -> hasSamePoolStatus() || hasMetalLbChanged(),
+        () ->
+            "MetalLB "
+                + metalLb.poolStatus()
+                + ", Starling "
+                + starling.poolStatus()
+                + "; "
+                + ours);
   }
 
   private boolean hasSamePoolStatus() {
