@@ -33,12 +33,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * #nextDeadlineNanos} has come, and carries out the effects in order. Not thread-safe.
  */
 public final class Detector {
-  /**
-   * How many members are told of an alert at first: whoever might have to act as coordinator. Twice
-   * as many with each repetition, since in a split all of the first may be on the other side.
-   */
-  private static final int TOLD = 8;
-
   /** An open alert is repeated in every third round, so that a lost one is made good in time. */
   private static final int ALERT_ROUNDS = 3;
 
@@ -56,6 +50,7 @@ public final class Detector {
   private final HostProbes hostProbes;
   private final StallProbes stalls;
   private final Beacons beacons;
+  private final Recipients recipients;
   private long nextRoundNanos;
   private long answersLateNanos;
   private boolean answersAwaited;
@@ -78,6 +73,7 @@ public final class Detector {
     accusations = new Accusations(settings);
     refutedHints = new RefutedHints(settings);
     suspicions = new Suspicions(settings);
+    recipients = new Recipients(self, subjects, suspicions);
     hostProbes = new HostProbes(self, hostProbe, subjects, probing, this::observersOf);
     stalls = new StallProbes(settings, subjects, lease);
     beacons = new Beacons(self, settings, subjects, lease, probing, hostProbes, suspicions);
@@ -98,6 +94,7 @@ public final class Detector {
     boolean wasAlone = members.size() == 1;
     permit.cap();
     members = List.copyOf(view);
+    recipients.viewInstalled(members);
     boolean wasRelayed = quorum.isRelayed();
     int limit = new Observers(settings.observers()).limit(members);
     quorum.viewInstalled(members, sequence, limit, permitUntilNanos(), nowNanos);
@@ -194,7 +191,7 @@ public final class Detector {
         reconsider(subject, nowNanos, effects);
       }
       case Signal.Hint(MemberId subject) -> {
-        if (members.containsAll(List.of(from, subject)) && mayHaveToAct(subject)) {
+        if (members.containsAll(List.of(from, subject)) && recipients.mayHaveToAct(subject)) {
           verify(subject, nowNanos, effects);
         }
       }
@@ -267,7 +264,7 @@ public final class Detector {
   public List<Effect> hostRepliesRead(boolean all, long nowNanos) {
     List<Effect> effects = new ArrayList<>();
     for (MemberId silent : hostProbes.step(all, nowNanos, effects)) {
-      tell(silent, new Signal.HostReport(silent), TOLD, effects);
+      recipients.tell(silent, new Signal.HostReport(silent), Recipients.TOLD, effects);
       hostReported(silent, self, nowNanos, effects);
     }
     return effects;
@@ -303,7 +300,7 @@ public final class Detector {
     List<Effect> effects = new ArrayList<>();
     if (members.contains(subject) && verify(subject, nowNanos, effects)) {
       // Any member may be next in line for an IP, and treats a crash unlike a dead host.
-      tell(subject, new Signal.Hint(subject), Integer.MAX_VALUE, effects);
+      recipients.tell(subject, new Signal.Hint(subject), Integer.MAX_VALUE, effects);
     }
     return effects;
   }
@@ -427,7 +424,7 @@ public final class Detector {
       accusations.add(id, self, nowNanos);
       if (alert) {
         int repetition = Math.min(subject.roundsSilent / ALERT_ROUNDS, 16);
-        tell(id, new Signal.Alert(id), TOLD << repetition, effects);
+        recipients.tell(id, new Signal.Alert(id), Recipients.TOLD << repetition, effects);
       }
     }
   }
@@ -454,39 +451,11 @@ public final class Detector {
       subject.accusingUntilNanos =
           nowNanos + Accusations.windowNanos(settings) + settings.timeoutNanos();
       accusations.withdraw(from, self);
-      tell(from, new Signal.Clear(from), Integer.MAX_VALUE, effects);
+      recipients.tell(from, new Signal.Clear(from), Integer.MAX_VALUE, effects);
     }
     if (suspicions.remove(from)) {
       effects.add(new Effect.Unsuspect(from));
     }
-  }
-
-  /* Tells the first members, who could have to act, leaving out those that we cannot reach. */
-  private void tell(MemberId subject, Signal signal, int most, List<Effect> effects) {
-    int told = 0;
-    for (MemberId member : members) {
-      if (member.equals(subject) || isUnreachable(member)) {
-        continue;
-      }
-      if (!member.equals(self)) {
-        effects.add(new Effect.Send(member, signal));
-      }
-      told++;
-      if (told == most) {
-        return;
-      }
-    }
-  }
-
-  private boolean mayHaveToAct(MemberId subject) {
-    return members.stream()
-        .filter(member -> !member.equals(subject) && !isUnreachable(member))
-        .limit(TOLD)
-        .anyMatch(self::equals);
-  }
-
-  private boolean isUnreachable(MemberId member) {
-    return suspicions.contains(member) || subjects.isSilent(member);
   }
 
   private void evaluate(MemberId subject, long nowNanos, List<Effect> effects) {
