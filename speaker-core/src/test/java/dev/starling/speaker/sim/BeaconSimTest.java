@@ -18,7 +18,7 @@ class BeaconSimTest {
         run -> {
           // Simulated clocks do not drift, so jitter would keep two coinciding rounds overtaking
           // each other.
-          run.cluster.delayMaxNanos = 0;
+          run.cluster.delayMaxNanos = 1;
           long before = run.cluster.signals;
           run.expectServed(10_000);
           long fast = 200L * run.size * (run.size - 1);
