@@ -88,10 +88,17 @@ class RestartSimTest {
         run -> {
           run.restart(run.victim);
           run.expectUnmoved(1_000);
-          run.cluster.faults.cut(run.anyPeer());
+          SimNode peer = run.cluster.nodes.get(run.anyPeer());
+          run.cluster.faults.cut(peer.index);
           run.cluster.runMillis(1_500);
+          boolean ended = peer.speaker.diagnosis().graces().isEmpty();
           run.cluster.faults.heal();
           run.cluster.runMillis(4_000);
+          if (!ended) {
+            // A peer that is cut off need not become the holder, and then probes no host.
+            assertThat(run.given(run.ip)).containsExactly(run.macOf(run.name));
+            return;
+          }
           run.expectMoved();
           assertThat(run.cluster.nodes).allMatch(node -> node.proxied.isEmpty());
         });

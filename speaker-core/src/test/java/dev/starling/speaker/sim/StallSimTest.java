@@ -36,7 +36,8 @@ class StallSimTest {
             StallStatus.Entry seen = run.lastStallSeenBy((node + 1) % run.placed.size);
             assertThat(seen.node()).isEqualTo(SimNode.nameOf(node));
             assertThat(seen.outcome()).isEqualTo("resumed");
-            assertThat(seen.millis(0)).isBetween(millis - 10, millis + 120);
+            // The last beacon is read up to an interval after it came.
+            assertThat(seen.millis(0)).isBetween(millis - 60, millis + 120);
           }
         });
   }

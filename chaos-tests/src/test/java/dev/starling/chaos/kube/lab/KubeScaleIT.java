@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -148,10 +149,14 @@ class KubeScaleIT extends SpeakersCase {
 
   @Test
   @Order(2)
-  void whileNothingChangesNothingIsAskedAndMemoryStaysSmall() {
+  void whileNothingChangesOnlyWatchesRestartAndMemoryStaysSmall() {
     // What the starts before have left to be written is written at a bounded rate.
     long began = System.nanoTime();
+    long lists = total("list");
+    long watches = total("watch");
     long requests = awaitQuiet(lab.plan().nodes(), LONG_QUIET);
+    // A silent watch restarts after a list of one object.
+    assertThat(total("list") - lists).isLessThanOrEqualTo(total("watch") - watches);
     tell("quiet after %.0f s, with %d requests of all", seconds(began), requests);
     assertThat(requests).as("those until now, if they are counted at all").isPositive();
 
@@ -164,7 +169,7 @@ class KubeScaleIT extends SpeakersCase {
   private long awaitQuiet(List<String> nodes, Duration quiet) {
     long[] before = {-1, 0};
     Patience.await(
-        "no request but for watches and pings in " + quiet.toSeconds() + " s",
+        "no request but for watches, lists and pings in " + quiet.toSeconds() + " s",
         QUIET_LIMIT,
         () -> quietNanos(nodes, before) >= quiet.toNanos(),
         () -> "requests of all until now: " + before[0]);
@@ -274,11 +279,21 @@ class KubeScaleIT extends SpeakersCase {
   }
 
   /** How many requests a speaker has sent other than watches and pings. */
+  private long total(String verb) {
+    return lab.plan().nodes().stream()
+        .mapToLong(node -> requests(node, line -> line.contains('"' + verb + '"')))
+        .sum();
+  }
+
   private long requests(String node) {
+    return requests(node, line -> !line.matches(".*\"(watch|list|ping)\".*"));
+  }
+
+  private long requests(String node, Predicate<String> counted) {
     return page(lab.network().node(node))
         .lines()
         .filter(line -> line.startsWith("starling_kubernetes_requests_total"))
-        .filter(line -> !line.contains("\"watch\"") && !line.contains("\"ping\""))
+        .filter(counted)
         .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
         .sum();
   }
