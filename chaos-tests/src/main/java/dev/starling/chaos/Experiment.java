@@ -28,9 +28,6 @@ public final class Experiment {
   /** A host spends its budget of ICMP errors while its speaker is down; the crash hint needs it. */
   private static final long ICMP_RECOVERY_MILLIS = 5_000;
 
-  /** Heartbeats become slow this long after a view, and a real fault strikes at rest. */
-  private static final long REST_MILLIS = 3_000;
-
   /** The moments that divide one experiment. */
   private record Moments(long fault, long mended, long steady) {}
 
@@ -51,8 +48,6 @@ public final class Experiment {
     if (fault == Fault.KILL) {
       long upMillis = (System.nanoTime() - lab.speaker(victim).startedNanos()) / 1_000_000;
       Patience.pause(Math.max(0, ICMP_RECOVERY_MILLIS - upMillis));
-    } else if (fault == Fault.CUT) {
-      Patience.pause(REST_MILLIS);
     }
     Moments moments;
     try (Injector injector = new Injector(lab, fault, victim)) {

@@ -11,10 +11,7 @@ public interface HostProber extends AutoCloseable {
   /** Sends the probe {@code number}, and returns whether this host's kernel has taken it. */
   boolean send(InetAddress host, long number);
 
-  /**
-   * Passes on the number of each reply and {@link Beacon} that waits, and returns whether none is
-   * left.
-   */
+  /** Passes on the number of each reply that waits, and returns whether none is left. */
   boolean read(LongConsumer replied);
 
   @Override
@@ -24,6 +21,6 @@ public interface HostProber extends AutoCloseable {
   @FunctionalInterface
   interface Opener {
     /** Returns a new prober, or none after a failure, which the opener reports itself. */
-    Optional<HostProber> open(int beaconAddress);
+    Optional<HostProber> open();
   }
 }

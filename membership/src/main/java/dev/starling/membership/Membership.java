@@ -86,12 +86,6 @@ public interface Membership extends AutoCloseable {
     return List.of();
   }
 
-  /** Returns how many peers get slow heartbeats. */
-  @Internal
-  default int restingPeers() {
-    return 0;
-  }
-
   /** Returns the state of the host probe, by node name. */
   @Internal
   default HostProbeStatus<String> hostProbe() {

@@ -8,10 +8,9 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param graceNanos how long such a speaker stays a member; 0 for no longer than any other
  * @param sealedLease whether only heartbeats renew this member's lease. Otherwise the kernel of a
  *     stalled observer does so too, and that reply is not authenticated
- * @param beacons whether a {@link Beacon} may stand in for a heartbeat
  */
 @Internal
-public record StallPolicy(long graceNanos, boolean sealedLease, boolean beacons) {
+public record StallPolicy(long graceNanos, boolean sealedLease) {
   /** Kernels are not asked. */
-  public static final StallPolicy OFF = new StallPolicy(0, true, false);
+  public static final StallPolicy OFF = new StallPolicy(0, true);
 }

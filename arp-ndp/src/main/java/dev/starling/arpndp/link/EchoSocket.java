@@ -2,6 +2,7 @@ package dev.starling.arpndp.link;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
+import com.sun.jna.NativeLong;
 import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
 import dev.starling.arpndp.wire.EchoPacket;
@@ -35,7 +36,6 @@ public final class EchoSocket implements AutoCloseable {
 
   private final EchoPacket packets;
   private final int socket;
-  private final int requestPrefix;
   private final byte[] received = new byte[PACKET_BYTES_MAX];
   private boolean closed;
 
@@ -50,11 +50,10 @@ public final class EchoSocket implements AutoCloseable {
 
     static native int bind(int socket, byte[] address, int length);
 
-    // size_t has 64 bits on every supported host, and JNA converts a NativeLong by reflection.
-    static native long sendto(
-        int socket, byte[] buffer, long length, int flags, byte[] address, int addressLength);
+    static native NativeLong sendto(
+        int socket, byte[] buffer, NativeLong length, int flags, byte[] address, int addressLength);
 
-    static native long recv(int socket, byte[] buffer, long length, int flags);
+    static native NativeLong recv(int socket, byte[] buffer, NativeLong length, int flags);
 
     static native int close(int socket);
 
@@ -66,10 +65,8 @@ public final class EchoSocket implements AutoCloseable {
    *
    * @param source an address of this host
    * @param token random; see {@link EchoPacket}
-   * @param requestPrefix the socket also reads the requests whose numbers have this upper half
    */
-  public EchoSocket(InetAddress source, long token, int requestPrefix) throws IOException {
-    this.requestPrefix = requestPrefix;
+  public EchoSocket(InetAddress source, long token) throws IOException {
     boolean ipv6 = source instanceof Inet6Address;
     packets = new EchoPacket(ipv6, token);
     try {
@@ -97,16 +94,12 @@ public final class EchoSocket implements AutoCloseable {
 
   /**
    * A raw socket gets all ICMP of the host, which would fill its buffer and displace the replies.
-   * This classic BPF program admits replies with our identifier and requests with our prefix.
-   * Returns the error number, or 0.
+   * This classic BPF program admits replies with our identifier. Returns the error number, or 0.
    */
   private int attachFilter() {
     int[][] program = {
       {packets.ipv6() ? 0x01 : 0xb1, 0, 0, 0}, // X = length of the IP header, if there is one
       {0x50, 0, 0, 0}, // A = type
-      {0x15, 0, 2, packets.requestType()},
-      {0x40, 0, 0, 16}, // A = upper half of the number
-      {0x15, 3, 4, requestPrefix},
       {0x15, 0, 3, packets.replyType()},
       {0x48, 0, 0, 4}, // A = identifier
       {0x15, 0, 1, packets.identifier()},
@@ -145,22 +138,21 @@ public final class EchoSocket implements AutoCloseable {
     }
     byte[] request = packets.request(number);
     byte[] address = socketAddress(host);
-
-    return Libc.sendto(socket, request, request.length, 0, address, address.length) >= 0;
+    NativeLong length = new NativeLong(request.length);
+    return Libc.sendto(socket, request, length, 0, address, address.length).longValue() >= 0;
   }
 
   /**
-   * Passes on the number of each reply and request that waits. Returns whether the socket is empty,
-   * so that no other reply had come before this call.
+   * Passes on the number of each reply that waits. Returns whether the socket is empty, so that no
+   * other reply had come before this call.
    */
   public synchronized boolean read(LongConsumer replied) {
     for (int i = 0; i < READS_MAX && !closed; i++) {
-      int length = (int) Libc.recv(socket, received, received.length, 0);
+      int length = Libc.recv(socket, received, new NativeLong(received.length), 0).intValue();
       if (length < 0) {
         return Native.getLastError() == EAGAIN;
       }
       packets.repliedNumber(received, length).ifPresent(replied);
-      packets.requestedNumber(received, length, requestPrefix).ifPresent(replied);
     }
     return false;
   }

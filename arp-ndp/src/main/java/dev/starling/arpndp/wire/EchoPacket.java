@@ -22,11 +22,6 @@ public record EchoPacket(boolean ipv6, long token) {
     return ipv6 ? 129 : 0;
   }
 
-  /** Returns the ICMP type of a request. */
-  public int requestType() {
-    return ipv6 ? 128 : 8;
-  }
-
   /** Returns the identifier of all requests and replies. */
   public int identifier() {
     return (int) (token & 0xffff);
@@ -35,7 +30,7 @@ public record EchoPacket(boolean ipv6, long token) {
   /** Returns the request {@code number}, without an IP header. */
   public byte[] request(long number) {
     ByteBuffer request = ByteBuffer.allocate(BYTES);
-    request.put((byte) requestType()).put((byte) 0).putShort((short) 0);
+    request.put((byte) (ipv6 ? 128 : 8)).put((byte) 0).putShort((short) 0);
     request.putShort((short) identifier()).putShort((short) number).putLong(token).putLong(number);
     // The kernel computes the checksum of ICMPv6 (RFC 3542, section 3.1).
     if (!ipv6) {
@@ -49,31 +44,18 @@ public record EchoPacket(boolean ipv6, long token) {
    * IPv4 packet begins with its IP header, and an IPv6 packet does not.
    */
   public OptionalLong repliedNumber(byte[] packet, int length) {
-    OptionalLong number = number(packet, length, replyType());
-    boolean own =
-        number.isPresent() && ByteBuffer.wrap(packet).getLong(length - 2 * Long.BYTES) == token;
-    return own ? number : OptionalLong.empty();
-  }
-
-  /** Returns the number of any sender's request, if its upper half is {@code prefix}. */
-  public OptionalLong requestedNumber(byte[] packet, int length, int prefix) {
-    OptionalLong number = number(packet, length, requestType());
-    boolean wanted = number.isPresent() && number.getAsLong() >> Integer.SIZE == prefix;
-    return wanted ? number : OptionalLong.empty();
-  }
-
-  private OptionalLong number(byte[] packet, int length, int type) {
     if (length < BYTES) {
       return OptionalLong.empty();
     }
-    ByteBuffer message = ByteBuffer.wrap(packet);
+    ByteBuffer reply = ByteBuffer.wrap(packet);
     int start = ipv6 ? 0 : 4 * (packet[0] & 0xf);
     boolean valid =
         (ipv6 || start >= IPV4_HEADER_BYTES_MIN)
             && length == start + BYTES
-            && (packet[start] & 0xff) == type
-            && (ipv6 || sum(message, start) == 0xffff);
-    return valid ? OptionalLong.of(message.getLong(length - Long.BYTES)) : OptionalLong.empty();
+            && (packet[start] & 0xff) == replyType()
+            && reply.getLong(start + HEADER_BYTES) == token
+            && (ipv6 || sum(reply, start) == 0xffff);
+    return valid ? OptionalLong.of(reply.getLong(length - Long.BYTES)) : OptionalLong.empty();
   }
 
   /** The one's complement sum of a message (RFC 1071). */

@@ -59,18 +59,6 @@ class EchoSocketIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"192.0.2.", "2001:db8::"})
-  void aSocketReadsTheRequestsWithItsPrefix(String prefix) {
-    InetAddress peer = InetAddress.ofLiteral(prefix + 2);
-    try (EchoSocket sender = open(prefix + 1, 1);
-        EchoSocket receiver = far.call(() -> new EchoSocket(peer, 2, 0x8000_0007))) {
-      sender.send(peer, 0x8000_0006_0000_0001L);
-      sender.send(peer, 0x8000_0007_0000_0002L);
-      assertThat(awaitReplies(receiver)).containsExactly(0x8000_0007_0000_0002L);
-    }
-  }
-
   @Test
   void aRequestThatCannotLeaveAndAClosedSocketProveNoSilence() {
     EchoSocket socket = open("192.0.2.1", 1);
@@ -89,7 +77,7 @@ class EchoSocketIT {
   }
 
   private EchoSocket open(String source, long token) {
-    return near.call(() -> new EchoSocket(InetAddress.ofLiteral(source), token, -1));
+    return near.call(() -> new EchoSocket(InetAddress.ofLiteral(source), token));
   }
 
   private static List<Long> awaitReplies(EchoSocket socket) {

@@ -18,10 +18,9 @@ final class EchoCheck {
     long carried = end < DIGITS ? 0 : HexFormat.fromHexDigitsToLong(hex, end - 32, end - 16);
     for (boolean ipv6 : new boolean[] {false, true}) {
       OptionalLong wanted =
-          isEcho(hex, ipv6, ipv6 ? "81" : "00")
+          isReply(hex, ipv6)
               ? OptionalLong.of(HexFormat.fromHexDigitsToLong(hex, end - 16, end))
               : OptionalLong.empty();
-      checkRequest(packet, hex, ipv6);
       if (!new EchoPacket(ipv6, carried).repliedNumber(packet, packet.length).equals(wanted)
           || new EchoPacket(ipv6, ~carried).repliedNumber(packet, packet.length).isPresent()) {
         throw new AssertionError(hex + " is misread with ipv6=" + ipv6);
@@ -29,25 +28,12 @@ final class EchoCheck {
     }
   }
 
-  private static void checkRequest(byte[] packet, String hex, boolean ipv6) {
-    int end = hex.length();
-    long number = end < DIGITS ? 0 : HexFormat.fromHexDigitsToLong(hex, end - 16, end);
-    int prefix = (int) (number >> 32);
-    OptionalLong wanted =
-        isEcho(hex, ipv6, ipv6 ? "80" : "08") ? OptionalLong.of(number) : OptionalLong.empty();
-    var packets = new EchoPacket(ipv6, 0);
-    if (!packets.requestedNumber(packet, packet.length, prefix).equals(wanted)
-        || packets.requestedNumber(packet, packet.length, ~prefix).isPresent()) {
-      throw new AssertionError(hex + " is misread as a request with ipv6=" + ipv6);
-    }
-  }
-
-  private static boolean isEcho(String hex, boolean ipv6, String type) {
+  private static boolean isReply(String hex, boolean ipv6) {
     if (ipv6 || hex.length() < DIGITS) {
-      return hex.length() == DIGITS && hex.startsWith(type);
+      return hex.length() == DIGITS && hex.startsWith("81");
     }
     int header = 8 * Character.digit(hex.charAt(1), 16);
-    if (header < 40 || hex.length() != header + DIGITS || !hex.startsWith(type, header)) {
+    if (header < 40 || hex.length() != header + DIGITS || !hex.startsWith("00", header)) {
       return false;
     }
     // A one's complement sum is the remainder of the whole number modulo 0xffff.

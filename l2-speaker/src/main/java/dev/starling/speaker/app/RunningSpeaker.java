@@ -416,7 +416,7 @@ final class RunningSpeaker {
 
   private void configureRestart(ExtendedConfig config) {
     queue.post(new Event.RestartConfigured(config.restartGrace().toNanos(), config.hostProbe()));
-    queue.post(new Event.StallConfigured(config.stallGrace().toNanos(), config.beacons()));
+    queue.post(new Event.StallConfigured(config.stallGrace().toNanos()));
     bgp.configureRestart(config.restartGrace(), this::isSettled);
   }
 

@@ -117,8 +117,7 @@ final class ConfigReader {
         hostProbe,
         process.httpHosts,
         process.restartGrace,
-        stallGrace,
-        detecting.value(Settings.DETECTION_INTERVAL) == null);
+        stallGrace);
   }
 
   private Duration stallGrace(Section detecting) {

@@ -34,7 +34,6 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param httpHosts the setting {@code http.hosts}, in lower case and without a final dot
  * @param restartGrace zero if a restart hands the IPs over
  * @param stallGrace the setting {@code detection.stallGrace}
- * @param beacons whether {@code detection.interval} is left to the speaker
  */
 @Internal
 public record ExtendedConfig(
@@ -49,8 +48,7 @@ public record ExtendedConfig(
     boolean hostProbe,
     List<String> httpHosts,
     Duration restartGrace,
-    Duration stallGrace,
-    boolean beacons) {
+    Duration stallGrace) {
   /** The default of {@code detection.stallGrace}. */
   public static final Duration STALL_GRACE = Duration.ofSeconds(3);
 
@@ -134,8 +132,7 @@ public record ExtendedConfig(
         hostProbe,
         httpHosts,
         restartGrace,
-        stallGrace,
-        beacons);
+        stallGrace);
   }
 
   /** Whether this node keeps an IP of the service during a restart. An owner's route must move. */

@@ -139,9 +139,7 @@ public final class Settings {
           .saying("Hands every IP over to the other nodes, and claims none, for as long as true.");
   static final Setting DETECTION_INTERVAL =
       optional("detection.interval", Kind.DURATION, "50ms", 5, 5_000, false)
-          .saying(
-              "Between two probes of a member. Shorter: steadier permits, more datagrams."
-                  + " Any value turns [slow heartbeats](heartbeats.md) off.");
+          .saying("Between two probes of a member. Shorter: steadier permits, more datagrams.");
   static final Setting DETECTION_TIMEOUT =
       optional("detection.timeout", Kind.DURATION, "200ms", 20, 60_000, false)
           .saying(

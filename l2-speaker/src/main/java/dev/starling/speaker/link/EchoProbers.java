@@ -20,10 +20,9 @@ public final class EchoProbers implements HostProber.Opener {
   }
 
   @Override
-  public Optional<HostProber> open(int beaconAddress) {
+  public Optional<HostProber> open() {
     try {
-      HostProber prober =
-          new Prober(new EchoSocket(bind, new SecureRandom().nextLong(), beaconAddress));
+      HostProber prober = new Prober(new EchoSocket(bind, new SecureRandom().nextLong()));
       failure = "";
       return Optional.of(prober);
     } catch (IOException e) {

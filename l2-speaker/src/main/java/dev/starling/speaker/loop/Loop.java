@@ -47,10 +47,6 @@ public final class Loop {
   private final Consumer<Throwable> broken;
   private final Thread thread;
 
-  /** The core's deadline, or an earlier time. Most turns only look at the permit. */
-  private long deadlineNanos;
-
-  private boolean deadlineIsStale = true;
   private volatile boolean permitHeld = true;
   private volatile boolean stopped;
   private volatile boolean settled;
@@ -214,7 +210,6 @@ public final class Loop {
     long now = clock.getAsLong();
     turnNanos = now;
     if (item != null) {
-      deadlineIsStale = true;
       lagNanos = now - item.sinceNanos();
       if (lagNanos > BEHIND_NANOS || queue.isBacklogged()) {
         core.fellBehind();
@@ -268,7 +263,6 @@ public final class Loop {
   }
 
   private void step(Event event, long now) {
-    deadlineIsStale = true;
     executor.execute(core.step(event, now), now);
     // Before the owners, whose listeners read it.
     settled = core.isSettled();
@@ -277,21 +271,13 @@ public final class Loop {
     diagnosis = core.diagnosis();
   }
 
-  private long deadlineNanos(long now) {
-    if (deadlineIsStale || (deadlineNanos != Long.MAX_VALUE && deadlineNanos - now <= 0)) {
-      deadlineIsStale = false;
-      deadlineNanos = core.nextDeadlineNanos();
-    }
-    return deadlineNanos;
-  }
-
   private boolean isDue(long now) {
-    long deadline = deadlineNanos(now);
+    long deadline = core.nextDeadlineNanos();
     return deadline != Long.MAX_VALUE && deadline - now <= 0;
   }
 
   private long restNanos(long now) {
-    long deadline = deadlineNanos(now);
+    long deadline = core.nextDeadlineNanos();
     long rest = Math.min(REST_MAX_NANOS, permitRestNanos(now));
     return deadline == Long.MAX_VALUE ? rest : Math.clamp(deadline - now, REST_MIN_NANOS, rest);
   }

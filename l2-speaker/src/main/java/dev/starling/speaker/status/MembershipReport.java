@@ -1,7 +1,6 @@
 package dev.starling.speaker.status;
 
 import dev.starling.membership.HostProbeStatus;
-import dev.starling.membership.Membership;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.stall.StallStatus;
@@ -19,11 +18,11 @@ final class MembershipReport {
 
   /** As text, numbers, flags, lists and maps of such. */
   static SortedMap<String, Object> fields(
-      Membership membership,
+      MembershipStatus status,
+      HostProbeStatus<String> hostProbe,
       List<Capability.Support> capabilities,
       StallStatus stalls,
       long nowNanos) {
-    MembershipStatus status = membership.status();
     SortedMap<String, Object> fields = new TreeMap<>();
     fields.put("cluster", status.cluster());
     fields.put("problem", status.problem());
@@ -31,8 +30,7 @@ final class MembershipReport {
     fields.put("keys", status.keys().stream().map(MembershipReport::key).toList());
     fields.put("peers", status.peers().stream().map(MembershipReport::peer).toList());
     fields.put("capabilities", capabilities.stream().map(MembershipReport::capability).toList());
-    fields.put("hostProbe", hostProbe(membership.hostProbe()));
-    fields.put("slowHeartbeatPeers", membership.restingPeers());
+    fields.put("hostProbe", hostProbe(hostProbe));
     fields.put("stallGraceMillis", stalls.graceNanos() / 1_000_000);
     fields.put("stalls", stalls.latest().stream().map(each -> stall(each, nowNanos)).toList());
     fields.put("counts", counts(status.counts()));

@@ -132,7 +132,8 @@ public final class StatusProvider {
         Instant.now(),
         status(),
         MembershipReport.fields(
-            parts.membership,
+            parts.membership.status(),
+            parts.membership.hostProbe(),
             parts.loop.capabilities(),
             parts.loop.diagnosis().stalls(),
             clock.getAsLong()),

@@ -1,6 +1,5 @@
 package dev.starling.membership.detect;
 
-import dev.starling.membership.Beacon;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.ObserverRings;
@@ -33,6 +32,12 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * #nextDeadlineNanos} has come, and carries out the effects in order. Not thread-safe.
  */
 public final class Detector {
+  /**
+   * How many members are told of an alert at first: whoever might have to act as coordinator. Twice
+   * as many with each repetition, since in a split all of the first may be on the other side.
+   */
+  private static final int TOLD = 8;
+
   /** An open alert is repeated in every third round, so that a lost one is made good in time. */
   private static final int ALERT_ROUNDS = 3;
 
@@ -49,8 +54,6 @@ public final class Detector {
   private final Suspicions suspicions;
   private final HostProbes hostProbes;
   private final StallProbes stalls;
-  private final Beacons beacons;
-  private final Recipients recipients;
   private long nextRoundNanos;
   private long answersLateNanos;
   private boolean answersAwaited;
@@ -73,10 +76,8 @@ public final class Detector {
     accusations = new Accusations(settings);
     refutedHints = new RefutedHints(settings);
     suspicions = new Suspicions(settings);
-    recipients = new Recipients(self, subjects, suspicions);
     hostProbes = new HostProbes(self, hostProbe, subjects, probing, this::observersOf);
     stalls = new StallProbes(settings, subjects, lease);
-    beacons = new Beacons(self, settings, subjects, lease, probing, hostProbes, suspicions);
     members = List.of(self);
   }
 
@@ -94,7 +95,6 @@ public final class Detector {
     boolean wasAlone = members.size() == 1;
     permit.cap();
     members = List.copyOf(view);
-    recipients.viewInstalled(members);
     boolean wasRelayed = quorum.isRelayed();
     int limit = new Observers(settings.observers()).limit(members);
     quorum.viewInstalled(members, sequence, limit, permitUntilNanos(), nowNanos);
@@ -191,7 +191,7 @@ public final class Detector {
         reconsider(subject, nowNanos, effects);
       }
       case Signal.Hint(MemberId subject) -> {
-        if (members.containsAll(List.of(from, subject)) && recipients.mayHaveToAct(subject)) {
+        if (members.containsAll(List.of(from, subject)) && mayHaveToAct(subject)) {
           verify(subject, nowNanos, effects);
         }
       }
@@ -207,7 +207,6 @@ public final class Detector {
   public void stallPolicy(StallPolicy policy, long nowNanos) {
     subjects.grace(policy.graceNanos());
     lease.policy(policy);
-    beacons.allow(policy.beacons());
     renewPermit(nowNanos);
   }
 
@@ -231,18 +230,14 @@ public final class Detector {
   /** This host's kernel has taken the {@link Effect.ProbeHost} with this number. */
   @Internal
   public void hostProbeLeft(long number, long nowNanos) {
-    if (!StallProbes.isOwn(number) && !Beacon.isBeacon(number)) {
+    if (!StallProbes.isOwn(number)) {
       hostProbes.left(number, nowNanos);
     }
   }
 
-  /** Takes the reply to the {@link Effect.ProbeHost} with this number, or a peer's beacon. */
+  /** A kernel has replied to the {@link Effect.ProbeHost} with this number. */
   @Internal
   public void hostReplied(long number, long nowNanos) {
-    if (Beacon.isBeacon(number)) {
-      beacons.read(Beacon.of(number), nowNanos);
-      return;
-    }
     hostProbes.replied(number, nowNanos);
     stalls.replied(number);
     renewPermit(nowNanos);
@@ -251,7 +246,7 @@ public final class Detector {
   /** Whether the replies are to be read, and {@link #hostRepliesRead} is to be called. */
   @Internal
   public boolean awaitsHostReplies(long nowNanos) {
-    return beacons.awaitsReplies() || stalls.awaitsReplies() || hostProbes.isDue(nowNanos);
+    return stalls.awaitsReplies() || hostProbes.isDue(nowNanos);
   }
 
   /**
@@ -264,7 +259,7 @@ public final class Detector {
   public List<Effect> hostRepliesRead(boolean all, long nowNanos) {
     List<Effect> effects = new ArrayList<>();
     for (MemberId silent : hostProbes.step(all, nowNanos, effects)) {
-      recipients.tell(silent, new Signal.HostReport(silent), Recipients.TOLD, effects);
+      tell(silent, new Signal.HostReport(silent), TOLD, effects);
       hostReported(silent, self, nowNanos, effects);
     }
     return effects;
@@ -300,7 +295,7 @@ public final class Detector {
     List<Effect> effects = new ArrayList<>();
     if (members.contains(subject) && verify(subject, nowNanos, effects)) {
       // Any member may be next in line for an IP, and treats a crash unlike a dead host.
-      recipients.tell(subject, new Signal.Hint(subject), Integer.MAX_VALUE, effects);
+      tell(subject, new Signal.Hint(subject), Integer.MAX_VALUE, effects);
     }
     return effects;
   }
@@ -323,12 +318,6 @@ public final class Detector {
     subjects.looked(nextRoundNanos, nowNanos);
     boolean round = nowNanos - nextRoundNanos >= 0;
     subjects.endRollCalls(nowNanos);
-    if (beacons.check(nowNanos, effects)) {
-      renewPermit(nowNanos);
-    }
-    if (round) {
-      beacons.send(nowNanos, effects);
-    }
     stalls.probe(nowNanos, effects);
     subjects.forEach((id, subject) -> watch(id, subject, round, nowNanos, effects));
     subjects.forEach((id, subject) -> continueVerification(id, subject, nowNanos, effects));
@@ -356,7 +345,6 @@ public final class Detector {
     }
     long next = subjects.nextVerificationNanos(subjects.nextTimeoutNanos(nextRoundNanos));
     next = stalls.nextNanos(hostProbes.nextNanos(subjects.nextOverdueNanos(next)));
-    next = beacons.nextNanos(next);
     return answersAwaited && answersLateNanos - next < 0 ? answersLateNanos : next;
   }
 
@@ -372,12 +360,6 @@ public final class Detector {
   /** Whom this member observes: for the crash hint's sockets. */
   public SortedSet<MemberId> subjects() {
     return subjects.observed();
-  }
-
-  /** How many peers get slow heartbeats. */
-  @Internal
-  public int restingPeers() {
-    return beacons.resting();
   }
 
   /** How long most answers wait in queues at present; 0 while they come in time. */
@@ -410,9 +392,7 @@ public final class Detector {
     if (subject.isOverdue(nowNanos)) {
       knock(id, nowNanos, effects);
       probing.ask(id, subject, nowNanos, effects);
-    } else if (round
-        && subject.isDue(nowNanos, settings)
-        && !beacons.replaceHeartbeat(id, subject, nowNanos)) {
+    } else if (round && subject.isDue(nowNanos, settings)) {
       if (subject.kernel != null) {
         // A kernel rations its ICMP errors, and an error for a heartbeat would reach no socket.
         effects.add(new Effect.Knock(id));
@@ -424,7 +404,7 @@ public final class Detector {
       accusations.add(id, self, nowNanos);
       if (alert) {
         int repetition = Math.min(subject.roundsSilent / ALERT_ROUNDS, 16);
-        recipients.tell(id, new Signal.Alert(id), Recipients.TOLD << repetition, effects);
+        tell(id, new Signal.Alert(id), TOLD << repetition, effects);
       }
     }
   }
@@ -435,9 +415,6 @@ public final class Detector {
       return;
     }
     subjects.answered(subject, number, nowNanos);
-    if (beacons.roundTrip(from, subject, subject.roundTrips.sentNanos(number))) {
-      renewPermit(nowNanos);
-    }
     stalls.report(nowNanos, effects);
     hostProbes.speakerAnswered(from, number);
     Verification running = subject.verification;
@@ -451,11 +428,39 @@ public final class Detector {
       subject.accusingUntilNanos =
           nowNanos + Accusations.windowNanos(settings) + settings.timeoutNanos();
       accusations.withdraw(from, self);
-      recipients.tell(from, new Signal.Clear(from), Integer.MAX_VALUE, effects);
+      tell(from, new Signal.Clear(from), Integer.MAX_VALUE, effects);
     }
     if (suspicions.remove(from)) {
       effects.add(new Effect.Unsuspect(from));
     }
+  }
+
+  /* Tells the first members, who could have to act, leaving out those that we cannot reach. */
+  private void tell(MemberId subject, Signal signal, int most, List<Effect> effects) {
+    int told = 0;
+    for (MemberId member : members) {
+      if (member.equals(subject) || isUnreachable(member)) {
+        continue;
+      }
+      if (!member.equals(self)) {
+        effects.add(new Effect.Send(member, signal));
+      }
+      told++;
+      if (told == most) {
+        return;
+      }
+    }
+  }
+
+  private boolean mayHaveToAct(MemberId subject) {
+    return members.stream()
+        .filter(member -> !member.equals(subject) && !isUnreachable(member))
+        .limit(TOLD)
+        .anyMatch(self::equals);
+  }
+
+  private boolean isUnreachable(MemberId member) {
+    return suspicions.contains(member) || subjects.isSilent(member);
   }
 
   private void evaluate(MemberId subject, long nowNanos, List<Effect> effects) {

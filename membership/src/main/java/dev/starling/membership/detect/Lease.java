@@ -22,9 +22,6 @@ import java.util.TreeMap;
  * answers it, so it would not report us before the stall grace has passed. Its kernel's replies
  * therefore stand in for it during that time. They are not authenticated, and a firewall may pass
  * them in one direction only, so a unique IP does not rely on them (StallPolicy.sealedLease).
- *
- * At rest the observer probes our kernel once an interval, as we probe its kernel. A reply to us
- * thus confirms a time one interval earlier. A cluster with a unique IP does not rest.
  */
 
 /** The subject's side of the detector: until when its observers cannot have had it evicted. */
@@ -51,15 +48,6 @@ final class Lease {
     if (known != null) {
       // The observer's own last probe of our kernel may be an interval older.
       known.kernelNanos = sentNanos - settings.intervalNanos();
-    }
-  }
-
-  /** An observer at rest has answered what was sent at {@code sentNanos}. */
-  void reached(MemberId observer, long sentNanos) {
-    Observer known = observers.get(observer);
-    long nanos = sentNanos - settings.intervalNanos();
-    if (known != null && nanos - known.confirmedNanos > 0) {
-      known.confirmedNanos = nanos;
     }
   }
 

@@ -33,7 +33,6 @@ final class Probing {
     Subject subject = subjects.get(from);
     if (subject != null && !probe.patient()) {
       subject.questionArrived(settings.intervalNanos() / 2, nowNanos);
-      subject.beacons.heartbeatNanos = nowNanos;
     }
     if (subject == null
         || subject.borrowed
@@ -57,7 +56,7 @@ final class Probing {
   }
 
   private boolean mayAskBack(MemberId from, Subject subject, long nowNanos) {
-    return !asksFirst(from) && subject.isReliable(nowNanos) && !subject.beacons.isResting();
+    return !asksFirst(from) && subject.isReliable(nowNanos);
   }
 
   /* Of two members one does, and each of them knows which; of many, each is asked first by some. */

@@ -37,16 +37,12 @@ final class RoundTrips {
     sentNanos[slot(number)] = nowNanos;
   }
 
-  long sentNanos(long number) {
-    return sentNanos[slot(Math.max(number, lastProbe - REMEMBERED + 1))];
-  }
-
   void answered(long number, long nowNanos) {
     if (number < firstProbe) {
       return;
     }
     lastAnswered = number;
-    long askedNanos = sentNanos(number);
+    long askedNanos = sentNanos[slot(Math.max(number, lastProbe - REMEMBERED + 1))];
     if (nowNanos - askedNanos < settings.congestedNanos()) {
       delayNanos = 0;
       promptAnswersOwed = Math.max(0, promptAnswersOwed - 1);

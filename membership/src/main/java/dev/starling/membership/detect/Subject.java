@@ -11,7 +11,6 @@ final class Subject {
   private static final int PAUSES_MAX = 2;
 
   final RoundTrips roundTrips;
-  final BeaconPath beacons;
 
   /** When it last answered; at the start, when the watching began. */
   long lastAckNanos;
@@ -92,7 +91,6 @@ final class Subject {
     lastUrgentProbe = lastProbe;
     lastAckNanos = nowNanos;
     echoTestNanos = nowNanos;
-    beacons = new BeaconPath(nowNanos);
   }
 
   boolean isBeingVerified() {
@@ -103,13 +101,7 @@ final class Subject {
   void answered(long number, long nowNanos) {
     roundTrips.answered(number, nowNanos);
     lastAck = number;
-    beacons.heartbeatNanos = nowNanos;
-    heard(nowNanos);
-  }
-
-  /** Its speaker ran at {@code nanos}, and was in reach. */
-  void heard(long nanos) {
-    lastAckNanos = nanos - lastAckNanos > 0 ? nanos : lastAckNanos;
+    lastAckNanos = nowNanos;
     kernel = null;
     pauses = 0;
   }
@@ -205,7 +197,7 @@ final class Subject {
     return new Signal.Probe(lastProbe, lastAck, isAccusing(nowNanos), answered, patient, strained);
   }
 
-  boolean isAccusing(long nowNanos) {
+  private boolean isAccusing(long nowNanos) {
     return accused && (silent || accusingUntilNanos - nowNanos > 0);
   }
 }

@@ -3,7 +3,6 @@ package dev.starling.membership.detect;
 import dev.starling.membership.MemberId;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -232,10 +231,6 @@ final class Subjects {
       subject.leaving = true;
       eased.add(member);
     }
-  }
-
-  Set<Map.Entry<MemberId, Subject>> entries() {
-    return probed.entrySet();
   }
 
   Collection<Subject> all() {

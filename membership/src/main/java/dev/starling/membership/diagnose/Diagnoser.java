@@ -69,11 +69,6 @@ public final class Diagnoser {
     messages = new Messages(self, cluster);
   }
 
-  /** Whether the last round has found no sign of a problem. */
-  public boolean isIdle() {
-    return causeSinceNanos.isEmpty() && troubledSinceNanos.isEmpty();
-  }
-
   /** This speaker's notice. */
   public ClusterNotice notice() {
     return notice;

@@ -458,11 +458,6 @@ final class DetectorProtocol extends Protocol {
     return locked(() -> Set.copyOf(detector.subjects()));
   }
 
-  /** See {@link Detector#restingPeers}. */
-  int restingPeers() {
-    return locked(() -> detector.restingPeers());
-  }
-
   /** See {@link Detector#isStrained}. */
   boolean isStrained() {
     return locked(() -> detector.isStrained());

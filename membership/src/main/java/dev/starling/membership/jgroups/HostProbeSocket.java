@@ -8,12 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** The prober of the peers' kernels. While it is not open, no probe leaves. */
 final class HostProbeSocket implements HostProber {
   private final Opener opener;
-  private final int beaconAddress;
   private volatile @Nullable HostProber open;
   private boolean closed;
 
-  HostProbeSocket(Opener opener, int beaconAddress) {
-    this.beaconAddress = beaconAddress;
+  HostProbeSocket(Opener opener) {
     this.opener = opener;
   }
 
@@ -22,7 +20,7 @@ final class HostProbeSocket implements HostProber {
    */
   synchronized void open() {
     if (open == null && !closed) {
-      open = opener.open(beaconAddress).orElse(null);
+      open = opener.open().orElse(null);
     }
   }
 

@@ -2,7 +2,6 @@ package dev.starling.membership.jgroups;
 
 import static java.util.function.Predicate.not;
 
-import dev.starling.membership.Beacon;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.HostProber;
 import dev.starling.membership.Keyring;
@@ -125,7 +124,7 @@ public final class JGroupsMembership implements Membership {
   @Internal
   public void probeHostsBy(HostProber.Opener opener, boolean evictEarly) {
     evictsEarly = evictEarly;
-    prober = new HostProbeSocket(opener, Beacon.addressOf(self));
+    prober = new HostProbeSocket(opener);
   }
 
   @Override
@@ -397,12 +396,6 @@ public final class JGroupsMembership implements Membership {
         .detector()
         .hostProbeStatus()
         .named(member -> hosts.of(member.node()).map(Hosts.Host::name).orElse(member.toString()));
-  }
-
-  @Override
-  public int restingPeers() {
-    ProtocolStack current = stack;
-    return current == null ? 0 : current.detector().restingPeers();
   }
 
   @Override

@@ -18,9 +18,6 @@ import org.jgroups.View;
 
 /** Feeds the {@link Diagnoser} with the state of the group, and sends its inquiries. */
 final class PeerDiagnostics implements AutoCloseable {
-  /** A round a second still sees all evidence, which counts for five rounds. */
-  private static final int SKIPPED_MAX = 3;
-
   private final Peer self;
   private final long selfNode;
   private final Gate gate;
@@ -29,8 +26,6 @@ final class PeerDiagnostics implements AutoCloseable {
   private final InquirySocket socket;
   private volatile List<Problem> problems = List.of();
   private boolean closed;
-  private int observedPeers;
-  private int skipped;
 
   PeerDiagnostics(Config config, Gate gate, Hosts hosts) {
     this.gate = gate;
@@ -50,17 +45,10 @@ final class PeerDiagnostics implements AutoCloseable {
     if (closed) {
       return;
     }
-    boolean atRest =
-        diagnoser.isIdle() && observedPeers > 0 && stack.detector().restingPeers() == observedPeers;
-    if (atRest && skipped++ < SKIPPED_MAX) {
-      return;
-    }
-    skipped = 0;
     socket.receive();
     View view = stack.transport().view();
     List<MemberId> ids = view == null ? List.of() : Addresses.members(view.getMembers().stream());
     Set<MemberId> observed = stack.detector().observed();
-    observedPeers = observed.size();
     List<Peer> members = new ArrayList<>();
     Map<Long, PeerFacts> present = new HashMap<>();
     for (MemberId member : ids) {

@@ -203,14 +203,9 @@ public sealed interface Event {
   @Internal
   record RestartRequested() implements Event {}
 
-  /**
-   * The settings that let kernels stand in for speakers.
-   *
-   * @param graceNanos {@code detection.stallGrace}; 0 is off
-   * @param beacons whether the operator has left {@code detection.interval} to the speaker
-   */
+  /** The setting {@code detection.stallGrace}; 0 is off. */
   @Internal
-  record StallConfigured(long graceNanos, boolean beacons) implements Event {}
+  record StallConfigured(long graceNanos) implements Event {}
 
   /** See {@link Membership.Listener#stallChanged}. */
   @Internal

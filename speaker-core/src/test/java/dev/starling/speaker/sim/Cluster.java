@@ -88,9 +88,6 @@ final class Cluster {
   /** The same for {@code detection.stallGrace}. */
   long stallNanos;
 
-  /** How long a scenario waits between the start and its first fault. */
-  long startMillis = 3_500;
-
   final Configuration configuration = new Configuration(this);
 
   private final int size;
@@ -157,7 +154,7 @@ final class Cluster {
     if (graceNanos > 0) {
       step(node, new Event.RestartConfigured(graceNanos, false));
     }
-    step(node, new Event.StallConfigured(stallNanos, true));
+    step(node, new Event.StallConfigured(stallNanos));
     step(node, configuration.change(node, false));
     link(node, true);
     look(node);

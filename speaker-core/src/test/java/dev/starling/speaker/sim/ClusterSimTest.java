@@ -29,21 +29,6 @@ class ClusterSimTest {
         .isEmpty();
   }
 
-  @Test
-  void theGuaranteesHoldWithSlowHeartbeats() {
-    assertThat(
-            Histories.firstFailure(
-                Histories.COUNT / 8, seed -> Scenarios.run(seed, cluster -> atRest(cluster, seed))))
-        .isEmpty();
-  }
-
-  private static void atRest(Cluster cluster, long seed) {
-    withStallGrace(cluster, seed);
-    cluster.configuration.unique = false;
-    cluster.delayMaxNanos = Math.min(cluster.delayMaxNanos, 1_500_000);
-    cluster.startMillis = 6_000;
-  }
-
   @ParameterizedTest
   @ValueSource(longs = {906, 1946})
   void anEvictedOwnerDoesNotTakeItsPeersForStalled(long seed) {

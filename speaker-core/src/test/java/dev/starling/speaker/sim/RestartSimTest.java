@@ -125,8 +125,7 @@ class RestartSimTest {
         run -> {
           run.cluster.stallNanos = 3_000_000_000L;
           run.cluster.nodes.forEach(
-              node ->
-                  run.cluster.step(node, new Event.StallConfigured(run.cluster.stallNanos, true)));
+              node -> run.cluster.step(node, new Event.StallConfigured(run.cluster.stallNanos)));
           run.expectUnmoved(500);
           run.cluster.kernels.withoutErrors.add(run.victim);
           run.cluster.kill(run.victim);

@@ -77,7 +77,7 @@ final class Scenarios {
       cluster.start(i);
       cluster.runMillis(random.nextInt(3) == 0 ? random.nextInt(700) : 0);
     }
-    cluster.runMillis(cluster.startMillis);
+    cluster.runMillis(3500);
     invariants.checkPeace();
   }
 

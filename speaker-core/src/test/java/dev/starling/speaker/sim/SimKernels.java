@@ -1,6 +1,5 @@
 package dev.starling.speaker.sim;
 
-import dev.starling.membership.Beacon;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.StallPolicy;
 import dev.starling.membership.detect.Effect;
@@ -25,9 +24,6 @@ final class SimKernels {
   /** The nodes that have spent their budget of ICMP errors. */
   final Set<Integer> withoutErrors = new HashSet<>();
 
-  /** How many echo requests were sent. */
-  long probes;
-
   private final Cluster cluster;
   private final SplittableRandom random;
 
@@ -44,18 +40,10 @@ final class SimKernels {
 
   void probe(SimNode from, Effect.ProbeHost probe) {
     from.detector.hostProbeLeft(probe.number(), cluster.nowNanos());
-    probes++;
     SimNode to = cluster.node(probe.member());
     if (to != null && !filtering.contains(to.index)) {
-      carry(from, to, () -> arrive(from, to, probe.number()));
+      carry(from, to, () -> carry(to, from, () -> socket(from).add(probe.number())));
     }
-  }
-
-  private void arrive(SimNode from, SimNode to, long number) {
-    if (Beacon.isBeacon(number)) {
-      socket(to).add(number);
-    }
-    carry(to, from, () -> socket(from).add(number));
   }
 
   void setPolicy(SimNode node, StallPolicy policy) {

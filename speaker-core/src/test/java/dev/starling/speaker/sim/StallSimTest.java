@@ -36,8 +36,7 @@ class StallSimTest {
             StallStatus.Entry seen = run.lastStallSeenBy((node + 1) % run.placed.size);
             assertThat(seen.node()).isEqualTo(SimNode.nameOf(node));
             assertThat(seen.outcome()).isEqualTo("resumed");
-            // The last beacon is read up to an interval after it came.
-            assertThat(seen.millis(0)).isBetween(millis - 60, millis + 120);
+            assertThat(seen.millis(0)).isBetween(millis - 10, millis + 120);
           }
         });
   }
@@ -150,8 +149,7 @@ class StallSimTest {
         2,
         run -> {
           for (long nanos : List.of(1_000_000_000L, 0L, 8_000_000_000L)) {
-            run.cluster.step(
-                run.cluster.nodes.get(run.peer), new Event.StallConfigured(nanos, true));
+            run.cluster.step(run.cluster.nodes.get(run.peer), new Event.StallConfigured(nanos));
             run.expectServed(50);
             assertThat(run.cluster.nodes)
                 .extracting(node -> node.speaker.diagnosis().stalls().graceNanos())

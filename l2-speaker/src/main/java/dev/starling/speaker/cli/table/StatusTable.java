@@ -227,10 +227,6 @@ public final class StatusTable {
       }
     }
     hostProbe(membership.object("hostProbe"));
-    if (membership.has("slowHeartbeatPeers")) {
-      long slow = membership.whole("slowHeartbeatPeers");
-      line("heartbeat", slow == 0 ? "fast" : "slow with " + slow + " of the peers");
-    }
     if (membership.has("stallGraceMillis")) {
       long graceMillis = membership.whole("stallGraceMillis");
       line("stalls", graceMillis == 0 ? "no grace" : "grace of " + graceMillis + " ms");

@@ -80,7 +80,7 @@ public final class HostAddresses {
         // A crash gives no chance to prolong the lifetime.
         graceSeconds = (int) Math.ceilDiv(graceNanos, SECOND_NANOS);
       }
-      case Event.StallConfigured(long graceNanos, _) ->
+      case Event.StallConfigured(long graceNanos) ->
           stallSeconds = (int) Math.ceilDiv(graceNanos + RENEW_NANOS, SECOND_NANOS) + 1;
       case Event.AddressesHeld(long request) -> gate.confirmed(request);
       case Event.ForeignClaim claim when claim.states() -> grace.claimed(claim.ip(), nowNanos);

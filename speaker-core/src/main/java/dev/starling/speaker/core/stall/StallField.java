@@ -8,19 +8,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's {@code detection.stallGrace} on the wire: milliseconds in two bytes, and a byte whose
- * lowest bit allows beacons. The field is absent if the grace is off.
+ * A member's {@code detection.stallGrace} on the wire: milliseconds in two bytes; absent if off.
  */
 final class StallField {
   private static final long MILLI_NANOS = 1_000_000;
 
   private StallField() {}
 
-  static @Nullable List<Byte> encode(long graceNanos, boolean beacons) {
+  static @Nullable List<Byte> encode(long graceNanos) {
     long millis = Math.min(graceNanos / MILLI_NANOS, 0xffff);
-    return millis == 0
-        ? null
-        : List.of((byte) (millis >> 8), (byte) millis, (byte) (beacons ? 1 : 0));
+    return millis == 0 ? null : List.of((byte) (millis >> 8), (byte) millis);
   }
 
   /** Returns the shortest grace of all members, so that each one knows how long the others wait. */
@@ -33,12 +30,6 @@ final class StallField {
     return members.field(FieldCodec.LINK_REPORTS).keySet().stream()
         .mapToLong(node -> nanosOf(graces.getOrDefault(node, List.of())))
         .reduce(ownNanos, Math::min);
-  }
-
-  /** Whether no other member forbids beacons. */
-  static boolean allowBeacons(MemberTable members) {
-    return members.field(FieldCodec.STALL).values().stream()
-        .allMatch(field -> field.size() > 2 && (field.get(2) & 1) != 0);
   }
 
   private static long nanosOf(List<Byte> field) {

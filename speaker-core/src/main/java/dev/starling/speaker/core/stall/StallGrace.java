@@ -69,8 +69,6 @@ public final class StallGrace implements Advertiser {
 
   private long evictedNanos = Instants.NEVER;
   private long configuredNanos;
-  private boolean beaconsConfigured;
-  private boolean unique;
   private boolean permitHeld = true;
   private boolean sealedLease = true;
   private long membersRevision = -1;
@@ -114,7 +112,7 @@ public final class StallGrace implements Advertiser {
 
   /** Returns this speaker's field of a description, or null. */
   public @Nullable List<Byte> field() {
-    return StallField.encode(configuredNanos, beaconsConfigured && !unique);
+    return StallField.encode(configuredNanos);
   }
 
   public boolean isAnyPeerSilent() {
@@ -128,8 +126,7 @@ public final class StallGrace implements Advertiser {
   @Override
   public void handle(Event event, long nowNanos, StepEffects out) {
     switch (event) {
-      case Event.StallConfigured(long graceNanos, boolean beacons) -> {
-        beaconsConfigured = beacons;
+      case Event.StallConfigured(long graceNanos) -> {
         configuredNanos = graceNanos > timeoutNanos ? graceNanos : 0;
         membersRevision = -1;
       }
@@ -155,7 +152,8 @@ public final class StallGrace implements Advertiser {
             .filter(RoutedService::ownerOnly)
             .flatMap(each -> each.ips().stream())
             .collect(Collectors.toSet());
-    unique = !routed.isEmpty() || changed.plan().services().stream().anyMatch(ServicePlan::unique);
+    boolean unique =
+        !routed.isEmpty() || changed.plan().services().stream().anyMatch(ServicePlan::unique);
     // One node of a pair has no quorum, and so cannot take a unique IP from the other.
     sealedLease = unique && changed.plan().expected().size() > 2;
   }
@@ -243,9 +241,8 @@ public final class StallGrace implements Advertiser {
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
       long graceNanos = StallField.shortestNanos(configuredNanos, members);
-      boolean beacons = beaconsConfigured && !unique && StallField.allowBeacons(members);
       StallPolicy next =
-          graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease, beacons) : StallPolicy.OFF;
+          graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease) : StallPolicy.OFF;
       if (!next.equals(policy)) {
         policy = next;
         out.frame(new Effect.SetStallPolicy(next));
