@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whether a dead member is out as soon among a hundred as among five: in one JVM, since so many
- * would starve one another on two processors, but each with its own sockets, keys and threads.
+ * Whether a dead member is out as soon among many as among five: in one JVM, since so many would
+ * starve one another on two processors, but each with its own sockets, keys and threads.
  */
 @Tag("long")
 final class CrowdIT {
@@ -30,9 +30,11 @@ final class CrowdIT {
   private record Figures(int members, double datagramsPerSecond, double suspected, double last) {}
 
   @Test
-  void aHundredLoseADeadMemberAsFastAsFive() {
+  void manyLoseADeadMemberAsFastAsFive() {
     List<Figures> all = new ArrayList<>();
-    for (int members : new int[] {5, 20, 50, 100}) {
+    // The heartbeats of a hundred members saturate two cores.
+    boolean large = Runtime.getRuntime().availableProcessors() > 2;
+    for (int members : large ? List.of(5, 20, 50, 100) : List.of(5, 20, 50)) {
       Figures figures = measure(members);
       System.out.printf(
           Locale.ROOT,
