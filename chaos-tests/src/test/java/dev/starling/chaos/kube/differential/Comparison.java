@@ -41,7 +41,7 @@ final class Comparison {
 
   /** Runs a random history; see {@link Generator#Generator}. */
   void runRandom(long seed, int length, int stepsPerDelay) {
-    Generator generator = new Generator(seed, stepsPerDelay);
+    Generator generator = new Generator(seed, stepsPerDelay, metalLb.hasClass());
     UnaryOperator<World> next = current -> generator.next(current, agreed);
     run("seed " + seed, Collections.nCopies(length, next));
   }

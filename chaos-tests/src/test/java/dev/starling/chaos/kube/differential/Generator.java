@@ -16,6 +16,8 @@ import java.util.Random;
  *   <li>Addresses of nodes, and IPs of another class: there are none.
  *   <li>Namespace selectors that match nothing: see {@link World}.
  *   <li>PreferDualStack with one cluster IP: the API server has both families.
+ *   <li>A Service with a class that becomes ClusterIP: it loses the class, so MetalLB ignores it
+ *       and never frees its IP.
  *   <li>Faulty pools, and no pool at all: see {@link Drafts#POOLS} and {@link Side}'s barrier.
  * </ul>
  *
@@ -28,6 +30,7 @@ final class Generator {
   private final Random random;
   private final Drafts drafts;
   private final int stepsPerDelay;
+  private final boolean hasClass;
   private int stepsSinceDelay;
 
   /**
@@ -36,7 +39,8 @@ final class Generator {
    * @param stepsPerDelay the fewest steps between two that forbid an IP which a Service holds.
    *     Starling waits five seconds before it replaces such an IP
    */
-  Generator(long seed, int stepsPerDelay) {
+  Generator(long seed, int stepsPerDelay, boolean hasClass) {
+    this.hasClass = hasClass;
     this.random = new Random(seed);
     this.drafts = new Drafts(random);
     this.stepsPerDelay = stepsPerDelay;
@@ -93,7 +97,7 @@ final class Generator {
 
   private ServiceDraft edit(World world, ServiceDraft service) {
     return switch (random.nextInt(14)) {
-      case 0 -> service.with(Kind.CLUSTER_IP);
+      case 0 -> hasClass ? service : service.with(Kind.CLUSTER_IP);
       case 1 -> service.with(Request.NONE);
       case 2, 3 -> service.withTier(drafts.pick(Drafts.TIERS));
       case 4, 5 -> service.with(drafts.edit(service.sharing()));

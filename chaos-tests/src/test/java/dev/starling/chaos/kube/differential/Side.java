@@ -57,6 +57,10 @@ final class Side implements AutoCloseable {
     write(World.EMPTY);
   }
 
+  boolean hasClass() {
+    return !managedClass.isEmpty();
+  }
+
   /** Writes the objects that differ from the last world's. */
   void write(World next) {
     world = next;
