@@ -112,6 +112,10 @@ final class Comparison {
             () -> {
               metalLb.write(next);
               metalLb.awaitPoolsAndServices();
+              if (poolsChanged) {
+                // The first barrier may pass in the middle of MetalLB's review of all Services.
+                metalLb.awaitServices();
+              }
             });
     starling.write(next);
     if (poolsChanged) {
