@@ -7,6 +7,7 @@ import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
+import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.kube.lab.Echo;
 import dev.starling.chaos.kube.lab.EchoStreams;
 import dev.starling.chaos.netns.Command;
@@ -58,9 +59,6 @@ class RestartIT extends ServedCase {
             all ->
                 all.withoutServices()
                     .withService("web", Plan.of(NODES).serviceIps(), service)
-
-                    // The time for a JVM to start after a crash that its host does not report.
-                    .with("detection", "{stallGrace: 8s}")
                     .with("restartGrace", GRACE.toSeconds() + "s"));
   }
 
@@ -105,6 +103,8 @@ class RestartIT extends ServedCase {
 
   @Test
   void connectionsSurviveACrashThatTheHostDoesNotReport() throws IOException {
+    // The new JVM must start within the stall grace.
+    setStallGrace(8_000);
     var host = lab.network().node(owner);
     Command.run(host.command(List.of("nft", DROP_ICMP_ERRORS)));
     try (var streams =
@@ -115,6 +115,7 @@ class RestartIT extends ServedCase {
       assertThat(streams.finish()).as("broken connections").isZero();
     } finally {
       Command.run(host.command(List.of("nft", "delete table ip quiet")));
+      setStallGrace((long) Bounds.STALL_GRACE_MILLIS);
     }
   }
 
@@ -199,6 +200,19 @@ class RestartIT extends ServedCase {
       lab.files().configure(old, settings);
       speaker(old).startAgain(setup().launcher());
     }
+  }
+
+  private void setStallGrace(long millis) {
+    for (String node : nodes) {
+      var settings = lab.files().settings(node).without("detection");
+      lab.files().configure(node, settings.with("detection", "{stallGrace: " + millis + "ms}"));
+    }
+    String field = "\"stallGraceMillis\":" + millis;
+    Patience.await(
+        "a stall grace of " + millis + " ms",
+        Duration.ofSeconds(15),
+        () -> nodes.stream().allMatch(node -> Ledger.page(lab, node, "/status").contains(field)),
+        () -> Steadiness.describe(lab));
   }
 
   /** The observer never repeats a request, and some come before the hold begins. */

@@ -278,13 +278,13 @@ class KubeScaleIT extends SpeakersCase {
         .orElse(0);
   }
 
-  /** How many requests a speaker has sent other than watches and pings. */
   private long total(String verb) {
     return lab.plan().nodes().stream()
         .mapToLong(node -> requests(node, line -> line.contains('"' + verb + '"')))
         .sum();
   }
 
+  /** How many requests a speaker has sent other than watches, lists and pings. */
   private long requests(String node) {
     return requests(node, line -> !line.matches(".*\"(watch|list|ping)\".*"));
   }
