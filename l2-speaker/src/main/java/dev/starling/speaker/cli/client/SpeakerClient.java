@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the HTTP routes of a running speaker. Every failure is a {@link Failure} with a remedy. */
 public final class SpeakerClient {
-  private static final int TIMEOUT_MILLIS = 3_000;
+  private static final int CONNECT_MILLIS = 3_000;
+
+  /** A speaker that has just started on a busy host needs seconds for its first reply. */
+  private static final int REPLY_SECONDS = 15;
+
   private static final int CAUSE_BYTES = 4_096;
 
   /** The status of 20,000 IPs of 250 nodes each fits. */
@@ -109,8 +113,8 @@ public final class SpeakerClient {
   private static byte @Nullable [] fetch(String address, String route) throws IOException {
     URI uri = URI.create("http://" + address + route);
     HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-    connection.setConnectTimeout(TIMEOUT_MILLIS);
-    connection.setReadTimeout(TIMEOUT_MILLIS);
+    connection.setConnectTimeout(CONNECT_MILLIS);
+    connection.setReadTimeout(REPLY_SECONDS * 1_000);
     connection.setInstanceFollowRedirects(false);
     connection.setRequestProperty("Accept", "application/json");
     int code = connection.getResponseCode();
