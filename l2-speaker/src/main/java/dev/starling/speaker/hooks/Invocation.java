@@ -2,6 +2,7 @@ package dev.starling.speaker.hooks;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.health.Program;
+import dev.starling.speaker.core.health.CommandScheduler;
 import dev.starling.speaker.core.health.Transitions;
 import dev.starling.speaker.exec.Exit;
 import dev.starling.speaker.exec.Launcher;
@@ -23,7 +24,6 @@ record Invocation(
     boolean healthy) {
   static final String ON_CLAIM = "onClaim";
   static final String ON_RELEASE = "onRelease";
-  static final String STOP = "stop";
 
   private static final Logger LOG = LoggerFactory.getLogger("dev.starling.speaker");
 
@@ -56,7 +56,9 @@ record Invocation(
     if (!run.owned().isEmpty()) {
       return "MASTER";
     }
-    return run.change().reason().equals(STOP) ? "STOP" : healthy ? "BACKUP" : "FAULT";
+    return run.change().reason().equals(CommandScheduler.STOP)
+        ? "STOP"
+        : healthy ? "BACKUP" : "FAULT";
   }
 
   private static String joined(List<ServiceIp> ips) {

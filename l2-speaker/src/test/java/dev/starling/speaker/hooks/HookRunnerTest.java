@@ -10,6 +10,7 @@ import dev.starling.speaker.ServiceFiles;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.health.CommandScheduler;
 import dev.starling.speaker.exec.Exit;
 import dev.starling.speaker.loop.Configs;
 import java.time.Duration;
@@ -64,7 +65,7 @@ class HookRunnerTest {
     long lost = System.nanoTime();
     permit = false;
     assertThat(next()).isEqualTo("web release BACKUP permit-lost");
-    assertThat(System.nanoTime() - lost).isGreaterThan(HookRunner.PERMIT_GRACE_NANOS / 2);
+    assertThat(System.nanoTime() - lost).isGreaterThan(CommandScheduler.PERMIT_GRACE_NANOS / 2);
     permit = true;
     assertThat(next()).isEqualTo("web claim MASTER resumed");
     await().until(() -> runner.status().getFirst().successes() == 2);
@@ -72,7 +73,7 @@ class HookRunnerTest {
 
   @Test
   void aPermitThatIsLostReleasesOnlyAfterTheStallGrace() throws InterruptedException {
-    long graceNanos = 3 * HookRunner.PERMIT_GRACE_NANOS / 2;
+    long graceNanos = 3 * CommandScheduler.PERMIT_GRACE_NANOS / 2;
     finish.release(100);
     runner.tolerate(() -> graceNanos);
     runner.configure(config(web(BOTH)));
@@ -173,7 +174,8 @@ class HookRunnerTest {
     permit = false;
     runner.configure(with("restartGrace: 30s", web(BOTH)));
     own("n2", false);
-    assertThat(started.poll(HookRunner.PERMIT_GRACE_NANOS * 3 / 2, TimeUnit.NANOSECONDS)).isNull();
+    assertThat(started.poll(CommandScheduler.PERMIT_GRACE_NANOS * 3 / 2, TimeUnit.NANOSECONDS))
+        .isNull();
 
     permit = true;
     own("n1");

@@ -1,0 +1,263 @@
+package dev.starling.speaker.core.health;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.time.Instants;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the commands of each service run: one at a time, in order, and never for a short
+ * loss of the lease.
+ *
+ * @param <T> what the caller needs to run a service's commands
+ */
+public final class CommandScheduler<T> {
+  /** The longest time between two calls of {@link #update}. */
+  public static final long TICK_NANOS = 200_000_000;
+
+  /** A permit that returns sooner releases nothing: one late heartbeat must demote no database. */
+  public static final long PERMIT_GRACE_NANOS = 1_000_000_000;
+
+  /** The reason of a release when the speaker stops. */
+  public static final String STOP = "stop";
+
+  private static final int RUNNING_MAX = 8;
+
+  /** After the settle time, the first claim may still wait for probes and for other speakers. */
+  private static final Duration FIRST_CLAIM = Duration.ofSeconds(4);
+
+  /** One service of the settings, with or without commands. */
+  public record Service<T>(
+      String name,
+      List<ServiceIp> ips,
+      boolean together,
+      boolean survivesRestart,
+      boolean hasOnClaim,
+      boolean hasOnRelease,
+      T commands) {}
+
+  /**
+   * The state of the speaker.
+   *
+   * @param owners null before the first election
+   * @param settled whether the owners are final
+   * @param unsettled how often the owners were not, which reveals an eviction between two updates
+   */
+  public record Election(@Nullable Owners owners, boolean settled, long unsettled) {
+    public static final Election NONE = new Election(null, false, 0);
+
+    /** Returns the state after a step of the core. */
+    public Election next(Owners latest, boolean nowSettled) {
+      return new Election(latest, nowSettled, nowSettled ? unsettled : unsettled + 1);
+    }
+  }
+
+  /** A command to start now. The caller reports its end. */
+  public record Start<T>(Service<T> service, Transitions.Run run) {}
+
+  private final class Entry {
+    final ServiceTracker tracker = new ServiceTracker(node);
+    Service<T> service;
+    boolean removed;
+
+    Entry(Service<T> service) {
+      this.service = service;
+    }
+  }
+
+  private final String node;
+  private final Predicate<String> healthy;
+  private final SortedMap<String, Entry> entries = new TreeMap<>();
+  private final Map<Entry, Start<T>> running = new HashMap<>();
+  private Election observed = Election.NONE;
+  private long unsettledWithPermit;
+  private boolean begun;
+  private boolean stopped;
+  private boolean restarting;
+
+  /** Until when a start runs no command, unless the speaker has settled. */
+  private long quietUntilNanos = Instants.NEVER;
+
+  private long observedNanos;
+  private long decidedNanos;
+  private long permitNanos;
+
+  /**
+   * Creates a scheduler without services.
+   *
+   * @param healthy tests whether the checks of a service pass
+   */
+  public CommandScheduler(String node, Predicate<String> healthy) {
+    this.node = node;
+    this.healthy = healthy;
+  }
+
+  /** Applies new settings. A service that was removed still runs its old {@code onRelease}. */
+  public void configure(
+      List<Service<T>> services, Duration settle, Duration restartGrace, long nowNanos) {
+    observedNanos = nowNanos;
+    decidedNanos = nowNanos + settle.plus(FIRST_CLAIM).toNanos();
+    Set<String> gone = new TreeSet<>(entries.keySet());
+    services.forEach(service -> gone.remove(service.name));
+    gone.forEach(name -> renameOrRemove(name, services));
+    for (Service<T> service : services) {
+      if (service.hasOnClaim || service.hasOnRelease) {
+        Entry entry = entries.computeIfAbsent(service.name, _ -> new Entry(service));
+        entry.service = service;
+        entry.removed = false;
+        entry.tracker.configure(service.ips, service.together, decidedNanos);
+      } else {
+        entries.remove(service.name);
+      }
+    }
+    if (!begun && !entries.isEmpty()) {
+      begun = true;
+      permitNanos = nowNanos;
+      quietUntilNanos = nowNanos + restartGrace.toNanos();
+    }
+  }
+
+  /** The name is only a label: a service that keeps its IPs keeps its state, and runs nothing. */
+  private void renameOrRemove(String name, List<Service<T>> services) {
+    Entry entry = Objects.requireNonNull(entries.get(name));
+    for (Service<T> service : services) {
+      if (!entries.containsKey(service.name) && entry.tracker.has(service.ips)) {
+        entries.remove(name);
+        entries.put(service.name, entry);
+        return;
+      }
+    }
+    entry.removed = true;
+    entry.tracker.configure(List.of(), false, decidedNanos);
+  }
+
+  /** Returns the services that have commands, with removed ones until they are released. */
+  public Set<String> names() {
+    return Collections.unmodifiableSet(entries.keySet());
+  }
+
+  /** Records no further change of the services that survive a restart, so they stay claimed. */
+  public void expectRestart() {
+    restarting = true;
+  }
+
+  /** Releases every IP with the next update. */
+  public void stop() {
+    stopped = true;
+  }
+
+  /** Starts no further command, and returns how many services still waited for one. */
+  public long abandon() {
+    long waiting =
+        entries.values().stream().filter(it -> !it.tracker.transitions().isIdle()).count();
+    entries.clear();
+    return waiting;
+  }
+
+  /** Records the end of a command. */
+  public void ended(Start<T> start) {
+    running.values().remove(start);
+  }
+
+  /**
+   * Records what has changed, and returns the commands to start.
+   *
+   * @param stallGraceNanos how long the peers wait for this speaker
+   */
+  public List<Start<T>> update(
+      Election election, boolean permitHeld, long stallGraceNanos, long nowNanos) {
+    if (stopped || election.settled || Instants.hasCome(quietUntilNanos, nowNanos)) {
+      quietUntilNanos = Instants.NEVER;
+    }
+    if (quietUntilNanos != Instants.NEVER) {
+      // The previous speaker's claims may still stand, and this one must not release them unasked.
+      permitNanos = nowNanos;
+      return List.of();
+    }
+    // A speaker has no permit to lose before its first election.
+    boolean held = election.owners == null || permitHeld;
+    boolean evicted = election.unsettled != unsettledWithPermit;
+    // The permit is read up to a tick before a pause, and up to a tick after its return.
+    long stallNanos = evicted ? 0 : stallGraceNanos + 2 * TICK_NANOS;
+    // This also catches a pause of the whole process, during which a peer ran its onClaim.
+    boolean lapsed = nowNanos - permitNanos > Math.max(PERMIT_GRACE_NANOS, stallNanos);
+    if (held) {
+      permitNanos = nowNanos;
+      unsettledWithPermit = election.unsettled;
+    }
+    if (stopped || lapsed) {
+      observe(election, stopped ? STOP : "permit-lost", nowNanos);
+    }
+    boolean news =
+        lapsed
+            || !election.equals(observed)
+            || decidedNanos - observedNanos > 0
+            || entries.values().stream().anyMatch(entry -> entry.tracker.hasDoubts());
+    if (!stopped && news && (held || !lapsed)) {
+      observe(election, null, nowNanos);
+    }
+    return dispatch();
+  }
+
+  private void observe(Election election, @Nullable String silence, long nowNanos) {
+    observed = election;
+    observedNanos = nowNanos;
+    Owners owners = election.owners;
+    var situation =
+        owners == null
+            ? new ServiceTracker.Situation(Map.of(), Set.of(), false, silence)
+            : new ServiceTracker.Situation(
+                owners.byIp(), owners.nodes(), election.settled, silence);
+    entries.forEach(
+        (name, entry) -> {
+          if (!restarting || !entry.service.survivesRestart) {
+            entry.tracker.update(situation, healthy.test(name), nowNanos);
+          }
+        });
+  }
+
+  private List<Start<T>> dispatch() {
+    List<Start<T>> starts = new ArrayList<>();
+    // A release without a command frees a claim of another service, hence the second pass.
+    for (int pass = 0; pass < 2; pass++) {
+      entries.values().forEach(entry -> dispatch(entry, starts));
+    }
+    entries
+        .values()
+        .removeIf(
+            it -> it.removed && !running.containsKey(it) && it.tracker.transitions().isIdle());
+    return starts;
+  }
+
+  private void dispatch(Entry entry, List<Start<T>> starts) {
+    Transitions transitions = entry.tracker.transitions();
+    while (!running.containsKey(entry) && !transitions.isIdle() && running.size() < RUNNING_MAX) {
+      Transitions.Run run = transitions.poll(this::isInUse);
+      if (run == null) {
+        return;
+      }
+      if (run.change().owned() ? entry.service.hasOnClaim : entry.service.hasOnRelease) {
+        starts.add(new Start<>(entry.service, run));
+        running.put(entry, starts.getLast());
+      }
+    }
+  }
+
+  /** A reload may give an IP to another service, whose claim must follow the old one's release. */
+  private boolean isInUse(ServiceIp ip) {
+    return running.values().stream().anyMatch(other -> other.run.ips().contains(ip))
+        || entries.values().stream().anyMatch(it -> it.tracker.transitions().isReleasing(ip));
+  }
+}
