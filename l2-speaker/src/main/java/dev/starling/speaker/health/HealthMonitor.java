@@ -4,6 +4,7 @@ import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.health.HealthRange;
+import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.Verdict;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.nio.file.Path;
@@ -33,8 +34,8 @@ public final class HealthMonitor {
   private final Function<Check.Test, Prober> probers;
   private final Map<Check.Test, CheckWorker> workers = new HashMap<>();
   private final Map<Check.Test, Verdict.State> logged = new HashMap<>();
-  private final Map<String, ServiceHealth> health = new HashMap<>();
-  private final Map<String, ServiceHealth> posted = new HashMap<>();
+  private final Map<String, Penalty> health = new HashMap<>();
+  private final Map<String, Penalty> posted = new HashMap<>();
   private SortedMap<String, List<Check>> services = new TreeMap<>();
   private @Nullable Consumer<Event.HealthChanged> core;
   private boolean stopped;
@@ -86,7 +87,7 @@ public final class HealthMonitor {
 
   /** Returns whether no check of a service is known to fail. */
   public synchronized boolean isHealthy(String service) {
-    return health.getOrDefault(service, ServiceHealth.HEALTHY) == ServiceHealth.HEALTHY;
+    return health.getOrDefault(service, Penalty.NONE).equals(Penalty.NONE);
   }
 
   /** Returns every check, by service and in the order of the file. */
@@ -129,15 +130,15 @@ public final class HealthMonitor {
   private void evaluate(String service, List<Check> checks) {
     HealthRange range = HealthRange.HEALTHY;
     for (Check check : checks) {
-      range = range.with(stateOf(check).verdict().state(), check.onFailure());
+      range = range.with(stateOf(check).verdict().state(), check.penalty());
     }
-    ServiceHealth now = range.resolve(health.get(service));
+    Penalty now = range.resolve(health.get(service));
     if (now == null) {
       return;
     }
     health.put(service, now);
-    if (core != null && !checks.isEmpty() && posted.put(service, now) != now) {
-      core.accept(new Event.HealthChanged(service, now));
+    if (core != null && !checks.isEmpty() && !now.equals(posted.put(service, now))) {
+      core.accept(new Event.HealthChanged(service, now.health(), now.weight()));
     }
   }
 

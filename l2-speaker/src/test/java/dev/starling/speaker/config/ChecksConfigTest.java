@@ -32,7 +32,7 @@ class ChecksConfigTest {
         caFile: ca.crt
         certFile: /pki/client.crt
         keyFile: /pki/client.key
-      - {exec: [pgrep, -x, haproxy], user: nobody}
+      - {exec: [pgrep, -x, haproxy], user: nobody, weight: 15}
       onClaim: [/bin/sh, -c, "echo ${STARLING_IP} {{.State}}", "", 007]
       onRelease: /etc/starling/demote
       commandTimeout: 1m
@@ -75,7 +75,8 @@ class ChecksConfigTest {
             new Check(
                 "exec pgrep",
                 new Check.Test(exec, half, Duration.ofSeconds(3), new Thresholds(2, 3, 1)),
-                ServiceHealth.DEMOTED));
+                ServiceHealth.DEMOTED,
+                15));
     List<String> claim = List.of("/bin/sh", "-c", "echo ${STARLING_IP} {{.State}}", "", "007");
     assertThat(options.hooks())
         .isEqualTo(
@@ -133,6 +134,8 @@ class ChecksConfigTest {
           checks: [{tcp: 80, status: 200}]                  | no effect without http
           checks: [{tcp: 80, user: root}]                   | no effect without exec
           checks: [{tcp: 80, interval: 2}]                  | has no unit
+          checks: [{tcp: 80, weight: -20}]                  | 1 to 255
+          checks: [{tcp: 1, weight: 5, onFailure: exclude}] | no effect with onFailure
           checks: [{tcp: 80, fall: 0}]                      | out of range
           checks: [{tcp: 80, onFailure: fault}]             | give demote or exclude
           checks: [{tcp: 1, name: a}, {tcp: 2, name: a}]    | is given twice

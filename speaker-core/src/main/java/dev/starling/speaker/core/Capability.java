@@ -38,7 +38,10 @@ public enum Capability {
   QUORUM_LEASE(7, "quorum-lease"),
 
   /** The speaker keeps a silent member in the view while its kernel answers. */
-  STALL_GRACE(8, "stall-grace");
+  STALL_GRACE(8, "stall-grace"),
+
+  /** The speaker orders unhealthy nodes by the weight of their failing checks. */
+  CHECK_WEIGHTS(13, "check-weights");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;

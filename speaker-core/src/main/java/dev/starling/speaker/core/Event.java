@@ -87,9 +87,16 @@ public sealed interface Event {
   /**
    * The result of a service's health checks on this node; posted after the plan, for the first
    * result and for each change. It holds across later plans while the service has checks.
+   *
+   * @param weight of the failing checks; it orders the demoted nodes
    */
   @Internal
-  record HealthChanged(String service, ServiceHealth health) implements Event {}
+  record HealthChanged(String service, ServiceHealth health, int weight) implements Event {
+    /** The result of checks without weights. */
+    public HealthChanged(String service, ServiceHealth health) {
+      this(service, health, ServiceHealth.FULL_WEIGHT);
+    }
+  }
 
   /** The names of the neighbors whose BGP sessions are established; replaces the last set. */
   @Internal

@@ -407,6 +407,16 @@ final class Cluster {
             said.sequence(), said.view(), said.description(), said.established(), macs);
       }
       case PeerMessage.Extended extended when node.legacy -> asSentBy(node, extended.described());
+      case PeerMessage.Described said when node.lacks != 0 -> {
+        SortedSet<MacAddress> macs = new TreeSet<>();
+        said.macs()
+            .forEach(
+                mac -> macs.add(mac.isUnicast() ? mac : new MacAddress(mac.value() & ~node.lacks)));
+        yield new PeerMessage.Described(
+            said.sequence(), said.view(), said.description(), said.established(), macs);
+      }
+      case PeerMessage.Extended(var said, var fields) when node.lacks != 0 ->
+          new PeerMessage.Extended((PeerMessage.Described) asSentBy(node, said), fields);
       case PeerMessage.Relayed relayed when relayed.origin().equals(node.id) ->
           new PeerMessage.Relayed(
               node.id, relayed.destination(), asSentBy(node, relayed.message()));

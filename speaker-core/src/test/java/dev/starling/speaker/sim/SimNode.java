@@ -47,6 +47,9 @@ final class SimNode {
   /** Whether it sends its descriptions without capabilities, as the first release does. */
   boolean legacy;
 
+  /** The bits of the capabilities that its descriptions lack. */
+  long lacks;
+
   /** The IPs for which it leaves the probes of peers unanswered. */
   SortedSet<ServiceIp> deferred = new TreeSet<>();
 

@@ -63,6 +63,10 @@ public final class ChecksReader {
             HealthSettings.TIMEOUT, probe instanceof Probe.Exec ? EXEC_TIMEOUT : TIMEOUT);
     Thresholds thresholds = thresholds(fields);
     String action = fields.choice(HealthSettings.ON_FAILURE, "demote", "exclude");
+    Integer weight = fields.integer(HealthSettings.WEIGHT);
+    if (weight != null && "exclude".equals(action)) {
+      fields.refuse(HealthSettings.WEIGHT, "has no effect with onFailure: exclude", "remove it");
+    }
     String given = fields.label(HealthSettings.NAME);
     if (given != null && !names.add(given)) {
       fields.refuse(HealthSettings.NAME, "is given twice", "give each check its own name");
@@ -73,7 +77,8 @@ public final class ChecksReader {
     return new Check(
         given == null ? unusedName(probe, names) : given,
         new Check.Test(probe, interval, timeout, thresholds),
-        "exclude".equals(action) ? ServiceHealth.EXCLUDED : ServiceHealth.DEMOTED);
+        "exclude".equals(action) ? ServiceHealth.EXCLUDED : ServiceHealth.DEMOTED,
+        requireNonNullElse(weight, ServiceHealth.FULL_WEIGHT));
   }
 
   private static Thresholds thresholds(Fields fields) {

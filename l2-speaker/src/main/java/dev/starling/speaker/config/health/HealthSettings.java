@@ -2,6 +2,7 @@ package dev.starling.speaker.config.health;
 
 import dev.starling.speaker.config.Setting;
 import dev.starling.speaker.config.Setting.Kind;
+import dev.starling.speaker.core.placement.ServiceHealth;
 import java.util.List;
 
 /** The rows of the settings table for health checks and commands. */
@@ -60,6 +61,11 @@ public final class HealthSettings {
           .saying(
               "`demote` ranks the node after all healthy nodes. `exclude` never lets it own the"
                   + " IPs.");
+  static final Setting WEIGHT =
+      row(PREFIX + "weight", Kind.INTEGER, "`255`", 1, ServiceHealth.FULL_WEIGHT)
+          .saying(
+              "For `demote`: if no node is healthy, the one whose failing checks"
+                  + " [weigh least](health-checks.md#weights) comes first.");
   static final Setting STATUS =
       row(PREFIX + "status", Kind.STATUS_CODES, "`200-399`", 1, 16)
           .saying("For `http`: the codes that pass, such as `[200-299, 401]`.");
@@ -108,6 +114,7 @@ public final class HealthSettings {
           RISE,
           FALL,
           ON_FAILURE,
+          WEIGHT,
           STATUS,
           HOST,
           VERIFY,

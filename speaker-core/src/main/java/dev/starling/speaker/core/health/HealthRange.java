@@ -1,6 +1,5 @@
 package dev.starling.speaker.core.health;
 
-import dev.starling.speaker.core.placement.ServiceHealth;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,17 +8,16 @@ import org.jspecify.annotations.Nullable;
  * @param best the health if all untested checks pass
  * @param worst the health if they all fail
  */
-public record HealthRange(ServiceHealth best, ServiceHealth worst) {
+public record HealthRange(Penalty best, Penalty worst) {
   /** The range of a service without checks. */
-  public static final HealthRange HEALTHY =
-      new HealthRange(ServiceHealth.HEALTHY, ServiceHealth.HEALTHY);
+  public static final HealthRange HEALTHY = new HealthRange(Penalty.NONE, Penalty.NONE);
 
   /** Returns the range with one more check. */
-  public HealthRange with(Verdict.State state, ServiceHealth onFailure) {
+  public HealthRange with(Verdict.State state, Penalty onFailure) {
     return switch (state) {
       case PASSING -> this;
-      case UNTESTED -> new HealthRange(best, worst.worst(onFailure));
-      case FAILING -> new HealthRange(best.worst(onFailure), worst.worst(onFailure));
+      case UNTESTED -> new HealthRange(best, worst.plus(onFailure));
+      case FAILING -> new HealthRange(best.plus(onFailure), worst.plus(onFailure));
     };
   }
 
@@ -30,10 +28,10 @@ public record HealthRange(ServiceHealth best, ServiceHealth worst) {
    * @param before null for a service that has had no health yet
    * @return null while the first health depends on an untested check
    */
-  public @Nullable ServiceHealth resolve(@Nullable ServiceHealth before) {
+  public @Nullable Penalty resolve(@Nullable Penalty before) {
     if (before == null) {
-      return best == worst ? best : null;
+      return best.equals(worst) ? best : null;
     }
-    return before.compareTo(worst) > 0 ? worst : before.worst(best);
+    return new Penalty(Math.clamp(before.points(), best.points(), worst.points()));
   }
 }

@@ -8,12 +8,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stable whether the node has been fit for the failback time
  * @param preference its position in {@code prefer}, from 0; {@link #UNLISTED} if it has none
+ * @param weight of the failing checks of a demoted node; otherwise the full weight
  */
-record Bid(ServiceHealth health, boolean stable, int preference) {
+record Bid(ServiceHealth health, boolean stable, int preference, int weight) {
   static final int UNLISTED = 255;
 
   /** The bid of a node without placement settings. */
   static final Bid NEUTRAL = new Bid(ServiceHealth.HEALTHY, true, UNLISTED);
+
+  Bid(ServiceHealth health, boolean stable, int preference) {
+    this(health, stable, preference, ServiceHealth.FULL_WEIGHT);
+  }
+
+  Bid withWeight(int failing) {
+    return health == ServiceHealth.DEMOTED ? new Bid(health, stable, preference, failing) : this;
+  }
+
+  boolean isWeighted() {
+    return weight != ServiceHealth.FULL_WEIGHT;
+  }
 
   static int position(String node, @Nullable List<String> preferred) {
     int index = preferred == null ? -1 : preferred.indexOf(node);
@@ -25,7 +38,7 @@ record Bid(ServiceHealth health, boolean stable, int preference) {
    * the IP only to a healthier node, or to a stable one that is preferred.
    */
   int rank(boolean holds) {
-    int tier = health == ServiceHealth.HEALTHY ? 0 : 2;
+    int tier = health == ServiceHealth.HEALTHY ? 0 : 2 * weight;
     return (tier + (stable || holds ? 0 : 1)) * (UNLISTED + 1) + preference;
   }
 }

@@ -24,7 +24,11 @@ public final class LocalHealth {
    * @param recoveredNanos when it last became healthy; {@link Instants#NEVER} if it always was
    * @param tested whether a result has arrived
    */
-  private record State(ServiceHealth health, long recoveredNanos, boolean tested) {}
+  private record State(ServiceHealth health, long recoveredNanos, boolean tested, int weight) {
+    State(ServiceHealth health, long recoveredNanos, boolean tested) {
+      this(health, recoveredNanos, tested, ServiceHealth.FULL_WEIGHT);
+    }
+  }
 
   /** A service with or without an owner. */
   private record Service(String name, Set<ServiceIp> ips) {}
@@ -48,11 +52,11 @@ public final class LocalHealth {
         waitEndNanos = plan == null ? nowNanos + FIRST_RESULTS_NANOS : waitEndNanos;
         plan(changed);
       }
-      case Event.HealthChanged(String service, ServiceHealth health) -> {
+      case Event.HealthChanged(String service, ServiceHealth health, int weight) -> {
         State last = states.get(service);
         if (last != null) {
           long recovered = last.health == health ? last.recoveredNanos : nowNanos;
-          states.put(service, new State(health, recovered, true));
+          states.put(service, new State(health, recovered, true, weight));
           revision++;
         }
       }
@@ -127,6 +131,16 @@ public final class LocalHealth {
   /** Returns the health of a service; one without checks is healthy. */
   public ServiceHealth of(String service) {
     return states.getOrDefault(service, UNCHECKED).health.worst(ofAddresses(service));
+  }
+
+  /** Returns the weight of a service's failing checks: 0 if it is healthy. */
+  public int weight(String service) {
+    if (of(service) == ServiceHealth.HEALTHY) {
+      return 0;
+    }
+    return refused.contains(service)
+        ? ServiceHealth.FULL_WEIGHT
+        : states.getOrDefault(service, UNCHECKED).weight;
   }
 
   /** A node that cannot hold the addresses would drop the packets, so it is the last resort. */

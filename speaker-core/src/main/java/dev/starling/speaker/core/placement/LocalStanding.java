@@ -30,6 +30,7 @@ final class LocalStanding {
   private long stableNanos = Instants.NEVER;
   private int digest;
   private boolean cutShort;
+  private boolean weighs = true;
 
   LocalStanding(String node, LocalHealth health) {
     this.node = node;
@@ -95,6 +96,20 @@ final class LocalStanding {
     return fitNanos != before;
   }
 
+  /** Sets whether all members read the weights of checks, and returns whether that is a change. */
+  boolean weigh(boolean supported) {
+    boolean changed = weighs != supported;
+    weighs = supported;
+    return changed;
+  }
+
+  /** Whether the weight of a failing check sets this node's rank, or would if all read it. */
+  boolean hasWeights() {
+    return ownServices.stream()
+        .mapToInt(service -> health.weight(service.name()))
+        .anyMatch(weight -> weight > 0 && weight < ServiceHealth.FULL_WEIGHT);
+  }
+
   Standing derive(
       Predicate<ServiceIp> owned, Predicate<ServiceIp> heldByPeer, int bytesMax, long nowNanos) {
     stableNanos = Instants.NEVER;
@@ -125,6 +140,7 @@ final class LocalStanding {
       since = recovered;
     }
     Bid bid = bid(state, rule.preference().orElse(rules.defaults()), since, nowNanos);
+    bid = weighs ? bid.withWeight(health.weight(service.name())) : bid;
     ServiceIp leader = rule.leader();
     List<ServiceIp> ips = new ArrayList<>(service.ips());
     if (leader != null && ips.remove(leader)) {

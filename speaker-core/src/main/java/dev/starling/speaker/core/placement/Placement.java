@@ -224,6 +224,12 @@ public final class Placement {
     if (lacking.isEmpty() != older.isEmpty() && (used || !peers.isEmpty())) {
       delays.rulesSwitched(nowNanos);
     }
+    if (local.weigh(members.nodesKnownToLack(Capability.CHECK_WEIGHTS).isEmpty())) {
+      ownIsStale = true;
+      if (local.hasWeights()) {
+        delays.rulesSwitched(nowNanos);
+      }
+    }
     boolean changed = !next.equals(peers) || !lacking.equals(older);
     standingsAreStale |= changed;
     ownIsStale |= changed || !settled.equals(settledPeers);

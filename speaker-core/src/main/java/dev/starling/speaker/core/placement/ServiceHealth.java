@@ -9,6 +9,9 @@ public enum ServiceHealth {
   /** A check with {@code onFailure: exclude} fails. The node must not own the service's IPs. */
   EXCLUDED;
 
+  /** The weight of a check that has none, and the most that the failing checks add up to. */
+  public static final int FULL_WEIGHT = 255;
+
   /** Returns the worse of the two. */
   public ServiceHealth worst(ServiceHealth other) {
     return compareTo(other) >= 0 ? this : other;

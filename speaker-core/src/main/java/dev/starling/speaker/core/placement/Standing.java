@@ -3,6 +3,8 @@ package dev.starling.speaker.core.placement;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.FieldCodec;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -17,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On the wire: the fallback bid, {@code stableMillis} (8 bytes), a digest of the settings (4
  * bytes), the number of entries (2 bytes), each entry as a bid and a list of IPs, and the list of
- * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together) and a byte for
- * the preference.
+ * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together, 16 weighted) and
+ * a byte for the preference. The weight of each weighted entry follows the held IPs, as one byte.
  */
 final class Standing {
   /** The value of {@link #stableMillis} once every failback time has passed. */
@@ -28,6 +30,7 @@ final class Standing {
   private static final int EXCLUDED = 2;
   private static final int STABLE = 4;
   private static final int TOGETHER = 8;
+  private static final int WEIGHTED = 16;
   private static final int COUNT_BYTES = 2;
   private static final int ENTRY_BYTES_MIN = 4;
   private static final int BYTES_MIN = 18;
@@ -41,7 +44,11 @@ final class Standing {
    *
    * @param together whether the first of {@code ips} stands for all in the hash
    */
-  record Entry(Bid bid, boolean together, List<ServiceIp> ips) {}
+  record Entry(Bid bid, boolean together, List<ServiceIp> ips) {
+    private Entry withWeight(byte weight) {
+      return new Entry(bid.withWeight(Math.max(1, Byte.toUnsignedInt(weight))), together, ips);
+    }
+  }
 
   private final List<Byte> field;
   private final Bid fallback;
@@ -55,12 +62,16 @@ final class Standing {
     fallback = bid(in.get(), in.get());
     stableMillis = in.getLong();
     digest = in.getInt();
+    List<Entry> read = new ArrayList<>();
+    BitSet weighted = new BitSet();
     for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
       byte flags = in.get();
-      var entry = new Entry(bid(flags, in.get()), (flags & TOGETHER) != 0, IpListCodec.read(in));
-      entry.ips.forEach(ip -> entries.putIfAbsent(ip, entry));
+      weighted.set(read.size(), (flags & WEIGHTED) != 0);
+      read.add(new Entry(bid(flags, in.get()), (flags & TOGETHER) != 0, IpListCodec.read(in)));
     }
     held = Collections.unmodifiableSortedSet(new TreeSet<>(IpListCodec.read(in)));
+    weighted.stream().forEach(i -> read.set(i, read.get(i).withWeight(in.get())));
+    read.forEach(entry -> entry.ips.forEach(ip -> entries.putIfAbsent(ip, entry)));
   }
 
   /** Reads a field; returns null if it is malformed. */
@@ -84,20 +95,29 @@ final class Standing {
     int countAt = out.putLong(stableMillis).putInt(digest).position();
     out.putShort((short) 0).limit(out.capacity() - COUNT_BYTES);
     int count = 0;
+    ByteBuffer weights = ByteBuffer.allocate(entries.size());
     for (Entry entry : entries) {
-      count += putWhole(out, entry) ? 1 : 0;
+      count += putWhole(out, entry, weights) ? 1 : 0;
     }
-    IpListCodec.write(out.putShort(countAt, (short) count).limit(out.capacity()), held);
+    IpListCodec.write(out.putShort(countAt, (short) count).limit(out.limit() + COUNT_BYTES), held);
+    out.limit(out.capacity()).put(weights.flip());
     return Objects.requireNonNull(parse(FieldCodec.written(out)));
   }
 
-  private static boolean putWhole(ByteBuffer out, Entry entry) {
+  private static boolean putWhole(ByteBuffer out, Entry entry, ByteBuffer weights) {
     if (out.remaining() < ENTRY_BYTES_MIN) {
       return false;
     }
     int start = out.position();
     put(out, entry.bid, entry.together);
     boolean whole = IpListCodec.write(out, entry.ips) == entry.ips.size();
+    if (whole && entry.bid.isWeighted()) {
+      whole = out.hasRemaining();
+      if (whole) {
+        out.limit(out.limit() - 1);
+        weights.put((byte) entry.bid.weight());
+      }
+    }
     out.position(whole ? out.position() : start);
     return whole;
   }
@@ -106,7 +126,7 @@ final class Standing {
     int health =
         switch (bid.health()) {
           case HEALTHY -> 0;
-          case DEMOTED -> DEMOTED;
+          case DEMOTED -> bid.isWeighted() ? DEMOTED | WEIGHTED : DEMOTED;
           case EXCLUDED -> EXCLUDED;
         };
     out.put((byte) (health | (bid.stable() ? STABLE : 0) | (together ? TOGETHER : 0)));

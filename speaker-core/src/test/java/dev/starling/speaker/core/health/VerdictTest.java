@@ -54,8 +54,17 @@ class VerdictTest {
       @Nullable ServiceHealth after) {
     HealthRange range =
         HealthRange.HEALTHY
-            .with(demoting, ServiceHealth.DEMOTED)
-            .with(excluding, ServiceHealth.EXCLUDED);
-    assertThat(range.resolve(before)).isEqualTo(after);
+            .with(demoting, Penalty.of(ServiceHealth.DEMOTED, 1))
+            .with(excluding, Penalty.of(ServiceHealth.EXCLUDED, 1));
+    assertThat(range.resolve(before == null ? null : Penalty.of(before, 1)))
+        .isEqualTo(after == null ? null : Penalty.of(after, 1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15, 60, 75", "200, 200, 255", "255, 1, 255"})
+  void weightsAddUpButNeverExclude(int one, int other, int sum) {
+    Penalty both = new Penalty(one).plus(new Penalty(other));
+    assertThat(both.weight()).isEqualTo(sum);
+    assertThat(both.health()).isEqualTo(ServiceHealth.DEMOTED);
   }
 }

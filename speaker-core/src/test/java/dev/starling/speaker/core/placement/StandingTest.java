@@ -58,6 +58,18 @@ class StandingTest {
     }
   }
 
+  @Test
+  void aWeightFollowsTheBytesThatOlderReleasesRead() {
+    var entry = new Standing.Entry(WEB.bid().withWeight(200), false, List.of(V4));
+    assertThat(hex(Standing.of(Bid.NEUTRAL, 0, 0, List.of(entry), setOf(), 100)))
+        .endsWith("0001" + "1101" + "000100c0000264" + "0000" + "c8");
+    for (int room = 18; room <= 40; room++) {
+      Standing standing = Standing.of(Bid.NEUTRAL, 0, 0, List.of(entry), setOf(V4, NEXT), room);
+      assertThat(standing.field()).hasSizeLessThanOrEqualTo(room);
+      assertThat(standing.entries().get(V4)).isEqualTo(room >= 28 ? entry : null);
+    }
+  }
+
   private static SortedSet<ServiceIp> setOf(ServiceIp... ips) {
     return new TreeSet<>(List.of(ips));
   }
