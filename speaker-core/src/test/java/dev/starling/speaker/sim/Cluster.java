@@ -23,6 +23,7 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The speakers, what runs them, and what lies between them. */
@@ -87,6 +88,9 @@ final class Cluster {
 
   /** The same for {@code detection.stallGrace}. */
   long stallNanos;
+
+  /** Hears of each step, as the threads around a real loop do. */
+  BiConsumer<SimNode, List<Effect>> afterStep = (_, _) -> {};
 
   final Configuration configuration = new Configuration(this);
 
@@ -353,6 +357,7 @@ final class Cluster {
             node.proxied = answers.getOrDefault(SimNode.LINK, Map.of());
       }
     }
+    afterStep.accept(node, effects);
   }
 
   /** Ends {@link #keepingViews}: those nodes act on the suspicions that they have collected. */

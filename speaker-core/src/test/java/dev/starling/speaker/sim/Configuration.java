@@ -41,6 +41,9 @@ final class Configuration {
   /** Changes the services that have an owner. */
   UnaryOperator<List<ServicePlan>> elected = services -> services;
 
+  /** Replaces the plan above by that of a real settings file. */
+  @Nullable Function<SimNode, Event> file;
+
   Configuration(Cluster cluster) {
     this.cluster = cluster;
   }
@@ -68,6 +71,9 @@ final class Configuration {
   }
 
   Event change(SimNode node, boolean drain) {
+    if (file != null) {
+      return file.apply(node);
+    }
     Set<InetAddress> speakers = new HashSet<>();
     cluster.nodes.forEach(each -> speakers.add(cluster.network.bindOf(each.index)));
     var policy =

@@ -63,6 +63,10 @@ final class SimAddresses {
             request.services().values().stream().filter(_ -> !able).collect(Collectors.toSet())));
   }
 
+  void clear(int node) {
+    expiryNanos.remove(node);
+  }
+
   boolean has(int node, ServiceIp ip) {
     Long expiry = expiryNanos.getOrDefault(node, Map.of()).get(ip);
     return expiry != null && expiry - cluster.nowNanos() > 0;

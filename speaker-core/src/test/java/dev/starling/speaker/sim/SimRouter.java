@@ -2,6 +2,7 @@ package dev.starling.speaker.sim;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Routing;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -39,6 +40,7 @@ final class SimRouter {
     long upNanos;
     long queueNanos;
     boolean established;
+    boolean begun;
 
     Bgpd(Effect.SetRoutes request, long nowNanos) {
       this.request = request;
@@ -55,6 +57,9 @@ final class SimRouter {
 
   /** The nodes whose sessions the router refuses. */
   final Set<Integer> refused = new HashSet<>();
+
+  /** Until when the router keeps the routes of a node in a graceful restart. */
+  private final Map<Integer, Long> staleUntilNanos = new HashMap<>();
 
   SimRouter(Cluster cluster, long seed) {
     this.cluster = cluster;
@@ -75,13 +80,34 @@ final class SimRouter {
     cluster.timeline.at(bgpd.queueNanos, () -> bgpd.prefixes = routing.routes().keySet());
   }
 
+  /** Ends the session of a speaker that restarts. */
+  void restart(SimNode node) {
+    Bgpd bgpd = daemons.get(node);
+    if (bgpd != null && bgpd.established && isGraceful(bgpd)) {
+      staleUntilNanos.put(node.index, cluster.nowNanos() + cluster.graceNanos);
+      bgpd.upNanos = cluster.nowNanos() + START_NANOS;
+    }
+  }
+
+  private static boolean isGraceful(Bgpd bgpd) {
+    return bgpd.request.routing().router().neighbors().stream().anyMatch(Neighbor::gracefulRestart);
+  }
+
   private void tick() {
     long now = cluster.nowNanos();
-    table.values().removeIf(paths -> now - paths.heardNanos > HOLD_MILLIS * MS);
+    staleUntilNanos.values().removeIf(until -> now - until >= 0);
+    table
+        .entrySet()
+        .removeIf(
+            each ->
+                now - each.getValue().heardNanos > HOLD_MILLIS * MS
+                    && !staleUntilNanos.containsKey(each.getKey()));
     for (SimNode node : cluster.nodes) {
       Bgpd bgpd = daemons.get(node);
       boolean runs = bgpd != null && runs(node, bgpd, now);
-      if (cluster.faults.hearsClient(node.index)) {
+      if (cluster.faults.hearsClient(node.index)
+          && (runs || !staleUntilNanos.containsKey(node.index))) {
+        staleUntilNanos.remove(node.index);
         table.remove(node.index);
         if (bgpd != null && runs && !refused.contains(node.index)) {
           table.put(node.index, new Paths(bgpd.prefixes, bgpd.request.routing().med(), now));
@@ -100,7 +126,9 @@ final class SimRouter {
     bgpd.awakeNanos = node.isAwake(nowNanos) ? nowNanos : bgpd.awakeNanos;
     // An ending speaker waits for its withdrawal, which takes as long as any other change.
     long leaseNanos = node.alive ? GUARD_NANOS : node.draining ? QUEUE_NANOS : 0;
-    if (nowNanos - bgpd.awakeNanos > leaseNanos) {
+    // With graceful restart the first update must be complete.
+    bgpd.begun |= node.speaker.isSettled() || !isGraceful(bgpd);
+    if (nowNanos - bgpd.awakeNanos > leaseNanos || !bgpd.begun) {
       bgpd.upNanos = nowNanos + START_NANOS;
     }
     return nowNanos - bgpd.upNanos >= 0;
@@ -118,6 +146,14 @@ final class SimRouter {
 
   private Paths paths(int index) {
     return Objects.requireNonNull(table.get(index));
+  }
+
+  boolean runsOn(int index) {
+    return daemons.containsKey(cluster.nodes.get(index));
+  }
+
+  boolean isEstablished(int index) {
+    return Objects.requireNonNull(daemons.get(cluster.nodes.get(index))).established;
   }
 
   /** Returns what a speaker has asked of FRR last. */

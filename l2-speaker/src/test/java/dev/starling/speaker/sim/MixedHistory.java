@@ -1,0 +1,208 @@
+package dev.starling.speaker.sim;
+
+import dev.starling.election.ServiceIp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
+/**
+ * One random history of operations and failures. Sick hosts, drains and files that differ outlast
+ * their operation, so each later one meets them.
+ */
+final class MixedHistory {
+  private static final int OPERATIONS = 8;
+  private static final long MS = 1_000_000;
+
+  private final SplittableRandom random;
+  private final MixedSettings settings;
+  private final Cluster cluster;
+  private final List<MixedHost> hosts = new ArrayList<>();
+  private final MixedInvariants invariants;
+  private String operation = "start";
+  private long ticks;
+
+  private MixedHistory(long seed) {
+    random = new SplittableRandom(seed);
+    settings = MixedSettings.draw(random);
+    cluster = new Cluster(settings.size(), random.nextLong(), () -> {});
+    cluster.delayMaxNanos = random.nextLong(MS / 2, 4 * MS);
+    cluster.graceNanos = MixedSettings.GRACE_MILLIS * MS;
+    cluster.stallNanos = MixedSettings.STALL_MILLIS * MS;
+    cluster.timeline.eventsMax = 2_000_000;
+    cluster.addresses.strict = true;
+    cluster.configuration.file = node -> hosts.get(node.index).plan();
+    cluster.afterStep = (node, effects) -> hosts.get(node.index).afterStep(effects);
+    for (int i = 0; i < settings.size(); i++) {
+      hosts.add(new MixedHost(i, cluster, settings, random.split()));
+    }
+    invariants = new MixedInvariants(cluster, settings, hosts);
+  }
+
+  /** Runs a history, and adds its story to a failure. */
+  static void run(long seed) {
+    var history = new MixedHistory(seed);
+    try {
+      history.hosts.forEach(MixedHost::start);
+      history.rest();
+      for (int i = 0; i < OPERATIONS; i++) {
+        history.operate();
+        history.rest();
+      }
+    } catch (AssertionError e) {
+      throw new AssertionError(
+          "%s: %s\n%s\n%s"
+              .formatted(
+                  history.operation, e.getMessage(), history.settings, history.cluster.story()),
+          e);
+    }
+  }
+
+  private void operate() {
+    MixedHost primary = invariants.primary;
+    MixedHost host = primary != null && random.nextInt(3) == 0 ? primary : any(hosts);
+    switch (random.nextInt(14)) {
+      case 0, 1, 2 -> begin("health", host, this::toggleHealth);
+      case 3 -> begin("drain", host, this::toggleDrain);
+      case 4, 5, 6 -> begin("edit", host, this::edit);
+      case 7, 8 -> begin("restart", host, this::restart);
+      case 9, 10 -> begin("restart together", host, this::restartTogether);
+      case 11 -> begin("stall", host, this::stall);
+      default -> begin("outage", host, this::outage);
+    }
+  }
+
+  private void begin(String name, MixedHost host, Consumer<MixedHost> action) {
+    operation = name;
+    cluster.say("== " + name + " " + host);
+    action.accept(host);
+  }
+
+  private void toggleHealth(MixedHost host) {
+    changes(host, host.sick);
+    host.setSick(!host.sick);
+  }
+
+  private void toggleDrain(MixedHost host) {
+    changes(host, host.drained);
+    host.drained = !host.drained;
+    host.save();
+  }
+
+  /** Adds, removes or reorders IPs in one file. All files keep an IP in common. */
+  private void edit(MixedHost host) {
+    List<ServiceIp> ips = new ArrayList<>(any(hosts).ips);
+    if (ips.equals(host.ips)) {
+      ServiceIp ip = any(cluster.ips);
+      if (!ips.remove(ip)) {
+        ips.add(random.nextInt(ips.size() + 1), ip);
+      }
+    }
+    if (ips.stream().anyMatch(ip -> hosts.stream().allMatch(each -> each.ips.contains(ip)))) {
+      host.ips = ips;
+      host.save();
+    }
+  }
+
+  private void restart(MixedHost host) {
+    if (random.nextInt(3) == 0) {
+      cluster.kill(host.index);
+    } else {
+      host.restart();
+    }
+    pass(random.nextLong(400, 2_000));
+    MixedHost other = any(hosts);
+    switch (random.nextInt(4)) {
+      case 0 -> edit(other);
+      case 1 -> toggleHealth(other);
+      default -> {}
+    }
+    pass(random.nextLong(2_000));
+    startAgain(host);
+  }
+
+  /** As a tool does that works on many hosts at once: each restarts at its own pace. */
+  private void restartTogether(MixedHost first) {
+    if (settings.unique()) {
+      // A unique IP ends with the quorum.
+      invariants.primary = null;
+    }
+    for (MixedHost host : hosts) {
+      if (host == first || random.nextInt(5) > 0) {
+        long stopNanos = random.nextLong(random.nextBoolean() ? 20 : 1_500) * MS;
+        cluster.timeline.in(stopNanos, host::restart);
+        cluster.timeline.in(stopNanos + random.nextLong(1_300, 4_000) * MS, host::start);
+      }
+    }
+    pass(5_500);
+  }
+
+  private void stall(MixedHost host) {
+    long millis = random.nextLong(100, MixedSettings.STALL_MILLIS - 300);
+    cluster.pause(host.index, millis);
+    pass(millis);
+  }
+
+  /** Takes a host out for longer than any grace, and brings it back. */
+  private void outage(MixedHost host) {
+    changes(host, false);
+    switch (random.nextInt(5)) {
+      case 0 -> begin("power cut", host, MixedHost::cutPower);
+      case 1 -> begin("cable cut", host, _ -> cluster.faults.cut(host.index));
+      case 2 -> begin("stop", host, _ -> cluster.terminate(host.index));
+      case 3 -> begin("freeze", host, _ -> cluster.pause(host.index, 6_000));
+      default -> {
+        begin("late restart", host, MixedHost::restart);
+        pass(MixedSettings.GRACE_MILLIS);
+      }
+    }
+    pass(5_900);
+    invariants.checkAtRest();
+    changes(host, true);
+    cluster.say("return");
+    cluster.faults.heal();
+    if (!host.node().alive) {
+      host.start();
+    }
+  }
+
+  private void startAgain(MixedHost host) {
+    while (host.node().alive) {
+      pass(100);
+    }
+    host.start();
+  }
+
+  /** The only causes of a move: the primary gets worse, or a better host becomes available. */
+  private void changes(MixedHost host, boolean forTheBetter) {
+    MixedHost primary = invariants.primary;
+    if (primary != null
+        && (forTheBetter
+            ? host != primary && (settings.failsBack() || primary.sick)
+            : host == primary)) {
+      invariants.primary = null;
+    }
+  }
+
+  private void rest() {
+    while (!hosts.stream().allMatch(MixedHost::isChecking)) {
+      pass(100);
+    }
+    pass(4_500);
+    invariants.checkAtRest();
+  }
+
+  private void pass(long millis) {
+    for (long left = millis; left > 0; left -= 20) {
+      cluster.runMillis(20);
+      invariants.check();
+      if (++ticks % 20 == 0) {
+        invariants.checkVerdicts();
+      }
+    }
+  }
+
+  private <T> T any(List<T> items) {
+    return items.get(random.nextInt(items.size()));
+  }
+}

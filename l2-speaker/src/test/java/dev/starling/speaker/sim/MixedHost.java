@@ -1,0 +1,236 @@
+package dev.starling.speaker.sim;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.frr.state.FrrState;
+import dev.starling.speaker.address.AddressReport;
+import dev.starling.speaker.bgp.BgpReport;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.health.Hooks;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.hooks.ApplicationStatus;
+import dev.starling.speaker.hooks.HookRunner;
+import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.overview.Verdicts;
+import dev.starling.speaker.source.FilePlanSource;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/** One host: its file, its applications, and the threads around the loop of its speaker. */
+final class MixedHost {
+  private static final long MS = 1_000_000;
+
+  final int index;
+  final String name;
+
+  /** The IPs of the database in this host's file. */
+  List<ServiceIp> ips;
+
+  boolean drained;
+  boolean sick;
+
+  /** Whether the last command that started was {@code onClaim}. */
+  boolean promoted;
+
+  int promotions;
+
+  private final Cluster cluster;
+  private final MixedSettings settings;
+  private final SplittableRandom random;
+  private ExtendedConfig file;
+  private CommandScheduler<Hooks> commands;
+  private CommandScheduler.Election election = CommandScheduler.Election.NONE;
+  private boolean tested;
+
+  MixedHost(int index, Cluster cluster, MixedSettings settings, SplittableRandom random) {
+    this.index = index;
+    this.cluster = cluster;
+    this.settings = settings;
+    this.random = random;
+    name = SimNode.nameOf(index);
+    ips = cluster.ips.subList(0, 2);
+    file = settings.file(this, cluster.network);
+    commands = new CommandScheduler<>(name, _ -> !sick);
+  }
+
+  SimNode node() {
+    return cluster.nodes.get(index);
+  }
+
+  boolean isAwake() {
+    return node().isAwake(cluster.nowNanos());
+  }
+
+  boolean isConnected() {
+    return cluster.faults.hearsClient(index);
+  }
+
+  /** Whether the speaker runs, and knows the health of its host. */
+  boolean isChecking() {
+    return isAwake() && tested;
+  }
+
+  boolean isInService() {
+    return isChecking() && isConnected() && !drained && !node().draining;
+  }
+
+  Event plan() {
+    return FilePlanSource.plan(file);
+  }
+
+  /** Starts a speaker. Half of the first checks take seconds. */
+  void start() {
+    tested = false;
+    election = CommandScheduler.Election.NONE;
+    commands = new CommandScheduler<>(name, _ -> !sick);
+    configureCommands();
+    cluster.start(index);
+    SimNode node = node();
+    later(
+        node,
+        random.nextLong(random.nextBoolean() ? 50 : 4_500) * MS,
+        () -> {
+          tested = true;
+          setSick(sick);
+        });
+    tick(node);
+  }
+
+  void restart() {
+    SimNode node = node();
+    cluster.say("restart " + name);
+    cluster.whenAwake(node, () -> cluster.step(node, new Event.RestartRequested()));
+  }
+
+  void cutPower() {
+    cluster.faults.cut(index);
+    cluster.kill(index);
+    cluster.addresses.clear(index);
+    promoted = false;
+  }
+
+  void setSick(boolean next) {
+    sick = next;
+    SimNode node = node();
+    cluster.say(name + (sick ? " is sick" : " is healthy"));
+    if (tested) {
+      cluster.whenAwake(
+          node,
+          () ->
+              file.services()
+                  .forEach(
+                      (service, options) -> {
+                        ServiceHealth health =
+                            sick ? options.checks().getFirst().onFailure() : ServiceHealth.HEALTHY;
+                        cluster.step(node, new Event.HealthChanged(service, health));
+                      }));
+    }
+  }
+
+  /** Writes the file. A speaker that runs reloads it. */
+  void save() {
+    cluster.say(name + " has " + ips + (drained ? ", drained" : ""));
+    file = settings.file(this, cluster.network);
+    SimNode node = node();
+    cluster.whenAwake(
+        node,
+        () -> {
+          configureCommands();
+          cluster.step(node, plan());
+        });
+  }
+
+  private void configureCommands() {
+    commands.configure(
+        HookRunner.services(file), file.base().settle(), file.restartGrace(), cluster.nowNanos());
+  }
+
+  void afterStep(List<Effect> effects) {
+    SimNode node = node();
+    Owners owners = node.speaker.owners();
+    boolean settled = node.speaker.isSettled();
+    if (owners != null && (!owners.equals(election.owners()) || settled != election.settled())) {
+      election = election.next(owners, settled);
+      later(node, MS / 10, this::runCommands);
+    }
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Restart) {
+        cluster.router.restart(node);
+        commands.expectRestart();
+      } else if (effect instanceof Effect.Leave) {
+        commands.stop();
+        runCommands();
+      }
+    }
+  }
+
+  private void tick(SimNode node) {
+    runCommands();
+    later(node, CommandScheduler.TICK_NANOS, () -> tick(node));
+  }
+
+  private void runCommands() {
+    SimNode node = node();
+    long now = cluster.nowNanos();
+    long stallNanos = node.speaker.diagnosis().stalls().graceNanos();
+    for (var start : commands.update(election, node.hasPermit(now), stallNanos, now)) {
+      promoted = start.run().change().owned();
+      promotions += promoted ? 1 : 0;
+      cluster.say(
+          name
+              + (promoted ? " runs onClaim: " : " runs onRelease: ")
+              + start.run().change().reason());
+      later(
+          node,
+          random.nextLong(1, 200) * MS,
+          () -> {
+            commands.ended(start);
+            runCommands();
+          });
+    }
+  }
+
+  private void later(SimNode node, long nanos, Runnable action) {
+    cluster.timeline.in(nanos, () -> cluster.whenAwake(node, action));
+  }
+
+  /** Returns what the speaker reports. It leaves out the checks, whose failure always warns. */
+  Verdicts.Member report() {
+    SimNode node = node();
+    var findings =
+        new Findings(
+            node.speaker.diagnosis().problems(),
+            Map.of(),
+            AddressReport.NONE,
+            ApplicationStatus.NONE,
+            bgp(),
+            null);
+    return new Verdicts.Member(
+        node.speaker.snapshot(node.detector.permitUntilNanos(), cluster.nowNanos()).get(),
+        file.base(),
+        findings);
+  }
+
+  private BgpReport bgp() {
+    if (!cluster.router.runsOn(index)) {
+      return BgpReport.NONE;
+    }
+    Effect.SetRoutes request = cluster.router.request(index);
+    String state = cluster.router.isEstablished(index) ? "Established" : "Active";
+    var session = new FrrState.SessionState(state, 0, 0, 0, 0, "", Map.of(), Map.of());
+    var sessions = Map.of(ServiceNetwork.ROUTER.text(), session);
+    return new BgpReport(
+        request.status(),
+        request.routing(),
+        new FrrState(List.of(), sessions, Map.of(), List.of(), true, 0));
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

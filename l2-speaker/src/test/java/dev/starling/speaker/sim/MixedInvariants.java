@@ -1,0 +1,162 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.overview.Verdicts;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** What must hold in every mixed history, judged by what clients and applications see. */
+final class MixedInvariants {
+  /** A command may wait for the one before it, and an owner doubts a loss for a second. */
+  private static final long COMMAND_MILLIS = 1_500;
+
+  /** A gain waits 1.25 s for a peer that does not acknowledge it, after a second of settling. */
+  private static final long MOVE_MILLIS = 2_500;
+
+  private static final long ROUTE_MILLIS = 700;
+
+  private final Cluster cluster;
+  private final MixedSettings settings;
+  private final List<MixedHost> hosts;
+  private final Map<String, Long> brokenSinceNanos = new HashMap<>();
+
+  /** The hosts that were promoted at rest without a running speaker, with their promotions then. */
+  private final Map<MixedHost, Integer> stale = new HashMap<>();
+
+  /** The host that must stay the primary; null while the database has a cause to move. */
+  @Nullable MixedHost primary;
+
+  MixedInvariants(Cluster cluster, MixedSettings settings, List<MixedHost> hosts) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.hosts = hosts;
+  }
+
+  /** Checks one moment. */
+  void check() {
+    List<MixedHost> serving = serving(cluster.ips);
+    List<MixedHost> promoted =
+        where(host -> host.promoted && host.promotions != stale.getOrDefault(host, -1));
+    MixedHost fixed = primary;
+    if (fixed != null && !(promoted.equals(List.of(fixed)) && promoted.containsAll(serving))) {
+      throw new AssertionError(
+          "moved without a cause from %s: %s promoted, %s serving"
+              .formatted(fixed, promoted, serving));
+    }
+    // A speaker that does not run cannot demote its host.
+    List<MixedHost> able = where(host -> host.promoted && host.isAwake() && host.isConnected());
+    tolerate("two primaries", able.size() > 1, COMMAND_MILLIS);
+    tolerate(
+        "no onRelease after a loss",
+        !serving.isEmpty() && !serving.containsAll(able),
+        COMMAND_MILLIS);
+    tolerate(
+        "a sick host has the database",
+        serving.stream().anyMatch(host -> host.sick && host.isChecking())
+            && hosts.stream().anyMatch(host -> !host.sick && host.isInService()),
+        MOVE_MILLIS);
+    List<MixedHost> hops = nextHops();
+    tolerate(
+        "a sick host has a route",
+        hops.stream().anyMatch(host -> host.sick && host.isInService() && hasSession(host))
+            && hops.stream().anyMatch(host -> !host.sick && host.isConnected()),
+        ROUTE_MILLIS);
+  }
+
+  private boolean hasSession(MixedHost host) {
+    return cluster.router.runsOn(host.index) && cluster.router.isEstablished(host.index);
+  }
+
+  /** Checks that no speaker goes on saying "healthy" while an IP is served wrongly. */
+  void checkVerdicts() {
+    // A failing check is a warning in any case, and a stalled host serves without its speaker.
+    String fault =
+        hosts.stream().anyMatch(host -> host.sick || (host.node().alive && !host.isAwake()))
+            ? ""
+            : fault();
+    boolean untrue = !fault.isEmpty() && verdicts().contains("healthy");
+    if (untrue) {
+      cluster.say("healthy, but " + fault);
+    }
+    tolerate("the verdict is healthy", untrue, COMMAND_MILLIS);
+  }
+
+  private List<String> verdicts() {
+    List<Verdicts.Member> running =
+        where(MixedHost::isAwake).stream().map(MixedHost::report).toList();
+    return running.stream().map(each -> Verdicts.of(each, running).text("level")).toList();
+  }
+
+  /** Checks a cluster that has had time to settle, and holds it to its primary from now on. */
+  void checkAtRest() {
+    assertThat(fault()).as("at rest").isEmpty();
+    List<ServiceIp> ips = hosts.getFirst().ips;
+    if (hosts.stream().allMatch(host -> host.isInService() && !host.sick && host.ips.equals(ips))) {
+      assertThat(verdicts()).as("a false alarm").containsOnly("healthy");
+    }
+    stale.clear();
+    where(host -> !host.isAwake()).forEach(host -> stale.put(host, host.promotions));
+    primary = serving(cluster.ips).stream().findFirst().orElse(null);
+  }
+
+  /** Returns what differs from the right state, or an empty text. */
+  private String fault() {
+    List<MixedHost> healthy = where(host -> host.isInService() && !host.sick);
+    List<MixedHost> fittest = healthy.isEmpty() ? where(MixedHost::isInService) : healthy;
+    List<MixedHost> hops = nextHops().stream().filter(MixedHost::isConnected).toList();
+    if (settings.routed() && !hops.equals(fittest)) {
+      return "the router uses " + hops + " in place of " + fittest;
+    }
+    boolean quorum = 2 * where(host -> host.isAwake() && host.isConnected()).size() > hosts.size();
+    boolean silent =
+        fittest.isEmpty()
+            || (settings.excludes() && healthy.isEmpty())
+            || (settings.unique() && !quorum);
+    List<MixedHost> serving = serving(cluster.ips);
+    List<MixedHost> promoted = where(host -> host.promoted && host.isAwake());
+    if (serving.size() != (silent ? 0 : 1)
+        || !fittest.containsAll(serving)
+        || !promoted.equals(serving)) {
+      return serving + " serving, " + promoted + " promoted, " + fittest + " fit";
+    }
+    for (MixedHost host : serving) {
+      for (ServiceIp ip : host.ips) {
+        if (serving(List.of(ip)).isEmpty() || !cluster.addresses.has(host.index, ip)) {
+          return host + " does not serve " + ip;
+        }
+      }
+    }
+    return "";
+  }
+
+  /** Returns the hosts that a new client is sent to. */
+  private List<MixedHost> serving(List<ServiceIp> ips) {
+    Set<String> macs = new HashSet<>();
+    ips.forEach(ip -> macs.addAll(cluster.segment.given(ip)));
+    return where(host -> host.isConnected() && macs.contains(cluster.segment.macOf(host.index)));
+  }
+
+  private List<MixedHost> nextHops() {
+    return cluster.router.nextHops(MixedSettings.WEB).stream().map(hosts::get).toList();
+  }
+
+  private List<MixedHost> where(Predicate<MixedHost> test) {
+    return hosts.stream().filter(test).toList();
+  }
+
+  private void tolerate(String fault, boolean broken, long millis) {
+    long now = cluster.nowNanos();
+    if (!broken) {
+      brokenSinceNanos.remove(fault);
+    } else if (now - brokenSinceNanos.computeIfAbsent(fault, _ -> now) > millis * 1_000_000) {
+      throw new AssertionError(fault + " for more than " + millis + " ms");
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package dev.starling.speaker.sim;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.loop.Configs;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/**
+ * The settings that all hosts of one history share. The database {@code db} has one owner, which
+ * its commands promote. Every healthy host announces {@code web} by BGP.
+ */
+record MixedSettings(
+    int size,
+    List<String> prefer,
+    String failback,
+    boolean unique,
+    boolean excludes,
+    boolean routed,
+    boolean gracefulRestart) {
+  static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
+  static final long GRACE_MILLIS = 15_000;
+  static final long STALL_MILLIS = 3_000;
+
+  static MixedSettings draw(SplittableRandom random) {
+    int size = List.of(2, 2, 3, 3, 4).get(random.nextInt(5));
+    List<String> names =
+        new ArrayList<>(IntStream.range(0, size).mapToObj(SimNode::nameOf).toList());
+    Collections.shuffle(names, random);
+    return new MixedSettings(
+        size,
+        names.subList(0, random.nextInt(size + 1)),
+        List.of("0s", "2s", "never", "never").get(random.nextInt(4)),
+        size > 2 && random.nextInt(4) == 0,
+        random.nextInt(4) == 0,
+        random.nextBoolean(),
+        random.nextInt(4) > 0);
+  }
+
+  boolean failsBack() {
+    return !failback.equals("never");
+  }
+
+  /** Returns the file of one host, as the product reads it. */
+  ExtendedConfig file(MixedHost host, ServiceNetwork network) {
+    List<String> peers = new ArrayList<>();
+    for (int i = 0; i < size; i++) {
+      if (i != host.index) {
+        peers.add(
+            "{name: %s, address: %s}"
+                .formatted(SimNode.nameOf(i), network.bindOf(i).getHostAddress()));
+      }
+    }
+    String text =
+        """
+        node: %s
+        bind: %s
+        peers: %s
+        keyFile: key
+        settle: 1s
+        restartGrace: %dms
+        drain: %s
+        services:
+          - {name: db, ips: %s, interfaces: [eth0], together: true, address: owner,
+             prefer: %s, failback: %s, policy: %s, onClaim: [promote], onRelease: [demote],
+             checks: [{tcp: 5432, timeout: 5s, onFailure: %s}]}
+        """
+            .formatted(
+                host.name,
+                network.bindOf(host.index).getHostAddress(),
+                peers,
+                GRACE_MILLIS,
+                host.drained,
+                host.ips.stream().map(ip -> "'" + ip.text() + "'").toList(),
+                prefer,
+                failback,
+                unique ? "unique" : "available",
+                excludes ? "exclude" : "demote");
+    String routes =
+        """
+          - {name: web, ips: [%s], announce: [bgp], address: healthy, checks: [{tcp: 80}]}
+        bgp: {localAs: 65001, peers: [{name: router, address: %s, as: 65000, gracefulRestart: %s}]}
+        """
+            .formatted(WEB.text(), ServiceNetwork.ROUTER.text(), gracefulRestart);
+    return Configs.extended(routed ? text + routes : text);
+  }
+}
