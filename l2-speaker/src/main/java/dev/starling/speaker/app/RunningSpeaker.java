@@ -29,6 +29,7 @@ import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.cluster.KeyConvergence;
+import dev.starling.speaker.core.restart.RestartState;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.health.HealthMonitor;
 import dev.starling.speaker.http.Findings;
@@ -136,7 +137,7 @@ final class RunningSpeaker {
   private volatile ExtendedConfig inForce;
   private volatile List<ServicePlan> services = List.of();
   private volatile @Nullable RealTime realTime;
-  private volatile boolean keepsIps;
+  private volatile @Nullable RestartState restartState;
 
   /**
    * What a process is.
@@ -174,6 +175,7 @@ final class RunningSpeaker {
             control::post,
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
     configureRestart(extended);
+    control.restore(queue::post);
     plans = PlanSource.of(extended, targets, restart, fatalErrors);
     plans.start();
     applications = new Applications(extended, health, queue::post, permit, this::stallGraceNanos);
@@ -426,8 +428,8 @@ final class RunningSpeaker {
     return made != null && made.isSettled();
   }
 
-  private void onRestart() {
-    keepsIps = true;
+  private void onRestart(RestartState state) {
+    restartState = state;
     left.countDown();
   }
 
@@ -440,7 +442,7 @@ final class RunningSpeaker {
   private void ownersChanged(Owners owners) {
     services = owners.wanted().services();
     plans.ownersChanged(owners);
-    applications.ownersChanged(owners, loop.isSettled());
+    applications.ownersChanged(owners, loop.knowsOwners());
   }
 
   private void warmUp() {
@@ -540,8 +542,9 @@ final class RunningSpeaker {
     ports.silence();
     watchdog.close();
     loop.stop();
-    boolean keeping = keepsIps;
-    if (keeping) {
+    RestartState state = restartState;
+    boolean keeping = state != null;
+    if (state != null) {
       applications.expectRestart();
       addresses.expectRestart();
       bgp.beginRestart();
@@ -566,6 +569,9 @@ final class RunningSpeaker {
     links.close();
     groups.close();
     ports.all().forEach(Port::close);
+    if (state != null && inForce.base().kubernetes() == null) {
+      control.save(state);
+    }
     peers.close();
     applications.finishStop();
     notifications.close();

@@ -1,6 +1,7 @@
 package dev.starling.speaker.control;
 
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.restart.RestartState;
 import dev.starling.speaker.json.JsonObject;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The speaker's side of {@code starling drain}: the socket, the stored drain and the plans. */
+/** The speaker's side of {@code starling drain}, and the files that outlast the speaker. */
 public final class Control implements AutoCloseable {
   /** The reason of the drain in the status. */
   public static final String REASON = "starling drain";
@@ -31,11 +32,13 @@ public final class Control implements AutoCloseable {
   static final String STATE_VARIABLE = "STARLING_STATE_DIR";
 
   private static final Logger LOG = LoggerFactory.getLogger(Control.class);
+  private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
   private final Identity self;
   private final DrainSwitch plans;
   private final @Nullable Path folder;
   private final @Nullable DrainFile file;
+  private final @Nullable RestartFile restartFile;
   private @Nullable ControlSocket socket;
 
   /** What a client needs to find this speaker's HTTP port, and to recognize the speaker there. */
@@ -50,6 +53,8 @@ public final class Control implements AutoCloseable {
     String stored = state.isEmpty() ? control : state;
     folder = control.isEmpty() ? null : Path.of(control);
     file = stored.isEmpty() ? null : new DrainFile(Path.of(stored), self.cluster());
+    restartFile =
+        stored.isEmpty() ? null : new RestartFile(Path.of(stored), self.cluster(), BOOT_ID);
     if (file != null && file.exists()) {
       plans.set(true);
       LOG.info("drained until 'starling undrain', because {} exists", file.path());
@@ -61,6 +66,36 @@ public final class Control implements AutoCloseable {
   /** Passes a plan on to the loop, with the drain if there is one. */
   public void post(Event.PlanChanged plan) {
     plans.post(plan);
+  }
+
+  /** Posts what the previous speaker left at its restart, if anything. */
+  public void restore(Consumer<Event> loop) {
+    if (restartFile == null) {
+      return;
+    }
+    try {
+      RestartState state = restartFile.take();
+      if (state != null) {
+        loop.accept(new Event.Restored(state));
+      }
+    } catch (IOException e) {
+      LOG.warn("ignoring the owners in {}: {}", restartFile.path(), cause(e));
+    }
+  }
+
+  /** Stores the owners for the next speaker. Without them it depends on a running peer. */
+  public void save(RestartState state) {
+    if (restartFile == null) {
+      LOG.info(
+          "{} is not set, so only a running peer can tell the next speaker the owners",
+          STATE_VARIABLE);
+      return;
+    }
+    try {
+      restartFile.save(state);
+    } catch (IOException e) {
+      LOG.warn("cannot store the owners in {}: {}", restartFile.path(), cause(e));
+    }
   }
 
   /** Opens the socket. A speaker that cannot open it logs the cause and runs on. */

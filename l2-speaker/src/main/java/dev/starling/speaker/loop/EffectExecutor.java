@@ -5,6 +5,7 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.PeerMessage;
+import dev.starling.speaker.core.restart.RestartState;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -23,7 +24,8 @@ public final class EffectExecutor {
   private final LongSupplier clock;
   private Consumer<Effect.HoldAddresses> holdAddresses = _ -> {};
   private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
-  private Runnable restart;
+  private Consumer<RestartState> restart;
+  private boolean lastKnown;
   private @Nullable Owners last;
   private boolean announced;
   private long announcedNanos;
@@ -48,7 +50,7 @@ public final class EffectExecutor {
     this.membership = membership;
     this.notifications = notifications;
     this.leave = leave;
-    restart = leave;
+    restart = _ -> leave.run();
     this.owners = owners;
     this.clock = clock;
   }
@@ -66,7 +68,7 @@ public final class EffectExecutor {
   /**
    * Sets what {@link Effect.Restart} runs; it must only hand over. Call it before the loop starts.
    */
-  public void restartBy(Runnable handOver) {
+  public void restartBy(Consumer<RestartState> handOver) {
     restart = handOver;
   }
 
@@ -92,7 +94,7 @@ public final class EffectExecutor {
         case Effect.Hail _ -> membership.hail();
         case Effect.Tell tell -> notifications.post(tell.note(), nowNanos);
         case Effect.Leave _ -> leave.run();
-        case Effect.Restart _ -> restart.run();
+        case Effect.Restart(RestartState state) -> restart.accept(state);
         case Effect.PublishProxies proxies -> ports.proxy(proxies);
       }
     }
@@ -106,9 +108,10 @@ public final class EffectExecutor {
     }
   }
 
-  /** Who owns what after a step whose effects are performed. */
-  void owners(@Nullable Owners now) {
-    if (now != null && !now.equals(last)) {
+  /** Who owns what after a step. The same owners are news again when they become {@code known}. */
+  void owners(@Nullable Owners now, boolean known) {
+    if (now != null && (!now.equals(last) || known != lastKnown)) {
+      lastKnown = known;
       last = now;
       owners.accept(now);
     }

@@ -155,6 +155,7 @@ public final class EventQueue {
       case Event.DrainRequested _ -> "DrainRequested";
       case Event.RestartConfigured _ -> "RestartConfigured";
       case Event.RestartRequested _ -> "RestartRequested";
+      case Event.Restored _ -> "Restored";
       case Event.StallConfigured _ -> "StallConfigured";
       case Event.StallChanged _ -> "StallChanged";
       case Event.PortClosed _ -> "PortClosed";

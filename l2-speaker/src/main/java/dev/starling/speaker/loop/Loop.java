@@ -50,6 +50,7 @@ public final class Loop {
   private volatile boolean permitHeld = true;
   private volatile boolean stopped;
   private volatile boolean settled;
+  private volatile boolean knowsOwners;
   private volatile @Nullable SpeakerState transientState;
   private volatile long lagNanos;
   private volatile long turnNanos;
@@ -93,6 +94,11 @@ public final class Loop {
   /** Whether the speaker had settled at the last step. */
   public boolean isSettled() {
     return settled;
+  }
+
+  /** Returns {@link Speaker#knowsOwners} as of the last step. */
+  public boolean knowsOwners() {
+    return knowsOwners;
   }
 
   /** Whether the speaker has settled, is confirmed by the others, and nothing waits for it. */
@@ -266,7 +272,8 @@ public final class Loop {
     executor.execute(core.step(event, now), now);
     // Before the owners, whose listeners read it.
     settled = core.isSettled();
-    executor.owners(core.owners());
+    knowsOwners = core.knowsOwners();
+    executor.owners(core.owners(), knowsOwners);
     transientState = core.transientState();
     diagnosis = core.diagnosis();
   }

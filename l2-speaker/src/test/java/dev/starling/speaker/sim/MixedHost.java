@@ -152,13 +152,14 @@ final class MixedHost {
   void afterStep(List<Effect> effects) {
     SimNode node = node();
     Owners owners = node.speaker.owners();
-    boolean settled = node.speaker.isSettled();
+    boolean settled = node.speaker.knowsOwners();
     if (owners != null && (!owners.equals(election.owners()) || settled != election.settled())) {
       election = election.next(owners, settled);
       later(node, MS / 10, this::runCommands);
     }
     for (Effect effect : effects) {
-      if (effect instanceof Effect.Restart) {
+      if (effect instanceof Effect.Restart(var state)) {
+        cluster.stored.put(index, state);
         cluster.router.restart(node);
         commands.expectRestart();
       } else if (effect instanceof Effect.Leave) {

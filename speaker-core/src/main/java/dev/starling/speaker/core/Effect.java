@@ -8,6 +8,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.StallPolicy;
 import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.core.restart.RestartState;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;
@@ -116,7 +117,7 @@ public sealed interface Effect {
 
   /** Leave the group and end, but leave the addresses and routes in place for the next speaker. */
   @Internal
-  record Restart() implements Effect {}
+  record Restart(RestartState state) implements Effect {}
 
   /**
    * From now on answer, on each link, for these IPs of absent or stalled nodes with the MAC address

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.restart.RestartState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -209,6 +210,10 @@ public sealed interface Event {
    */
   @Internal
   record RestartRequested() implements Event {}
+
+  /** What the previous speaker left at its restart. It comes before the first plan. */
+  @Internal
+  record Restored(RestartState state) implements Event {}
 
   /** The setting {@code detection.stallGrace}; 0 is off. */
   @Internal

@@ -135,7 +135,7 @@ public final class Speaker {
     var table = new OwnerTable();
     linkChecks = new LinkChecks(node, memberTable, table);
     var parts = new RestartGrace.Parts(memberTable, drainState, linkChecks, placement, listening);
-    restarts = new RestartGrace(node, patience.leaseNanos(), parts);
+    restarts = new RestartGrace(node, patience.leaseNanos(), parts, table, bgp::keptRoutesOf);
     bgp.restartsBy(restarts::isAwaited);
     stalls = new StallGrace(node, patience.leaseNanos(), parts, links, table, guard);
     var proxies = new ProxyAdvertiser(node, restarts, links, listening, stalls::heldIps);
@@ -224,6 +224,12 @@ public final class Speaker {
       case SETTLING, YIELDING, LOCAL_STALL -> memberTable.isReplaced() ? null : clock.state();
       case ACTIVE, ISOLATED, DRAINING -> null;
     };
+  }
+
+  /** Whether commands may follow {@link #owners}. A slow first check delays no release. */
+  @Internal
+  public boolean knowsOwners() {
+    return isSettled() || (placement.awaitsFirstResults() && restarts.isStandby());
   }
 
   /** Who owns what; another object after each step that changed it. Null before there is a plan. */
@@ -394,7 +400,7 @@ public final class Speaker {
       if (drainState.isLeaving() && drainState.leaveAtOnce()) {
         out.leave();
       } else if (restarts.leaveAtOnce()) {
-        out.restart();
+        out.restart(restarts.state(nowNanos));
       }
       return;
     }
@@ -562,7 +568,7 @@ public final class Speaker {
     if (drainState.leaveIfDue(memberTable.others().isEmpty(), nowNanos)) {
       out.leave();
     } else if (restarts.leaveIfDue(exchange, nowNanos)) {
-      out.restart();
+      out.restart(restarts.state(nowNanos));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.speaker.core;
 
+import dev.starling.speaker.core.restart.RestartState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -34,8 +35,8 @@ public final class StepEffects {
     words.add(new Effect.Leave());
   }
 
-  void restart() {
-    words.add(new Effect.Restart());
+  void restart(RestartState state) {
+    words.add(new Effect.Restart(state));
   }
 
   public List<Effect> all() {

@@ -12,7 +12,9 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.PeerMessage;
+import dev.starling.speaker.core.restart.RestartState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,9 @@ final class Cluster {
   /** The same for {@code detection.stallGrace}. */
   long stallNanos;
 
+  /** What the last speaker of each node has left for the next. */
+  final Map<Integer, RestartState> stored = new HashMap<>();
+
   /** Hears of each step, as the threads around a real loop do. */
   BiConsumer<SimNode, List<Effect>> afterStep = (_, _) -> {};
 
@@ -157,6 +162,10 @@ final class Cluster {
     groups.start(node);
     if (graceNanos > 0) {
       step(node, new Event.RestartConfigured(graceNanos, false));
+    }
+    RestartState state = stored.remove(index);
+    if (state != null) {
+      step(node, new Event.Restored(state));
     }
     step(node, new Event.StallConfigured(stallNanos));
     step(node, configuration.change(node, false));

@@ -4,6 +4,7 @@ import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.model.Export;
+import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
 import dev.starling.membership.Problem;
@@ -38,6 +39,9 @@ public final class BgpAdvertiser implements Advertiser {
   /** A new view lacks a quorum until its descriptions arrive, which must not flap every route. */
   static final long QUORUM_GRACE_NANOS = 500_000_000L;
 
+  /** How long a settled speaker may take to open its first session. */
+  private static final long CONNECT_NANOS = 10_000_000_000L;
+
   /** Equal keys give an equal selection, until the plan changes or a deadline comes. */
   private record Key(RouteSelection.Facts facts, long election, long health, long peers) {}
 
@@ -61,6 +65,9 @@ public final class BgpAdvertiser implements Advertiser {
   private @Nullable List<Byte> field;
   private @Nullable Key key;
   private long quorumEndNanos = Instants.NEVER;
+  private long connectEndNanos = Instants.NEVER;
+  private boolean connecting = true;
+  private boolean graceful;
   private boolean used;
   private boolean fromFile;
   private boolean elects;
@@ -81,6 +88,10 @@ public final class BgpAdvertiser implements Advertiser {
         plan = changed.bgp();
         fromFile = changed.fromFile();
         comparison.plan(fromFile ? plan.services() : List.of());
+        List<Neighbor> routers = plan.peering().router().neighbors();
+        // Only a settings file has the health checks that make it matter.
+        graceful =
+            fromFile && !routers.isEmpty() && routers.stream().allMatch(Neighbor::gracefulRestart);
         elects = plan.services().stream().anyMatch(RoutedService::ownerOnly);
         used = true;
         key = null;
@@ -90,6 +101,8 @@ public final class BgpAdvertiser implements Advertiser {
         key = null;
       }
       case Event.SessionsChanged(Set<String> names) -> established = names;
+      case Event.Restored(var state) when !state.isExpired(nowNanos) ->
+          state.peers().forEach(peer -> peers.keep(peer.node(), peer.routes()));
       case Event.PermitChanged(boolean held) -> permitHeld = held;
       default -> {}
     }
@@ -117,6 +130,7 @@ public final class BgpAdvertiser implements Advertiser {
             hasQuorum(quorum.majority() && permitHeld, nowNanos),
             !established.isEmpty());
 
+    followFirstSession(nowNanos);
     level.died(peers.update(restarts), nowNanos);
     if (fromFile) {
       comparison.update(peers, nowNanos);
@@ -131,6 +145,20 @@ public final class BgpAdvertiser implements Advertiser {
         nowNanos);
     if (members.members().size() == 1) {
       level.use();
+    }
+  }
+
+  /* The wait ends in the step that first declares the routes, so the peers see no gap. */
+  private void followFirstSession(long nowNanos) {
+    if (Instants.hasCome(connectEndNanos, nowNanos)) {
+      connecting = false;
+      connectEndNanos = Instants.NEVER;
+    } else if (connecting && facts.settled()) {
+      long nanos =
+          facts.inSession()
+              ? RouteSelection.BGP_OVERLAP_NANOS
+              : CONNECT_NANOS + plan.announceDelay().toNanos();
+      connectEndNanos = Instants.earlier(connectEndNanos, nowNanos + nanos);
     }
   }
 
@@ -198,7 +226,9 @@ public final class BgpAdvertiser implements Advertiser {
             plan.fastWithdrawal() && level.isPaused(),
             level.declared(),
             comparison.digest(),
-            selection.declared());
+            selection.declared(),
+            graceful,
+            graceful && connecting);
     if (!next.equals(report)) {
       report = next;
       field = next.equals(RouteReport.NONE) ? null : next.encode();
@@ -230,8 +260,14 @@ public final class BgpAdvertiser implements Advertiser {
   @Override
   public long deadlineNanos() {
     long next = Instants.earlier(quorumEndNanos, comparison.deadlineNanos());
+    next = Instants.earlier(next, connectEndNanos);
     return Instants.earlier(
         next, Instants.earlier(selection.deadlineNanos(), level.deadlineNanos()));
+  }
+
+  /** Returns the IPs whose healthy routes outlast a restart of that node. */
+  public Set<ServiceIp> keptRoutesOf(String node) {
+    return peers.keptRoutesOf(node);
   }
 
   /** Sets the test of whether an absent node is within the grace of a planned restart. */

@@ -7,7 +7,9 @@ import dev.starling.speaker.core.FieldCodec;
 import dev.starling.speaker.core.cluster.MemberTable;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -21,6 +23,10 @@ final class PeerReports {
   private final MemberTable members;
   private SortedMap<String, Peer> peers = new TreeMap<>();
   private final SortedMap<String, RouteReport> restarting = new TreeMap<>();
+
+  /** The routes that the routers keep for each restarting node. */
+  private final Map<String, Set<ServiceIp>> kept = new TreeMap<>();
+
   private long membersRevision = -1;
   private long revision;
 
@@ -33,7 +39,17 @@ final class PeerReports {
    * that restarts keeps its routes, and counts only if its grace ends without its return.
    */
   SortedMap<String, RouteReport> update(Predicate<String> restarts) {
-    restarting.putAll(departed());
+    departed()
+        .forEach(
+            (node, report) -> {
+              restarting.put(node, report);
+              if (report.graceful() && !report.connecting()) {
+                keep(node, report.announced());
+              }
+            });
+    if (kept.keySet().removeIf(node -> !restarts.test(node) && !reportOf(node).connecting())) {
+      revision++;
+    }
     if (restarting.isEmpty()) {
       return Collections.emptySortedMap();
     }
@@ -81,6 +97,26 @@ final class PeerReports {
   /** Returns a counter that grows when a report changes. */
   long revision() {
     return revision;
+  }
+
+  void keep(String node, Set<ServiceIp> ips) {
+    kept.put(node, ips);
+  }
+
+  /** Whether the routers have the route of a healthy node that restarts. */
+  boolean isKept(ServiceIp ip) {
+    return kept.values().stream().anyMatch(ips -> ips.contains(ip));
+  }
+
+  /** Returns the routes that the routers keep for a node, or would if it restarted now. */
+  Set<ServiceIp> keptRoutesOf(String node) {
+    RouteReport report = reportOf(node);
+    return kept.getOrDefault(node, report.graceful() ? report.announced() : Set.of());
+  }
+
+  private RouteReport reportOf(String node) {
+    Peer peer = peers.get(node);
+    return peer == null ? RouteReport.NONE : peer.report;
   }
 
   boolean isMember(String node) {

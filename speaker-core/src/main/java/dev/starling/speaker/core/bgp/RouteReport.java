@@ -12,29 +12,40 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a member tells its peers of its routes.
  *
- * <p>On the wire: a byte of flags (1 has BGP peers, 2 paused), the level (4 bytes), the digest (4
- * bytes) and a list of IPs.
+ * <p>On the wire: a byte of flags (1 has BGP peers, 2 paused, 4 graceful, 8 connecting), the level
+ * (4 bytes), the digest (4 bytes) and a list of IPs.
  *
  * @param paused whether the member has seen a node die whose routes had no MED
  * @param level the lowest MED that the member may use; 0 without fast withdrawal
  * @param digest of the routed services in the member's file; 0 without any
  * @param announced the IPs that the member announces as their owner, or while their checks pass
+ * @param graceful whether its routers keep its routes while it restarts
+ * @param connecting whether they may still use the routes of its previous speaker
  */
 record RouteReport(
-    boolean hasPeers, boolean paused, long level, int digest, Set<ServiceIp> announced) {
+    boolean hasPeers,
+    boolean paused,
+    long level,
+    int digest,
+    Set<ServiceIp> announced,
+    boolean graceful,
+    boolean connecting) {
   /** Holds some 1,500 IPs, and fits beside the largest link report and service list. */
   static final int BYTES_MAX = 3_072;
 
   /** What a member declares by sending nothing. */
-  static final RouteReport NONE = new RouteReport(false, false, 0, 0, Set.of());
+  static final RouteReport NONE = new RouteReport(false, false, 0, 0, Set.of(), false, false);
 
   private static final int HAS_PEERS = 1;
   private static final int PAUSED = 2;
+  private static final int GRACEFUL = 4;
+  private static final int CONNECTING = 8;
 
   /** Leaves out the IPs that do not fit. A peer then withdraws those late, or not at all. */
   List<Byte> encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
-    out.put((byte) ((hasPeers ? HAS_PEERS : 0) | (paused ? PAUSED : 0)))
+    int restart = (graceful ? GRACEFUL : 0) | (connecting ? CONNECTING : 0);
+    out.put((byte) ((hasPeers ? HAS_PEERS : 0) | (paused ? PAUSED : 0) | restart))
         .putInt((int) level)
         .putInt(digest);
     IpListCodec.write(out, new TreeSet<>(announced));
@@ -54,7 +65,9 @@ record RouteReport(
         (flags & PAUSED) != 0,
         level,
         in.getInt(),
-        Set.copyOf(IpListCodec.read(in)));
+        Set.copyOf(IpListCodec.read(in)),
+        (flags & GRACEFUL) != 0,
+        (flags & CONNECTING) != 0);
   }
 
   /** Whether the member's routes have MED 0, which beats every level. */

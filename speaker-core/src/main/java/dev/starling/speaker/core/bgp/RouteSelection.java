@@ -126,12 +126,14 @@ final class RouteSelection {
     if (delayed && !announced.contains(ip)) {
       return "delayed";
     }
-    return state == ServiceHealth.DEMOTED ? withheldFromLastResort(ip, in.facts) : ANNOUNCED;
+    return state == ServiceHealth.DEMOTED
+        ? withheldFromLastResort(service, ip, in.facts)
+        : ANNOUNCED;
   }
 
-  private String withheldFromLastResort(ServiceIp ip, Facts facts) {
+  private String withheldFromLastResort(RoutedService service, ServiceIp ip, Facts facts) {
     dependsOnPeers = true;
-    if (peers.isAnnounced(ip)) {
+    if (peers.isAnnounced(ip) || (peers.isKept(ip) && !service.advertisements().isEmpty())) {
       return "demoted";
     }
     return facts.settled || announced.contains(ip) ? ANNOUNCED : "joining";

@@ -63,6 +63,10 @@ public final class ServiceTracker {
     this.together = together;
     lastOwners.keySet().retainAll(kept);
     doubtedNanos.keySet().retainAll(kept);
+    if (together && next.stream().anyMatch(ip -> Boolean.TRUE.equals(transitions.owns(ip)))) {
+      // The service stays here, and onRelease would demote it.
+      transitions.forget(kept);
+    }
     transitions.retain(kept, "not-configured");
   }
 

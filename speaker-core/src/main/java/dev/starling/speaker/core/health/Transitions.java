@@ -67,6 +67,13 @@ public final class Transitions {
     }
   }
 
+  /** Forgets each IP but {@code kept}, without a release. */
+  public void forget(Set<ServiceIp> kept) {
+    states.keySet().retainAll(kept);
+    pending.keySet().retainAll(kept);
+    retired.retainAll(kept);
+  }
+
   /** Returns whether a release of {@code ip} waits for its command. */
   public boolean isReleasing(ServiceIp ip) {
     Change change = pending.get(ip);

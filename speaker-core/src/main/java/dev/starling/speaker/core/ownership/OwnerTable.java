@@ -13,6 +13,7 @@ import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -103,6 +104,9 @@ public final class OwnerTable {
   private Standings standings = Standings.NONE;
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
   private final SortedMap<ServiceIp, String> lastBefore = new TreeMap<>();
+
+  /** The owners that the previous speaker knew. They only let a restart grace hold an IP. */
+  private final Map<ServiceIp, String> remembered = new HashMap<>();
 
   /** Takes over the services, to be owned by nodes of {@code known}. */
   void plan(Plan plan, Collection<String> known) {
@@ -272,15 +276,35 @@ public final class OwnerTable {
       Holder holder,
       long nowNanos) {
     SortedMap<ServiceIp, String> next = new TreeMap<>();
+    Rules rules = new Rules(quorum, patient, gate);
+    Map<ServiceIp, String> held = new HashMap<>();
+    List<ServiceIp> vacant = new ArrayList<>();
+    SortedMap<ServiceIp, String> grouped = new TreeMap<>();
     wanted.forEach(
         (ip, want) -> {
           String owner = Election.owner(want.demand(), want.order(), facts);
           // A unique IP may lack an owner for a moment before a view arrives.
           String previous = owners.getOrDefault(ip, lastBefore.get(ip));
+          previous = previous == null ? remembered.get(ip) : previous;
           if (previous != null && !previous.equals(owner) && holder.holds(want, previous, owner)) {
-            next.put(ip, previous);
-          } else if (owner != null && isOwner(ip, want, owner, new Rules(quorum, patient, gate))) {
+            held.put(ip, previous);
+          } else if (owner == null
+              && previous != null
+              && standings.excluded(ip).contains(previous)) {
+            vacant.add(ip);
+          } else if (owner != null && standings.together(ip).size() > 1) {
+            grouped.put(ip, owner);
+          } else if (owner != null && isOwner(ip, want, owner, rules)) {
             next.put(ip, owner);
+          }
+        });
+    next.putAll(held);
+    grouped.forEach(
+        (ip, winner) -> {
+          if (splitsService(ip, winner, grouped, held)) {
+            vacant.add(ip);
+          } else if (isOwner(ip, Objects.requireNonNull(wanted.get(ip)), winner, rules)) {
+            next.put(ip, winner);
           }
         });
     unshare();
@@ -293,8 +317,42 @@ public final class OwnerTable {
       same &= keeps;
     }
     lastBefore.putAll(owners);
+    // A restart of its last owner must not revive an IP that has none on purpose.
+    vacant.forEach(lastBefore::remove);
+    vacant.forEach(remembered::remove);
     lastBefore.keySet().retainAll(wanted.keySet());
     owners = same ? owners : next;
+  }
+
+  /*
+   * While the files differ, a standby wins the IPs of a together service that the owner's file
+   * lacks. Such an IP has no owner, or the service would have two.
+   */
+  private boolean splitsService(
+      ServiceIp ip, String winner, Map<ServiceIp, String> winners, Map<ServiceIp, String> held) {
+    SortedSet<String> refusing = refusals.getOrDefault(ip, Collections.emptySortedSet());
+    return !(refusing.isEmpty() && held.isEmpty())
+        && standings.together(ip).stream()
+            .anyMatch(
+                other ->
+                    !winner.equals(held.getOrDefault(other, winner))
+                        || refusing.contains(winners.getOrDefault(other, winner)));
+  }
+
+  /** Notes the IPs that the previous speaker knew as those of {@code node}. */
+  public void remember(String node, List<ServiceIp> ips) {
+    ips.forEach(ip -> remembered.put(ip, node));
+  }
+
+  /** Returns each node's IPs, with those that have had no owner since it. */
+  public Map<String, List<ServiceIp>> lastOwned() {
+    SortedMap<ServiceIp, String> last = new TreeMap<>(remembered);
+    last.putAll(lastBefore);
+    last.putAll(owners);
+    last.keySet().retainAll(wanted.keySet());
+    Map<String, List<ServiceIp>> byNode = new HashMap<>();
+    last.forEach((ip, node) -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(ip));
+    return byNode;
   }
 
   private boolean isOwner(ServiceIp ip, Wanted want, String owner, Rules rules) {

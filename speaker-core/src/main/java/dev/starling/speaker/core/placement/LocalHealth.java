@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The health of each service on this node, from the plans and the results of the checks. */
 public final class LocalHealth {
-  /** How long a starting speaker waits for the first results of its checks. */
-  static final long FIRST_RESULTS_NANOS = 2_000_000_000L;
+  /**
+   * The longest that a starting speaker waits for the first results of its checks. Each check has a
+   * result by its timeout, so this only keeps a very long timeout from outlasting a restart grace.
+   */
+  static final long FIRST_RESULTS_NANOS = 20_000_000_000L;
 
   /**
    * A service with checks.

@@ -21,6 +21,7 @@ final class LocalStanding {
   private final String node;
   private final LocalHealth health;
   private final Holds holds = new Holds();
+  final HashKeys keys = new HashKeys();
   private PlacementRules rules = PlacementRules.NONE;
   private List<ServicePlan> ownServices = List.of();
   private SortedSet<Duration> sharedTimes = new TreeSet<>();
@@ -39,6 +40,7 @@ final class LocalStanding {
 
   void plan(Event.PlanChanged changed) {
     rules = changed.placement();
+    keys.plan(changed);
     digest = RulesComparison.digest(changed);
     ownServices = new ArrayList<>();
     sharedTimes = new TreeSet<>();
@@ -115,7 +117,8 @@ final class LocalStanding {
     stableNanos = Instants.NEVER;
     List<Standing.Entry> entries =
         ownServices.stream().filter(this::needsEntry).map(each -> entry(each, nowNanos)).toList();
-    SortedSet<ServiceIp> held = holds.update(leaders, owned, heldByPeer, nowNanos);
+    SortedSet<ServiceIp> held =
+        holds.update(leaders, keys.anyOfService(owned), keys.anyOfService(heldByPeer), nowNanos);
     Bid fallback = bid(ServiceHealth.HEALTHY, rules.defaults(), fitNanos, nowNanos);
     Standing standing =
         Standing.of(fallback, stableMillis(nowNanos), digest, entries, held, bytesMax);
@@ -143,8 +146,9 @@ final class LocalStanding {
     bid = weighs ? bid.withWeight(health.weight(service.name())) : bid;
     ServiceIp leader = rule.leader();
     List<ServiceIp> ips = new ArrayList<>(service.ips());
-    if (leader != null && ips.remove(leader)) {
-      ips.addFirst(leader);
+    if (leader != null) {
+      ips.remove(keys.of(leader));
+      ips.addFirst(keys.of(leader));
     }
     return new Standing.Entry(bid, leader != null, ips);
   }

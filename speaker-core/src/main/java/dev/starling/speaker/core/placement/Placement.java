@@ -14,6 +14,7 @@ import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -58,6 +59,8 @@ public final class Placement {
   private int bytesMax;
 
   private boolean used;
+  private boolean candidate;
+  private boolean wasCandidate;
 
   private SortedSet<String> settling = new TreeSet<>();
   private boolean managesAddresses;
@@ -85,6 +88,9 @@ public final class Placement {
         && view.isMerge()
         && (used || managesAddresses)) {
       delays.merged(nowNanos);
+    }
+    if (event instanceof Event.Restored(var state) && !state.isExpired(nowNanos)) {
+      local.keys.restore(state.hashKeys());
     }
     if (event instanceof Event.PlanChanged changed) {
       local.plan(changed);
@@ -125,6 +131,8 @@ public final class Placement {
    * @param mayClaim false while the speaker is isolated or yields to another group
    */
   public void describe(Description wanted, boolean mayClaim, long nowNanos) {
+    wasCandidate |= candidate;
+    candidate = wanted.settled();
     ownIsStale |= local.describe(wanted, mayClaim, nowNanos);
     delays.update(
         mayClaim, members.members().size() == 1, () -> local.unheld(own.latest()), nowNanos);
@@ -184,6 +192,11 @@ public final class Placement {
     return List.copyOf(peers.getOrDefault(peer, Standing.NEUTRAL).held());
   }
 
+  /** Returns the IP that stands for each IP in the hash, for the next speaker. */
+  public Map<ServiceIp, ServiceIp> hashKeys() {
+    return local.keys.all();
+  }
+
   /** Sets the IPs that this node's previous speaker held, as the peers tell during its grace. */
   public void inherit(Set<ServiceIp> ips) {
     ownIsStale |= !ips.equals(inherited);
@@ -216,6 +229,9 @@ public final class Placement {
       } else if (standing != null) {
         settled.add(standing);
       }
+    }
+    if (!wasCandidate) {
+      settled.reversed().forEach(peer -> local.keys.adopt(peer::hashKey));
     }
     // The rank of a departed node is irrelevant. It stays, so that a failover sorts few IPs.
     absent.retainAll(members.knownNodes());

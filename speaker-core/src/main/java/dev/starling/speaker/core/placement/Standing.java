@@ -171,6 +171,12 @@ final class Standing {
     return Collections.unmodifiableSortedMap(entries);
   }
 
+  /** Returns the IP that stands for this one in the hash; null without {@code together}. */
+  @Nullable ServiceIp hashKey(ServiceIp ip) {
+    Entry entry = entries.get(ip);
+    return entry != null && entry.together ? entry.ips.getFirst() : null;
+  }
+
   /** Returns the IPs with a failback time that the node owns. */
   SortedSet<ServiceIp> held() {
     return held;

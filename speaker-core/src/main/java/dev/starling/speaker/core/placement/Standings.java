@@ -92,8 +92,7 @@ public final class Standings {
   }
 
   private static ServiceIp leader(Standing standing, ServiceIp ip) {
-    Standing.Entry entry = standing.entries().get(ip);
-    return entry != null && entry.together() ? entry.ips().getFirst() : ip;
+    return Objects.requireNonNullElse(standing.hashKey(ip), ip);
   }
 
   private Standing of(String node, Standing mine) {
@@ -130,6 +129,12 @@ public final class Standings {
       }
     }
     return companions;
+  }
+
+  /** Returns the IPs that this node keeps together with this one; empty if there are none. */
+  public List<ServiceIp> together(ServiceIp ip) {
+    Standing.Entry entry = own.getLast().entries().get(ip);
+    return entry != null && entry.together() ? entry.ips() : List.of();
   }
 
   /** Returns the nodes that a failed check keeps from owning the IP. */

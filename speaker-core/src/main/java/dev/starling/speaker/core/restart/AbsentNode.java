@@ -52,6 +52,9 @@ final class AbsentNode {
   /** Of those IPs, the ones that this speaker answers for. Replaced, never changed. */
   Set<ServiceIp> answered = Set.of();
 
+  /** Whether the previous speaker left this grace, for a peer that may well be running. */
+  boolean restored;
+
   /** When its kernel last answered this speaker; 0 if never. */
   long lastHeardNanos;
 

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.StepEffects;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -91,20 +92,80 @@ final class AbsentNodes {
         continue;
       }
       RestartField field = peers.of(node);
-      var departure =
-          new AbsentNode.Departure(
-              node,
-              member,
-              field.restarting(),
-              field.graceMillis(),
-              members.macsByNode().getOrDefault(node, Collections.emptySortedSet()),
-              addresses.apply(node),
-              sticky.apply(node));
+      var departure = departure(member, addresses.apply(node), sticky.apply(node));
       byNode.put(node, new AbsentNode(departure, witnesses, nowNanos + DECLARE_NANOS, nowNanos));
       revision++;
       out.note(new Note.GraceBegan(node, field.restarting(), field.graceMillis()));
     }
     portClosedNanos.keySet().retainAll(next.members());
+  }
+
+  private AbsentNode.Departure departure(
+      MemberId member, SortedMap<String, ServiceIp> addresses, List<ServiceIp> sticky) {
+    String node = members.nameOf(member);
+    RestartField field = peers.of(node);
+    var macs = members.macsByNode().getOrDefault(node, Collections.emptySortedSet());
+    return new AbsentNode.Departure(
+        node, member, field.restarting(), field.graceMillis(), macs, addresses, sticky);
+  }
+
+  /** Returns the graces that run, and those that would if every member restarted now. */
+  List<AbsentNode> possible(
+      Function<String, SortedMap<String, ServiceIp>> addresses, long nowNanos) {
+    List<AbsentNode> possible = new ArrayList<>(all());
+    for (MemberId member : members.others()) {
+      String node = members.nodeOf(member);
+      if (node != null && possible.size() < RestartField.ABSENT_MAX && isGranted(member, node)) {
+        possible.add(
+            new AbsentNode(
+                departure(member, addresses.apply(node), List.of()),
+                Set.of(),
+                Instants.NEVER,
+                nowNanos));
+      }
+    }
+    return possible;
+  }
+
+  /** Takes the previous speaker's peers for restarting until the group shows otherwise. */
+  void restore(List<RestartState.Peer> saved, long nowNanos) {
+    for (RestartState.Peer peer : saved) {
+      int millis =
+          Math.clamp(
+              Instants.millisBetween(nowNanos, peer.endNanos()), 0, RestartField.GRACE_MILLIS_MAX);
+      if (millis > 0 && byNode.size() < RestartField.ABSENT_MAX) {
+        var departure =
+            new AbsentNode.Departure(
+                peer.node(),
+                MemberId.of(peer.node(), 0),
+                true,
+                millis,
+                peer.macs(),
+                peer.addresses(),
+                peer.owned());
+        var absent = new AbsentNode(departure, Set.of(), Instants.NEVER, nowNanos);
+        absent.restored = true;
+        byNode.put(peer.node(), absent);
+      }
+    }
+  }
+
+  /** Ends each restored grace that a candidate does not honour: it has seen that node stop. */
+  void endUnconfirmed(boolean settled, StepEffects out) {
+    if (all().stream().noneMatch(each -> each.restored) || !members.hasAllFields()) {
+      return;
+    }
+    SortedMap<String, NodeFacts> facts = members.facts(Description.UNKNOWN);
+    // A peer may learn of a member's return a moment before this speaker does.
+    end(
+        each ->
+            each.restored
+                && !(settled && facts.containsKey(each.departure.node()))
+                && facts.values().stream()
+                    .anyMatch(
+                        peer -> peer.settled() && !peer.draining() && !honours(peer.node(), each)),
+        Grace.End.MERGED,
+        out);
   }
 
   /**
@@ -118,9 +179,9 @@ final class AbsentNodes {
         merged.members().stream()
             .filter(member -> !members.members().contains(member) && !isNewSpeaker(member))
             .toList();
-    end(each -> !each.witnesses.containsAll(arrivals), Grace.End.MERGED, out);
+    end(each -> !each.restored && !each.witnesses.containsAll(arrivals), Grace.End.MERGED, out);
     for (AbsentNode each : all()) {
-      each.rejoined.addAll(arrivals);
+      each.rejoined.addAll(each.restored ? List.of() : arrivals);
       each.declaredByNanos = nowNanos + DECLARE_NANOS;
     }
     return arrivals.isEmpty();
@@ -212,7 +273,9 @@ final class AbsentNodes {
     for (AbsentNode each : all().stream().filter(over).toList()) {
       byNode.remove(each.departure.node());
       revision++;
-      out.note(new Note.GraceEnded(each.departure.node(), why, each.holders.size()));
+      if (!each.restored || !each.holders.isEmpty()) {
+        out.note(new Note.GraceEnded(each.departure.node(), why, each.holders.size()));
+      }
     }
   }
 }

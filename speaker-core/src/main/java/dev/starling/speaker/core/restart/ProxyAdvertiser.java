@@ -139,7 +139,9 @@ public final class ProxyAdvertiser implements Advertiser {
         return false;
       }
       elected.put(ip, request.mayAnswer() ? shared : List.of());
-    } else if (absent.declaredByNanos == Instants.NEVER && !grace.absent.honours(holder, absent)) {
+    } else if (!absent.restored
+        && absent.declaredByNanos == Instants.NEVER
+        && !grace.absent.honours(holder, absent)) {
       return false;
     }
     holders.computeIfAbsent(request.previous(), _ -> new TreeMap<>()).put(ip, holder);

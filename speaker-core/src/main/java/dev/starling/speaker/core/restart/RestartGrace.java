@@ -11,14 +11,20 @@ import dev.starling.speaker.core.cluster.DrainState;
 import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * ProxyAdvertiser} acts on the result.
  */
 public final class RestartGrace {
+  private final String node;
   private final long nodeHash;
+  private final OwnerTable table;
+  private final Function<String, Set<ServiceIp>> keptRoutes;
   private final MemberTable members;
   private final DrainState drain;
   private final LinkChecks linkChecks;
@@ -42,6 +51,12 @@ public final class RestartGrace {
   private long peersRevision;
   private boolean heldForUs;
   private boolean resuming;
+  private boolean hasSettled;
+  private Set<ServiceIp> toldByPeers = Set.of();
+
+  /** The previous speaker's state, until this one has settled. */
+  private @Nullable RestartState restored;
+
   private RestartField wanted = RestartField.NONE;
   private RestartField declared = RestartField.NONE;
   private int bytesMax;
@@ -55,7 +70,15 @@ public final class RestartGrace {
       Placement placement,
       ListeningClock listening) {}
 
-  public RestartGrace(String node, long leaseNanos, Parts parts) {
+  public RestartGrace(
+      String node,
+      long leaseNanos,
+      Parts parts,
+      OwnerTable table,
+      Function<String, Set<ServiceIp>> keptRoutes) {
+    this.node = node;
+    this.table = table;
+    this.keptRoutes = keptRoutes;
     nodeHash = MemberId.hash(node);
     members = parts.members;
     drain = parts.drain;
@@ -77,6 +100,12 @@ public final class RestartGrace {
         probes = hostProbe ? HostMonitor.MISSES_MIN : patientProbes;
       }
       case Event.RestartRequested _ -> own.request(nowNanos, out);
+      case Event.Restored(RestartState state) when !state.isExpired(nowNanos) -> {
+        restored = state;
+        absent.restore(state.peers(), nowNanos);
+        state.peers().forEach(peer -> table.remember(peer.node(), peer.owned()));
+        inherit();
+      }
       case Event.PortClosed(MemberId member) -> absent.portClosed(member, nowNanos);
       case Event.SignOfLife(MemberId member) -> absent.signOfLife(member, out);
       case Event.ViewInstalled(View view) ->
@@ -95,8 +124,15 @@ public final class RestartGrace {
       List<List<ServiceIp>> ours =
           peers.all().map(each -> each.absent().get(nodeHash)).filter(Objects::nonNull).toList();
       heldForUs = !ours.isEmpty();
-      placement.inherit(ours.stream().flatMap(List::stream).collect(Collectors.toSet()));
+      toldByPeers = ours.stream().flatMap(List::stream).collect(Collectors.toSet());
+      inherit();
     }
+    if (!hasSettled && local.effective().settled()) {
+      hasSettled = true;
+      restored = null;
+      inherit();
+    }
+    absent.endUnconfirmed(local.effective().settled(), out);
     // The peers end the grace when they learn that this speaker has settled, before it claims.
     resuming = local.wanted().settled() ? resuming && !local.effective().settled() : heldForUs;
     absent.update(probes, listening.at(nowNanos), nowNanos, out);
@@ -105,6 +141,44 @@ public final class RestartGrace {
         .all()
         .forEach(each -> honoured.put(each.departure.member().node(), each.departure.sticky()));
     wanted = new RestartField(own.graceMillis(), own.isRestarting(), honoured);
+  }
+
+  private void inherit() {
+    Set<ServiceIp> ips = new HashSet<>(toldByPeers);
+    ips.addAll(restored == null ? List.of() : restored.owned());
+    placement.inherit(ips);
+  }
+
+  /** Returns the state for the next speaker. One that has not settled passes on what it got. */
+  public RestartState state(long nowNanos) {
+    if (!hasSettled) {
+      return restored == null
+          ? new RestartState(nowNanos, List.of(), Map.of(), List.of())
+          : restored;
+    }
+    Map<String, List<ServiceIp>> owned = table.lastOwned();
+    List<RestartState.Peer> others = new ArrayList<>();
+    for (AbsentNode each : absent.possible(linkChecks::addressesOf, nowNanos)) {
+      AbsentNode.Departure peer = each.departure;
+      others.add(
+          new RestartState.Peer(
+              peer.node(),
+              each.endNanos,
+              peer.macs(),
+              peer.addresses(),
+              owned.getOrDefault(peer.node(), List.of()),
+              keptRoutes.apply(peer.node())));
+    }
+    return new RestartState(
+        Instants.after(nowNanos, own.graceMillis()),
+        owned.getOrDefault(node, List.of()),
+        placement.hashKeys(),
+        others);
+  }
+
+  /** Whether this speaker has joined a running group that keeps no IP for it. */
+  public boolean isStandby() {
+    return members.isEstablished() && members.hasAllFields() && !heldForUs && restored == null;
   }
 
   /** Encodes the field into at most half of {@code room} bytes, and returns how many are left. */
@@ -171,6 +245,7 @@ public final class RestartGrace {
   /** Returns the graces that this speaker honours. */
   public List<Grace> graces() {
     return absent.all().stream()
+        .filter(each -> hasSettled || !each.restored)
         .map(
             each ->
                 new Grace(

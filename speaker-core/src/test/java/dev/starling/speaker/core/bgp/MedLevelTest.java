@@ -23,7 +23,10 @@ class MedLevelTest {
 
   private void death(long lastLevel) {
     update(true, 0);
-    level.died(new TreeMap<>(Map.of("b", new RouteReport(true, false, lastLevel, 0, Set.of()))), 0);
+    level.died(
+        new TreeMap<>(
+            Map.of("b", new RouteReport(true, false, lastLevel, 0, Set.of(), false, false))),
+        0);
     update(true, 0);
   }
 

@@ -20,7 +20,9 @@ class RouteReportTest {
             false,
             MedLevel.FIRST,
             9,
-            Set.of(ServiceIp.of("192.0.2.2"), ServiceIp.of("192.0.2.1")));
+            Set.of(ServiceIp.of("192.0.2.2"), ServiceIp.of("192.0.2.1")),
+            false,
+            false);
     assertThat(
             report.encode().stream()
                 .map(each -> HexFormat.of().toHexDigits(each))
@@ -35,7 +37,7 @@ class RouteReportTest {
         IntStream.range(0, 10_000)
             .mapToObj(i -> ServiceIp.of("10.0." + i / 256 + "." + i % 256))
             .collect(Collectors.toSet());
-    List<Byte> field = new RouteReport(true, true, 7, 0, ips).encode();
+    List<Byte> field = new RouteReport(true, true, 7, 0, ips, true, true).encode();
     assertThat(field.size()).isLessThanOrEqualTo(RouteReport.BYTES_MAX);
     RouteReport read = Objects.requireNonNull(RouteReport.parse(field));
     assertThat(read.level()).isEqualTo(7);
