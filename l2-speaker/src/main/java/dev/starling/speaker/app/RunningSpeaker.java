@@ -9,9 +9,6 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.Observers;
 import dev.starling.membership.Problem;
 import dev.starling.membership.View;
-import dev.starling.membership.detect.DetectorSettings;
-import dev.starling.membership.jgroups.Config;
-import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.speaker.address.AddressWorker;
 import dev.starling.speaker.assignment.AssignmentProblems;
 import dev.starling.speaker.assignment.AssignmentReport;
@@ -62,7 +59,6 @@ import dev.starling.speaker.overview.Overview;
 import dev.starling.speaker.overview.peers.PeerExchange;
 import dev.starling.speaker.realtime.RealTime;
 import dev.starling.speaker.source.ConfigReloader;
-import dev.starling.speaker.source.FilePlanSource;
 import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.status.BindLinkProblems;
@@ -76,9 +72,7 @@ import dev.starling.speaker.systemd.StatusLine;
 import dev.starling.speaker.systemd.SystemdNotifier;
 import dev.starling.speaker.why.LocalState;
 import dev.starling.speaker.why.WhyRoute;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -163,7 +157,8 @@ final class RunningSpeaker {
     echo = new EchoProbers(config.bind());
     var joined = new CompletableFuture<Boolean>();
     deadNodes = new DeadNodeWiring(extended, peers);
-    membership = membership(config, keys, deadNodes.listenTo(membershipEvents(joined)));
+    membership =
+        MembershipWiring.create(extended, keys, echo, deadNodes.listenTo(membershipEvents(joined)));
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     fatalErrors.silencedBy(ports::silence);
@@ -456,26 +451,6 @@ final class RunningSpeaker {
   private String scheduling() {
     RealTime asked = realTime;
     return asked == null ? "normal" : asked.status();
-  }
-
-  private Membership membership(SpeakerConfig config, Keyring keys, Membership.Listener listener) {
-    SpeakerConfig.Detection detection = config.detection();
-    var group =
-        new JGroupsMembership(
-            new Config(
-                config.node(),
-                config.cluster(),
-                new InetSocketAddress(config.bind(), config.port()),
-                DetectorSettings.of(
-                    detection.interval(), detection.timeout(), detection.observers()),
-                keys,
-                FilePlanSource.peers(config),
-                Config.Policy.standard(),
-                new SecureRandom()),
-            listener,
-            inForce.fewerObservers());
-    group.probeHostsBy(echo, inForce.hostProbe());
-    return group;
   }
 
   private Loop loop(SpeakerConfig config) {

@@ -103,6 +103,7 @@ public final class NodeReporter {
     AssignmentReport assignment = findings.assignment();
     List<Problem> warnings = new ArrayList<>(findings.addresses().warnings());
     warnings.addAll(assignment == null ? List.of() : assignment.warnings());
+    warnings.addAll(findings.applications().failedCommands());
     JsonObject delivered = delivered(findings.bgp());
     return new JsonObject()
         .with("version", facts.version())

@@ -61,13 +61,14 @@ final class MixedHistory {
   private void operate() {
     MixedHost primary = invariants.primary;
     MixedHost host = primary != null && random.nextInt(3) == 0 ? primary : any(hosts);
-    switch (random.nextInt(14)) {
+    switch (random.nextInt(16)) {
       case 0, 1, 2 -> begin("health", host, this::toggleHealth);
       case 3 -> begin("drain", host, this::toggleDrain);
       case 4, 5, 6 -> begin("edit", host, this::edit);
       case 7, 8 -> begin("restart", host, this::restart);
       case 9, 10 -> begin("restart together", host, this::restartTogether);
       case 11 -> begin("stall", host, this::stall);
+      case 12 -> begin("partition", host, this::partition);
       default -> begin("outage", host, this::outage);
     }
   }
@@ -140,7 +141,22 @@ final class MixedHistory {
   private void stall(MixedHost host) {
     long millis = random.nextLong(100, MixedSettings.STALL_MILLIS - 300);
     cluster.pause(host.index, millis);
-    pass(millis);
+    pass(millis / 2);
+    if (random.nextBoolean()) {
+      edit(any(hosts));
+    }
+    pass(millis / 2);
+  }
+
+  /**
+   * The host loses its peers, but not the clients. Its kernel answers, so it looks stalled first.
+   */
+  private void partition(MixedHost host) {
+    invariants.primary = null;
+    cluster.faults.part(host.index, 1);
+    cluster.runMillis(random.nextLong(200, 7_000));
+    cluster.faults.heal();
+    cluster.runMillis(1_000);
   }
 
   /** Takes a host out for longer than any grace, and brings it back. */
@@ -161,7 +177,18 @@ final class MixedHistory {
     changes(host, true);
     cluster.say("return");
     cluster.faults.heal();
-    if (!host.node().alive) {
+    if (host.node().alive) {
+      return;
+    }
+    MixedHost other = any(hosts);
+    // A third speaker must be left that knows of the restart, and a quorum for a unique IP.
+    if (other != host && hosts.size() > 2 && !settings.unique() && random.nextBoolean()) {
+      begin("start during a restart", other, MixedHost::restart);
+      pass(500);
+      host.start();
+      pass(random.nextLong(4_000));
+      startAgain(other);
+    } else {
       host.start();
     }
   }

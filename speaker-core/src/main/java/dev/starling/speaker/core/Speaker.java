@@ -229,7 +229,11 @@ public final class Speaker {
   /** Whether commands may follow {@link #owners}. A slow first check delays no release. */
   @Internal
   public boolean knowsOwners() {
-    return isSettled() || (placement.awaitsFirstResults() && restarts.isStandby());
+    return isSettled() || (waitsAtStart() && restarts.isStandby());
+  }
+
+  private boolean waitsAtStart() {
+    return placement.awaitsFirstResults() || restarts.delaysCandidacy();
   }
 
   /** Who owns what; another object after each step that changed it. Null before there is a plan. */
@@ -496,7 +500,7 @@ public final class Speaker {
     drainState.update(current.drain(), nowNanos);
     Description wanted =
         new Description(
-            settling.isSettled() && !awaitsChecks && !placement.awaitsFirstResults(),
+            settling.isSettled() && !awaitsChecks && !waitsAtStart(),
             drainState.isDraining(),
             links.advertisedNames(),
             links.lostSubnets());

@@ -82,7 +82,9 @@ class PlacementStatusSimTest {
   void aNodeWhoseCheckNeverEndsStartsUnhealthyAndOwnsOnlyAsTheLastResort() {
     cluster.start(0);
     placed.start(1);
-    cluster.runMillis(4_000);
+    cluster.runMillis(19_000);
+    assertShown("n2", Map.of("n1", "SETTLING"));
+    cluster.runMillis(2_000);
     assertShown("n2", Map.of("n1", "UNHEALTHY"));
 
     cluster.kill(1);

@@ -153,7 +153,7 @@ public final class BgpAdvertiser implements Advertiser {
     if (Instants.hasCome(connectEndNanos, nowNanos)) {
       connecting = false;
       connectEndNanos = Instants.NEVER;
-    } else if (connecting && facts.settled()) {
+    } else if (connecting && graceful && facts.settled()) {
       long nanos =
           facts.inSession()
               ? RouteSelection.BGP_OVERLAP_NANOS

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * ProxyAdvertiser} acts on the result.
  */
 public final class RestartGrace {
+  /** The default grace. A speaker that settles for much longer counts as stuck. */
+  private static final long AWAIT_NANOS = 30_000_000_000L;
+
   private final String node;
   private final long nodeHash;
   private final OwnerTable table;
@@ -52,6 +55,8 @@ public final class RestartGrace {
   private boolean heldForUs;
   private boolean resuming;
   private boolean hasSettled;
+  private boolean mayAwait = true;
+  private long awaitEndNanos = Instants.NEVER;
   private Set<ServiceIp> toldByPeers = Set.of();
 
   /** The previous speaker's state, until this one has settled. */
@@ -106,6 +111,7 @@ public final class RestartGrace {
         state.peers().forEach(peer -> table.remember(peer.node(), peer.owned()));
         inherit();
       }
+      case Event.PlanChanged changed -> mayAwait &= changed.fromFile();
       case Event.PortClosed(MemberId member) -> absent.portClosed(member, nowNanos);
       case Event.SignOfLife(MemberId member) -> absent.signOfLife(member, out);
       case Event.ViewInstalled(View view) ->
@@ -141,6 +147,13 @@ public final class RestartGrace {
         .all()
         .forEach(each -> honoured.put(each.departure.member().node(), each.departure.sticky()));
     wanted = new RestartField(own.graceMillis(), own.isRestarting(), honoured);
+    mayAwait &= !local.wanted().settled() && !Instants.hasCome(awaitEndNanos, nowNanos);
+    boolean awaits =
+        mayAwait
+            && !heldForUs
+            && peers.all().anyMatch(each -> !honoured.keySet().containsAll(each.absent().keySet()));
+    awaitEndNanos =
+        awaits ? Instants.earlier(awaitEndNanos, nowNanos + AWAIT_NANOS) : Instants.NEVER;
   }
 
   private void inherit() {
@@ -174,6 +187,14 @@ public final class RestartGrace {
         owned.getOrDefault(node, List.of()),
         placement.hashKeys(),
         others);
+  }
+
+  /**
+   * Whether a grace that began before this speaker started still runs. As a candidate it would take
+   * those IPs, and run its commands while the restarting host cannot.
+   */
+  public boolean delaysCandidacy() {
+    return awaitEndNanos != Instants.NEVER;
   }
 
   /** Whether this speaker has joined a running group that keeps no IP for it. */
@@ -263,7 +284,7 @@ public final class RestartGrace {
   }
 
   long deadlineNanos() {
-    long next = own.deadlineNanos();
+    long next = Instants.earlier(own.deadlineNanos(), awaitEndNanos);
     for (AbsentNode each : absent.all()) {
       next = Instants.earlier(next, Instants.earlier(each.endNanos, each.declaredByNanos));
       for (HostMonitor monitor : each.monitors.values()) {

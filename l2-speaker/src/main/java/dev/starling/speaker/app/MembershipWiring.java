@@ -1,0 +1,40 @@
+package dev.starling.speaker.app;
+
+import dev.starling.membership.Keyring;
+import dev.starling.membership.Membership;
+import dev.starling.membership.detect.DetectorSettings;
+import dev.starling.membership.jgroups.Config;
+import dev.starling.membership.jgroups.JGroupsMembership;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.link.EchoProbers;
+import dev.starling.speaker.source.FilePlanSource;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+
+/** Builds the membership from the settings. */
+final class MembershipWiring {
+  private MembershipWiring() {}
+
+  static Membership create(
+      ExtendedConfig extended, Keyring keys, EchoProbers echo, Membership.Listener listener) {
+    SpeakerConfig config = extended.base();
+    SpeakerConfig.Detection detection = config.detection();
+    var group =
+        new JGroupsMembership(
+            new Config(
+                config.node(),
+                config.cluster(),
+                new InetSocketAddress(config.bind(), config.port()),
+                DetectorSettings.of(
+                    detection.interval(), detection.timeout(), detection.observers()),
+                keys,
+                FilePlanSource.peers(config),
+                Config.Policy.standard(),
+                new SecureRandom()),
+            listener,
+            extended.fewerObservers());
+    group.probeHostsBy(echo, extended.hostProbe());
+    return group;
+  }
+}
