@@ -118,11 +118,11 @@ class OnePrimaryIT extends ServedCase {
 
   /** Gives each speaker a folder for its state, as systemd does. */
   private static Path launcher(Path home) {
-    String script = "#!/bin/sh\nSTARLING_STATE_DIR=\"$3.state\" exec '%s' \"$@\"\n";
+    String script =
+        "#!/bin/sh\nSTARLING_STATE_DIR=\"$3.state\" exec '%s' \"$@\"\n"
+            .formatted(home.resolve("bin/starling"));
     try {
-      Path file =
-          Files.writeString(
-              folder.resolve("launcher"), script.formatted(home.resolve("bin/starling")));
+      Path file = Files.writeString(folder.resolve("launcher"), script);
       return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -92,7 +92,7 @@ final class MixedHost {
     SimNode node = node();
     later(
         node,
-        random.nextLong(random.nextBoolean() ? 50 : 4_500) * MS,
+        random.nextLong(random.nextBoolean() ? 50 : 6_500) * MS,
         () -> {
           tested = true;
           setSick(sick);

@@ -66,7 +66,7 @@ record MixedSettings(
         services:
           - {name: db, ips: %s, interfaces: [eth0], together: true, address: owner,
              prefer: %s, failback: %s, policy: %s, onClaim: [promote], onRelease: [demote],
-             checks: [{tcp: 5432, timeout: 5s, onFailure: %s}]}
+             checks: [{tcp: 5432, timeout: 7s, onFailure: %s}]}
         """
             .formatted(
                 host.name,

@@ -178,6 +178,11 @@ public final class CommandScheduler<T> {
    */
   public List<Start<T>> update(
       Election election, boolean permitHeld, long stallGraceNanos, long nowNanos) {
+    if (election.settled && quietUntilNanos != Instants.NEVER) {
+      // A slow first check may have used up the wait for the first claim.
+      decidedNanos = nowNanos + FIRST_CLAIM.toNanos();
+      entries.values().forEach(entry -> entry.tracker.decideAt(decidedNanos));
+    }
     if (stopped || election.settled || Instants.hasCome(quietUntilNanos, nowNanos)) {
       quietUntilNanos = Instants.NEVER;
     }

@@ -70,6 +70,11 @@ public final class ServiceTracker {
     transitions.retain(kept, "not-configured");
   }
 
+  /** Sets when a new IP that still has no owner counts as released. */
+  void decideAt(long nanos) {
+    decidedNanos = nanos;
+  }
+
   /** Records each IP whose state has changed. */
   public void update(Situation now, boolean healthy, long nowNanos) {
     String shared = together ? sharedOwner(now.owners()) : null;
