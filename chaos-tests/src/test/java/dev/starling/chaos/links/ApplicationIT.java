@@ -107,6 +107,34 @@ class ApplicationIT extends ServedCase {
   }
 
   @Test
+  void aMinorCheckThatFailsEverywhereHidesNoDeadApplication() {
+    reconfigure(CHECK.replace("]", ", {tcp: 9, weight: 15}]"));
+    nodes.forEach(node -> awaitStatus(node, "\"state\":\"failing\""));
+    awaitServedBy(owner);
+    lab.application(owner).kill();
+    awaitServedBy(heir);
+  }
+
+  @Test
+  void anApplicationThatRunsOnlyOnTheOwnerMovesOnceWhenItDies() {
+    lab.application(heir).kill();
+    reconfigure(CHECK.replace("}", ", when: owner, backoff: 1s, name: own}"));
+    awaitStatus(owner, "\"own\",\"state\":\"passing\"");
+    awaitStatus(heir, "\"state\":\"standby\"");
+    assertThat(Ledger.page(lab, heir, "/metrics")).containsPattern("check_passing.*web.*} 1");
+
+    lab.application(owner).kill();
+    awaitStatus(heir, "\"state\":\"starting\"");
+    lab.application(heir).restart();
+    awaitServedBy(heir);
+    Watch moved = Watch.start(lab);
+    awaitStatus(owner, "\"state\":\"standby\"");
+    Patience.pause(500);
+    assertThat(moved.answeredBy(owner)).isEmpty();
+    awaitStatus(heir, "\"state\":\"passing\"");
+  }
+
+  @Test
   void aSlowCheckThatAReloadAddsMovesNothing() {
     Watch added = Watch.start(lab);
     reconfigure(CHECK.replace("]", ", {exec: [sleep, '1'], onFailure: exclude}]"));

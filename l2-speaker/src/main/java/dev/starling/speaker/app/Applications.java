@@ -37,6 +37,7 @@ final class Applications {
             () -> permit.getAsLong() - System.nanoTime() > 0,
             health::isHealthy);
     hooks.tolerate(stallGraceNanos);
+    health.follow(hooks::tenure);
     this.config = config;
   }
 

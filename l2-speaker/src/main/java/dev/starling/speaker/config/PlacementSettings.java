@@ -36,7 +36,7 @@ final class PlacementSettings {
           "services[].failback",
           "`failback`",
           "How long a node that returns or recovers leaves the IPs with a healthy owner, or"
-              + " `never`.");
+              + " `never`. If neither is set, a check with `when: owner` selects `never`.");
 
   private PlacementSettings() {}
 

@@ -20,4 +20,9 @@ public record ServiceOptions(
     AddressMode address,
     List<Check> checks,
     Hooks hooks,
-    Announce announce) {}
+    Announce announce) {
+  /** Whether a check has {@code when: owner}. */
+  public boolean hasOwnerChecks() {
+    return checks.stream().anyMatch(check -> check.test().owner() != null);
+  }
+}

@@ -101,7 +101,8 @@ final class ServicesReader {
     SortedSet<String> interfaces = interfaces(section);
     SortedSet<String> nodes = new Fields(section, faults).nodes(Settings.SERVICE_NODES, knownNodes);
     var service = new Service(name == null ? "" : name, ips, interfaces, nodes, policy(section));
-    options.put(service.name(), options(section, ips, nodes, announce(section, service)));
+    options.put(
+        service.name(), options(section, service.name(), ips, nodes, announce(section, service)));
     return service;
   }
 
@@ -144,14 +145,18 @@ final class ServicesReader {
   }
 
   private ServiceOptions options(
-      Section section, List<ServiceIp> ips, @Nullable SortedSet<String> nodes, Announce announce) {
+      Section section,
+      String name,
+      List<ServiceIp> ips,
+      @Nullable SortedSet<String> nodes,
+      Announce announce) {
     Setting setting = PlacementSettings.SERVICE_TOGETHER;
     YamlNode together = section.value(setting);
     return new ServiceOptions(
         together != null && Boolean.TRUE.equals(values.flag(together, section.pathOf(setting))),
         new PreferenceReader(faults, knownNodes).ofService(section, nodes),
         address(section, ips),
-        checks.read(section),
+        checks.read(section, name, announce.hasOwner()),
         new CommandReader(faults).hooks(section),
         announce);
   }

@@ -62,7 +62,9 @@ public record Setting(
     /** Keys of Kubernetes labels, each with a value. */
     LABELS("map of labels"),
     /** What to do about the Pods on a dead node. */
-    DEAD_NODE_MODE("ignore, log or mark");
+    DEAD_NODE_MODE("ignore, log or mark"),
+    /** Which nodes run a health check. */
+    CHECK_SCOPE("always or owner");
 
     private final String words;
 
@@ -94,7 +96,15 @@ public record Setting(
       case NAME, TEXT -> "at most " + max + " bytes";
       case NAMES, ADDRESSES, SECTIONS, LABELS, ARGUMENTS, STATUS_CODES ->
           min + " to " + max + " elements";
-      case ADDRESS, FLAG, CHOICE, FAILURE_ACTION, ADDRESS_MODE, REMOTE_AS, BFD, DEAD_NODE_MODE ->
+      case ADDRESS,
+          FLAG,
+          CHOICE,
+          FAILURE_ACTION,
+          ADDRESS_MODE,
+          REMOTE_AS,
+          BFD,
+          DEAD_NODE_MODE,
+          CHECK_SCOPE ->
           "";
     };
   }

@@ -1,7 +1,6 @@
 package dev.starling.speaker.health;
 
 import dev.starling.speaker.core.health.CheckResult;
-import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.health.Verdict;
 
 /**
@@ -24,9 +23,14 @@ public record CheckState(
     return new CheckState(Verdict.UNTESTED, nowNanos, 0, 0, 0, "", 0);
   }
 
-  CheckState after(CheckResult result, Thresholds thresholds, long startNanos, long nowNanos) {
-    Verdict next = verdict.after(result, thresholds);
+  CheckState with(Verdict next, long nowNanos) {
     long since = next.state() == verdict.state() ? sinceNanos : nowNanos;
+    return new CheckState(next, since, passes, failures, tookNanos, lastError, lastErrorNanos);
+  }
+
+  /** Counts a run, which has led to the verdict {@code next}. */
+  CheckState after(CheckResult result, Verdict next, long startNanos, long nowNanos) {
+    long since = with(next, nowNanos).sinceNanos;
     long took = nowNanos - startNanos;
     return result.kind() == CheckResult.Kind.PASSED
         ? new CheckState(next, since, passes + 1, failures, took, lastError, lastErrorNanos)

@@ -5,6 +5,7 @@ import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.health.HealthRange;
 import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Verdict;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ public final class HealthMonitor {
   private final Map<String, Penalty> posted = new HashMap<>();
   private SortedMap<String, List<Check>> services = new TreeMap<>();
   private @Nullable Consumer<Event.HealthChanged> core;
+  private volatile Function<String, Tenure> tenures = _ -> Tenure.NONE;
   private boolean stopped;
 
   HealthMonitor(Function<Check.Test, Prober> probers) {
@@ -55,6 +57,11 @@ public final class HealthMonitor {
   public synchronized void postTo(Consumer<Event.HealthChanged> target) {
     core = target;
     evaluate();
+  }
+
+  /** Sets the source of this node's role for each service. It is called without a lock. */
+  public void follow(Function<String, Tenure> source) {
+    tenures = source;
   }
 
   /** Applies new settings, after their plan is posted. An unchanged test keeps its state. */
@@ -80,7 +87,9 @@ public final class HealthMonitor {
   }
 
   private CheckWorker startWorker(Check.Test test) {
-    CheckWorker worker = new CheckWorker(test, () -> probers.apply(test), this::evaluate);
+    CheckWorker worker =
+        new CheckWorker(
+            test, () -> probers.apply(test), name -> tenures.apply(name), this::evaluate);
     worker.start();
     return worker;
   }
@@ -165,7 +174,7 @@ public final class HealthMonitor {
   }
 
   private static void log(String service, Check check, CheckState state) {
-    boolean passing = state.verdict().state() == Verdict.State.PASSING;
+    boolean passing = state.verdict().state().isGood();
     String effect =
         check.onFailure() == ServiceHealth.EXCLUDED
             ? "this node must not own its IPs"
@@ -181,6 +190,10 @@ public final class HealthMonitor {
             "check {} of service {} {}",
             check.name(),
             service,
-            passing ? "passes" : "fails, so " + effect + ": " + state.lastError());
+            switch (state.verdict().state()) {
+              case STANDBY -> "waits until this node is the owner";
+              case STARTING -> "waits for the application to start";
+              default -> passing ? "passes" : "fails, so " + effect + ": " + state.lastError();
+            });
   }
 }

@@ -6,6 +6,7 @@ import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Transitions;
 import dev.starling.speaker.exec.Exit;
 import java.time.Duration;
@@ -89,6 +90,7 @@ public final class HookRunner {
               config.survivesRestart(each),
               hooks.onClaim() != null,
               hooks.onRelease() != null,
+              config.of(each).hasOwnerChecks(),
               hooks));
     }
     return services;
@@ -131,6 +133,11 @@ public final class HookRunner {
   public void ownersChanged(Owners latest, boolean settled) {
     election.updateAndGet(last -> last.next(latest, settled));
     LockSupport.unpark(thread);
+  }
+
+  /** Returns this node's role for a service. */
+  public synchronized Tenure tenure(String service) {
+    return scheduler.tenure(service, permitHeld.getAsBoolean());
   }
 
   /** Returns every command, by service. */

@@ -40,7 +40,8 @@
  *              failedRequests, and filled on the leader: pools [{name, assignedIPv4, availableIPv4,
  *              assignedIPv6, availableIPv6, fault (or empty)}], pendingCount, findingCount,
  *              findings [{service, cause, pending, message}] (at most 200, pending first)}
- * checks       only with health checks: [{service, name, state (untested, passing or failing),
+ * checks       only with health checks: [{service, name, state (untested, passing, failing,
+ *              standby or starting),
  *              ageMillis, onFailure, passes, failures, tookMillis, lastError (or empty),
  *              lastErrorAgoMillis (or -1)}]
  * commands     only with commands: [{service, command (onClaim or onRelease), state (not-run,

@@ -228,7 +228,8 @@ public final class Metrics {
           "starling_check_passing",
           Metric.Type.GAUGE,
           List.of("service", "check"),
-          "1 while a health check passes; 0 while it fails or has no result.");
+          "1 while a health check passes, or waits for a claim or a start-up; 0 while it fails"
+              + " or has no result.");
   static final Metric CHECK_RUNS =
       new Metric(
           "starling_check_runs_total",

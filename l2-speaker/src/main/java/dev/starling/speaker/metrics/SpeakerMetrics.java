@@ -10,7 +10,6 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.health.Verdict;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.health.CheckState;
 import dev.starling.speaker.health.CheckStatus;
@@ -269,7 +268,7 @@ public final class SpeakerMetrics {
     for (CheckStatus check : status.checks()) {
       String service = check.service();
       CheckState state = check.state();
-      boolean passing = state.verdict().state() == Verdict.State.PASSING;
+      boolean passing = state.verdict().state().isGood();
       sample.set(Metrics.CHECK_PASSING, passing ? 1 : 0, service, check.name());
       sample.set(Metrics.CHECK_RUNS, state.passes(), service, check.name(), "passed");
       sample.set(Metrics.CHECK_RUNS, state.failures(), service, check.name(), "failed");

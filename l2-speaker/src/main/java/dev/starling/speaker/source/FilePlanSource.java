@@ -19,6 +19,7 @@ import dev.starling.speaker.core.bgp.plan.PeerMerge;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
 import java.net.InetAddress;
@@ -150,12 +151,19 @@ public final class FilePlanSource implements PlanSource {
       ServiceOptions options = config.of(service);
       // The first IP leads, so that an IP which is appended later moves nothing.
       ServiceIp leader = options.together() ? service.ips().getFirst() : null;
-      var rule = new ServiceRule(options.preference(), leader, untested(options));
+      var rule = new ServiceRule(preference(options, config.defaults()), leader, untested(options));
       if (!rule.equals(ServiceRule.NONE)) {
         rules.put(service.name(), rule);
       }
     }
     return new PlacementRules(config.defaults(), rules);
+  }
+
+  /** A node that cannot test its application must not take the IPs from one that works. */
+  private static Preference preference(ServiceOptions options, Preference defaults) {
+    return options.hasOwnerChecks() && defaults.failback() == null
+        ? options.preference().orElse(new Preference(null, Preference.NEVER))
+        : options.preference();
   }
 
   private static ServiceHealth untested(ServiceOptions options) {

@@ -115,6 +115,7 @@ class BgpFaultsTest {
           IP, announce: bgp, prefer: [n1] | prefer: needs an owner
           IP, announce: bgp, failback: never | ownerOnly: true
           IP, announce: bgp, together: true | together: needs an owner
+          IP, announce: bgp, checks: {tcp: 1, when: owner} | when: owner needs an owner
           IP, announce: bgp, onClaim: [/bin/true] | onClaim: needs an owner
           IP, announce: bgp, onRelease: [/bin/true] | onRelease: needs an owner
           IP, announce: bgp, bgp.ownerOnly: true, interfaces: eth0 | add l2 to announce

@@ -32,7 +32,8 @@ class ChecksConfigTest {
         caFile: ca.crt
         certFile: /pki/client.crt
         keyFile: /pki/client.key
-      - {exec: [pgrep, -x, haproxy], user: nobody, weight: 15}
+      - {exec: [pgrep, -x, haproxy], user: nobody, weight: 15, when: owner, startup: 1m,
+         backoff: 5s}
       onClaim: [/bin/sh, -c, "echo ${STARLING_IP} {{.State}}", "", 007]
       onRelease: /etc/starling/demote
       commandTimeout: 1m
@@ -74,7 +75,12 @@ class ChecksConfigTest {
                 ServiceHealth.DEMOTED),
             new Check(
                 "exec pgrep",
-                new Check.Test(exec, half, Duration.ofSeconds(3), new Thresholds(2, 3, 1)),
+                new Check.Test(
+                    exec,
+                    half,
+                    Duration.ofSeconds(3),
+                    new Thresholds(2, 3, 1),
+                    new Check.Owner("web", Duration.ofMinutes(1), Duration.ofSeconds(5))),
                 ServiceHealth.DEMOTED,
                 15));
     List<String> claim = List.of("/bin/sh", "-c", "echo ${STARLING_IP} {{.State}}", "", "007");
@@ -136,6 +142,9 @@ class ChecksConfigTest {
           checks: [{tcp: 80, interval: 2}]                  | has no unit
           checks: [{tcp: 80, weight: -20}]                  | 1 to 255
           checks: [{tcp: 1, weight: 5, onFailure: exclude}] | no effect with onFailure
+          checks: [{tcp: 80, when: master, startup: 5s}]    | give always or owner
+          checks: [{tcp: 80, startup: 5s}]                  | no effect without when: owner
+          checks: [{tcp: 80, when: always, backoff: 5s}]    | no effect without when: owner
           checks: [{tcp: 80, fall: 0}]                      | out of range
           checks: [{tcp: 80, onFailure: fault}]             | give demote or exclude
           checks: [{tcp: 1, name: a}, {tcp: 2, name: a}]    | is given twice

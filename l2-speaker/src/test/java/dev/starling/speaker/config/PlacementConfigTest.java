@@ -56,6 +56,17 @@ class PlacementConfigTest {
                 new TreeMap<>(Map.of("web", web))));
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', '', P36500D", "'failback: 0s', '', PT0S", "'', 'failback: 5s', PT5S"})
+  void aCheckOnTheOwnerTurnsFailbackOffUnlessTheFileSetsIt(String top, String own, Duration time) {
+    String service = "{name: a, ips: 192.0.2.9, checks: {tcp: 1, when: owner}, " + own + "}";
+    PlacementRules rules =
+        FilePlanSource.plan(Configs.extended(HEAD + top + "\nservices: [" + service + "]"))
+            .placement();
+    Preference preference = rules.services().firstEntry().getValue().preference();
+    assertThat(preference.orElse(rules.defaults()).failback()).isEqualTo(time);
+  }
+
   @Test
   void aFileWithoutTheseSettingsHasNoRules() {
     assertThat(FilePlanSource.plan(Configs.extended(Configs.THREE)).placement())

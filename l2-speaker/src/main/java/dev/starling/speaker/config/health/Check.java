@@ -4,6 +4,7 @@ import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One health check of a service.
@@ -24,5 +25,18 @@ public record Check(String name, Test test, ServiceHealth onFailure, int weight)
   }
 
   /** What runs, and how its results count. Checks with equal tests share their runs. */
-  public record Test(Probe probe, Duration interval, Duration timeout, Thresholds thresholds) {}
+  public record Test(
+      Probe probe,
+      Duration interval,
+      Duration timeout,
+      Thresholds thresholds,
+      @Nullable Owner owner) {
+    /** A test that every node runs. */
+    public Test(Probe probe, Duration interval, Duration timeout, Thresholds thresholds) {
+      this(probe, interval, timeout, thresholds, null);
+    }
+  }
+
+  /** Limits a test to the owner of a service. */
+  public record Owner(String service, Duration startup, Duration backoff) {}
 }

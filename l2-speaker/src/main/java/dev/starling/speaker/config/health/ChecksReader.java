@@ -20,6 +20,8 @@ public final class ChecksReader {
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration STARTUP = Duration.ofSeconds(30);
+  private static final Duration BACKOFF = Duration.ofSeconds(30);
 
   private final Faults faults;
   private final Set<Check.Test> tests = new HashSet<>();
@@ -30,26 +32,36 @@ public final class ChecksReader {
   }
 
   /** Returns the checks of a service. */
-  public List<Check> read(Section service) {
+  public List<Check> read(Section service, String name, boolean hasOwner) {
     List<YamlNode> items = new Fields(service, faults).items(HealthSettings.CHECKS);
     List<Check> checks = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (int i = 0; i < items.size(); i++) {
       String path = service.pathOf(HealthSettings.CHECKS) + "[" + i + "]";
-      Check check = check(items.get(i), path, names);
+      Check check = check(items.get(i), path, names, name);
       if (check == null) {
         continue;
       }
       checks.add(check);
+      if (!hasOwner && check.test().owner() != null) {
+        faults.add(
+            items.get(i),
+            path,
+            "when: owner needs an owner, but every healthy node announces this service",
+            "remove it, or give the service bgp: {ownerOnly: true}");
+      }
       if (tests.add(check.test()) && tests.size() == HealthSettings.TESTS_MAX + 1) {
-        String remedy = "at most " + HealthSettings.TESTS_MAX + "; equal checks count once";
+        String remedy =
+            "at most "
+                + HealthSettings.TESTS_MAX
+                + "; equal checks count once, unless they have when: owner";
         faults.add(items.get(i), path, "the file has too many different checks", remedy);
       }
     }
     return List.copyOf(checks);
   }
 
-  private @Nullable Check check(YamlNode item, String path, Set<String> names) {
+  private @Nullable Check check(YamlNode item, String path, Set<String> names, String service) {
     int before = faults.count();
     Section section = new Section(item, HealthSettings.PREFIX, path + ".", faults);
     Fields fields = new Fields(section, faults);
@@ -67,6 +79,7 @@ public final class ChecksReader {
     if (weight != null && "exclude".equals(action)) {
       fields.refuse(HealthSettings.WEIGHT, "has no effect with onFailure: exclude", "remove it");
     }
+    Check.Owner owner = owner(fields, service);
     String given = fields.label(HealthSettings.NAME);
     if (given != null && !names.add(given)) {
       fields.refuse(HealthSettings.NAME, "is given twice", "give each check its own name");
@@ -76,9 +89,21 @@ public final class ChecksReader {
     }
     return new Check(
         given == null ? unusedName(probe, names) : given,
-        new Check.Test(probe, interval, timeout, thresholds),
+        new Check.Test(probe, interval, timeout, thresholds, owner),
         "exclude".equals(action) ? ServiceHealth.EXCLUDED : ServiceHealth.DEMOTED,
         requireNonNullElse(weight, ServiceHealth.FULL_WEIGHT));
+  }
+
+  private static Check.@Nullable Owner owner(Fields fields, String service) {
+    String when = fields.choice(HealthSettings.WHEN, "always", "owner");
+    if ("always".equals(when) || !fields.has(HealthSettings.WHEN)) {
+      fields.refuseWithout("when: owner", HealthSettings.STARTUP, HealthSettings.BACKOFF);
+      return null;
+    }
+    return new Check.Owner(
+        service,
+        fields.duration(HealthSettings.STARTUP, STARTUP),
+        fields.duration(HealthSettings.BACKOFF, BACKOFF));
   }
 
   private static Thresholds thresholds(Fields fields) {

@@ -66,6 +66,19 @@ public final class HealthSettings {
           .saying(
               "For `demote`: if no node is healthy, the one whose failing checks"
                   + " [weigh least](health-checks.md#weights) comes first.");
+  static final Setting WHEN =
+      row(PREFIX + "when", Kind.CHECK_SCOPE, "`always`", 0, 0)
+          .saying(
+              "`owner` runs the check [only on the owner](health-checks.md#only-on-the-owner), for"
+                  + " an application that `onClaim` starts.");
+  static final Setting STARTUP =
+      duration(PREFIX + "startup", "30s", "`30s`", 100, HOUR_MILLIS)
+          .saying("For `when: owner`: time after the end of `onClaim` for the first pass.");
+  static final Setting BACKOFF =
+      duration(PREFIX + "backoff", "30s", "`30s`", 1_000, HOUR_MILLIS)
+          .saying(
+              "For `when: owner`: how long a failure counts after the node has lost the IPs. It"
+                  + " doubles with each repeat, at most five times.");
   static final Setting STATUS =
       row(PREFIX + "status", Kind.STATUS_CODES, "`200-399`", 1, 16)
           .saying("For `http`: the codes that pass, such as `[200-299, 401]`.");
@@ -115,6 +128,9 @@ public final class HealthSettings {
           FALL,
           ON_FAILURE,
           WEIGHT,
+          WHEN,
+          STARTUP,
+          BACKOFF,
           STATUS,
           HOST,
           VERIFY,

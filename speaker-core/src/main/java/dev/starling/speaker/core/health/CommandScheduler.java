@@ -38,7 +38,11 @@ public final class CommandScheduler<T> {
   /** After the settle time, the first claim may still wait for probes and for other speakers. */
   private static final Duration FIRST_CLAIM = Duration.ofSeconds(4);
 
-  /** One service of the settings, with or without commands. */
+  /**
+   * One service of the settings, with or without commands.
+   *
+   * @param watched whether a check needs its {@link Tenure}
+   */
   public record Service<T>(
       String name,
       List<ServiceIp> ips,
@@ -46,7 +50,12 @@ public final class CommandScheduler<T> {
       boolean survivesRestart,
       boolean hasOnClaim,
       boolean hasOnRelease,
-      T commands) {}
+      boolean watched,
+      T commands) {
+    boolean hasCommands() {
+      return hasOnClaim || hasOnRelease;
+    }
+  }
 
   /**
    * The state of the speaker.
@@ -71,6 +80,7 @@ public final class CommandScheduler<T> {
     final ServiceTracker tracker = new ServiceTracker(node);
     Service<T> service;
     boolean removed;
+    long term;
 
     Entry(Service<T> service) {
       this.service = service;
@@ -93,6 +103,7 @@ public final class CommandScheduler<T> {
   private long observedNanos;
   private long decidedNanos;
   private long permitNanos;
+  private long terms;
 
   /**
    * Creates a scheduler without services.
@@ -113,7 +124,11 @@ public final class CommandScheduler<T> {
     services.forEach(service -> gone.remove(service.name));
     gone.forEach(name -> renameOrRemove(name, services));
     for (Service<T> service : services) {
-      if (service.hasOnClaim || service.hasOnRelease) {
+      if (service.hasCommands()) {
+        // A service's first command runs for the current state.
+        entries.computeIfPresent(service.name, (_, it) -> it.service.hasCommands() ? it : null);
+      }
+      if (service.hasCommands() || service.watched) {
         Entry entry = entries.computeIfAbsent(service.name, _ -> new Entry(service));
         entry.service = service;
         entry.removed = false;
@@ -146,6 +161,24 @@ public final class CommandScheduler<T> {
   /** Returns the services that have commands, with removed ones until they are released. */
   public Set<String> names() {
     return Collections.unmodifiableSet(entries.keySet());
+  }
+
+  /** Returns this node's role for a service, as its commands see it. */
+  public Tenure tenure(String name, boolean permitHeld) {
+    Entry entry = entries.get(name);
+    if (entry == null) {
+      return Tenure.NONE;
+    }
+    Transitions transitions = entry.tracker.transitions();
+    if (entry.service.ips.stream().map(transitions::owns).noneMatch(Boolean.TRUE::equals)) {
+      return Tenure.NONE;
+    }
+    boolean calm =
+        permitHeld
+            && transitions.isIdle()
+            && !running.containsKey(entry)
+            && !entry.tracker.hasDoubts();
+    return new Tenure(calm ? Tenure.Phase.SERVING : Tenure.Phase.CHANGING, entry.term);
   }
 
   /** Records no further change of the services that survive a restart, so they stay claimed. */
@@ -253,6 +286,7 @@ public final class CommandScheduler<T> {
       if (run == null) {
         return;
       }
+      entry.term = ++terms;
       if (run.change().owned() ? entry.service.hasOnClaim : entry.service.hasOnRelease) {
         starts.add(new Start<>(entry.service, run));
         running.put(entry, starts.getLast());

@@ -15,7 +15,7 @@ public record HealthRange(Penalty best, Penalty worst) {
   /** Returns the range with one more check. */
   public HealthRange with(Verdict.State state, Penalty onFailure) {
     return switch (state) {
-      case PASSING -> this;
+      case PASSING, STANDBY, STARTING -> this;
       case UNTESTED -> new HealthRange(best, worst.plus(onFailure));
       case FAILING -> new HealthRange(best.plus(onFailure), worst.plus(onFailure));
     };

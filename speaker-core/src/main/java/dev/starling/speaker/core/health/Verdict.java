@@ -9,16 +9,28 @@ public record Verdict(State state, int streak) {
   /** The verdict before the first result. */
   public static final Verdict UNTESTED = new Verdict(State.UNTESTED, 0);
 
+  /** The verdict of a check that waits for its node to become the owner. */
+  public static final Verdict STANDBY = new Verdict(State.STANDBY, 0);
+
   /** Whether a check counts as passing. */
   public enum State {
     UNTESTED("untested"),
     PASSING("passing"),
-    FAILING("failing");
+    FAILING("failing"),
+    /** The check runs only on the owner, which this node is not. */
+    STANDBY("standby"),
+    /** The node has claimed, and its application still has time to start. */
+    STARTING("starting");
 
     private final String word;
 
     State(String word) {
       this.word = word;
+    }
+
+    /** Whether the check leaves its node healthy. */
+    public boolean isGood() {
+      return this != UNTESTED && this != FAILING;
     }
 
     /** Returns the word in the status and the log. */
