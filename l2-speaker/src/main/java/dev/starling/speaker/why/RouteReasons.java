@@ -14,7 +14,7 @@ final class RouteReasons {
           new Reason("a health check fails", "Repair the application, or correct the check.");
       case "demoted" ->
           new Reason(
-              "a health check fails, and a healthy node announces the IP",
+              "a health check fails, and a healthier node announces the IP",
               "Repair the application, or correct the check.");
       case "notOwner" -> new Reason("only the owner announces this IP", Reason.NOTHING);
       case "reserved" ->

@@ -46,6 +46,22 @@ class CheckWeightSimTest {
   }
 
   @Test
+  void theRouterUsesTheNodesWhoseFailuresWeighLeast() {
+    RoutedCluster.simulate(
+        100,
+        2,
+        4,
+        routed -> {
+          routed.startAll();
+          for (int round = 0; round < 6; round++) {
+            List<Integer> lightest = failAll(routed.cluster, routed.random, "web-bgp", "db-bgp");
+            assertThat(routed.nextHops(RoutedCluster.WEB)).isEqualTo(lightest);
+            assertThat(routed.nextHops(RoutedCluster.DB)).hasSize(1).isSubsetOf(lightest);
+          }
+        });
+  }
+
+  @Test
   void weightsCountOnlyWhileEveryMemberReadsThem() {
     var placed = new PlacedCluster(1, 3, 3);
     Cluster cluster = placed.cluster;

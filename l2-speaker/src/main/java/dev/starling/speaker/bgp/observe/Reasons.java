@@ -11,7 +11,7 @@ final class Reasons {
       case "replaced" -> "a newer speaker has this node's name";
       case "draining" -> "this node is draining";
       case "unhealthy" -> "a health check fails on this node";
-      case "demoted" -> "this node is unhealthy, and a healthy node announces it";
+      case "demoted" -> "this node is unhealthy, and a healthier node announces it";
       case "notOwner" -> "only the owner announces it, and this node is not the owner";
       case "noQuorum" -> "the policy is unique, and this node has no quorum";
       case "noLease" -> "this speaker has lost its lease";

@@ -228,7 +228,8 @@ public final class BgpAdvertiser implements Advertiser {
             comparison.digest(),
             selection.declared(),
             graceful,
-            graceful && connecting);
+            graceful && connecting,
+            selection.weights());
     if (!next.equals(report)) {
       report = next;
       field = next.equals(RouteReport.NONE) ? null : next.encode();

@@ -27,6 +27,8 @@ final class PeerReports {
   /** The routes that the routers keep for each restarting node. */
   private final Map<String, Set<ServiceIp>> kept = new TreeMap<>();
 
+  private final Map<String, Map<ServiceIp, Integer>> keptWeights = new TreeMap<>();
+
   private long membersRevision = -1;
   private long revision;
 
@@ -45,9 +47,11 @@ final class PeerReports {
               restarting.put(node, report);
               if (report.graceful() && !report.connecting()) {
                 keep(node, report.announced());
+                keptWeights.put(node, report.weights());
               }
             });
     if (kept.keySet().removeIf(node -> !restarts.test(node) && !reportOf(node).connecting())) {
+      keptWeights.keySet().retainAll(kept.keySet());
       revision++;
     }
     if (restarting.isEmpty()) {
@@ -117,6 +121,13 @@ final class PeerReports {
   private RouteReport reportOf(String node) {
     Peer peer = peers.get(node);
     return peer == null ? RouteReport.NONE : peer.report;
+  }
+
+  /** Whether the routers have the route of a node whose failing checks weigh less. */
+  boolean hasLighter(ServiceIp ip, int weight, boolean byBgp) {
+    Predicate<Map<ServiceIp, Integer>> lighter = all -> all.getOrDefault(ip, weight) < weight;
+    return peers.values().stream().map(peer -> peer.report.weights()).anyMatch(lighter)
+        || (byBgp && keptWeights.values().stream().anyMatch(lighter));
   }
 
   boolean isMember(String node) {

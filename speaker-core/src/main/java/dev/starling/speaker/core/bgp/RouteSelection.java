@@ -8,6 +8,7 @@ import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,7 @@ final class RouteSelection {
   private Set<ServiceIp> announced = Set.of();
   private List<BgpStatus.Route> routes = List.of();
   private Set<ServiceIp> declared = Set.of();
+  private Map<ServiceIp, Integer> weights = Map.of();
   private BgpPlan plan = BgpPlan.NONE;
   private boolean serving;
   private boolean dependsOnPeers;
@@ -93,7 +95,7 @@ final class RouteSelection {
             .filter(BgpStatus.Route::isAnnounced)
             .map(BgpStatus.Route::ip)
             .collect(Collectors.toUnmodifiableSet());
-    declared = declare(in, nowNanos);
+    declare(in, nowNanos);
     fit.finish();
     lost.finish();
     healthy.finish();
@@ -133,7 +135,10 @@ final class RouteSelection {
 
   private String withheldFromLastResort(RoutedService service, ServiceIp ip, Facts facts) {
     dependsOnPeers = true;
-    if (peers.isAnnounced(ip) || (peers.isKept(ip) && !service.advertisements().isEmpty())) {
+    boolean byBgp = !service.advertisements().isEmpty();
+    if (peers.isAnnounced(ip)
+        || (byBgp && peers.isKept(ip))
+        || peers.hasLighter(ip, health.weight(service.name()), byBgp)) {
       return "demoted";
     }
     return facts.settled || announced.contains(ip) ? ANNOUNCED : "joining";
@@ -178,33 +183,38 @@ final class RouteSelection {
   }
 
   /* A peer withdraws on this word, so the router must have this node's route by then. */
-  private Set<ServiceIp> declare(Inputs in, long nowNanos) {
+  private void declare(Inputs in, long nowNanos) {
     // Otherwise two nodes that each fail another check would both close their static BFD sessions.
-    boolean staticHealthy =
+    int staticWeight =
         routes.stream()
             .map(BgpStatus.Route::service)
             .filter(service -> service.gatesStaticBfd() && service.isEligible())
-            .allMatch(this::isHealthy);
+            .mapToInt(service -> health.weight(service.name()))
+            .max()
+            .orElse(0);
+    Map<ServiceIp, Integer> demoted = new HashMap<>();
     Set<ServiceIp> ips = new HashSet<>();
     for (BgpStatus.Route route : routes) {
       RoutedService service = route.service();
       boolean byBgp = !service.advertisements().isEmpty();
+      int weight = Math.max(health.weight(service.name()), byBgp ? 0 : staticWeight);
       boolean displaces =
           service.ownerOnly()
               ? in.owned.contains(route.ip())
-              : in.checked && isHealthy(service) && (byBgp || staticHealthy);
+              : in.checked && weight < ServiceHealth.FULL_WEIGHT;
       if (route.isAnnounced()
           && displaces
           && (in.facts.inSession || !byBgp)
           && healthy.hasLasted(route.ip(), overlapNanos(service), nowNanos)) {
-        ips.add(route.ip());
+        if (service.ownerOnly() || weight == 0) {
+          ips.add(route.ip());
+        } else {
+          demoted.put(route.ip(), weight);
+        }
       }
     }
-    return ips.equals(declared) ? declared : ips;
-  }
-
-  private boolean isHealthy(RoutedService service) {
-    return health.of(service.name()) == ServiceHealth.HEALTHY;
+    declared = ips.equals(declared) ? declared : ips;
+    weights = demoted.equals(weights) ? weights : demoted;
   }
 
   /** Returns the same object while the result does not change. */
@@ -220,6 +230,11 @@ final class RouteSelection {
   /** Returns the IPs to report to the peers; the same object while they do not change. */
   Set<ServiceIp> declared() {
     return declared;
+  }
+
+  /** Returns the IPs to report as a last resort, each with the weight of its failing checks. */
+  Map<ServiceIp, Integer> weights() {
+    return weights;
   }
 
   /** Whether the static BFD sessions are to be up. */

@@ -25,7 +25,8 @@ class MedLevelTest {
     update(true, 0);
     level.died(
         new TreeMap<>(
-            Map.of("b", new RouteReport(true, false, lastLevel, 0, Set.of(), false, false))),
+            Map.of(
+                "b", new RouteReport(true, false, lastLevel, 0, Set.of(), false, false, Map.of()))),
         0);
     update(true, 0);
   }

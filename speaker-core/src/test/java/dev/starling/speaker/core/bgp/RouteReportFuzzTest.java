@@ -19,7 +19,7 @@ class RouteReportFuzzTest {
     RouteReport again = Objects.requireNonNull(RouteReport.parse(read.encode()));
     assertThat(again.blocksLevels()).isEqualTo(read.blocksLevels());
     assertThat(read.announced()).containsAll(again.announced());
-    if (read.announced().size() < 150) {
+    if (read.announced().size() + 2 * read.weights().size() < 150) {
       assertThat(again).isEqualTo(read);
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,7 +23,8 @@ class RouteReportTest {
             9,
             Set.of(ServiceIp.of("192.0.2.2"), ServiceIp.of("192.0.2.1")),
             false,
-            false);
+            false,
+            Map.of());
     assertThat(
             report.encode().stream()
                 .map(each -> HexFormat.of().toHexDigits(each))
@@ -37,10 +39,16 @@ class RouteReportTest {
         IntStream.range(0, 10_000)
             .mapToObj(i -> ServiceIp.of("10.0." + i / 256 + "." + i % 256))
             .collect(Collectors.toSet());
-    List<Byte> field = new RouteReport(true, true, 7, 0, ips, true, true).encode();
+    List<Byte> field = new RouteReport(true, true, 7, 0, ips, true, true, Map.of()).encode();
     assertThat(field.size()).isLessThanOrEqualTo(RouteReport.BYTES_MAX);
     RouteReport read = Objects.requireNonNull(RouteReport.parse(field));
     assertThat(read.level()).isEqualTo(7);
     assertThat(read.announced()).hasSizeGreaterThan(1_500).isSubsetOf(ips);
+
+    Map<ServiceIp, Integer> weights = ips.stream().collect(Collectors.toMap(ip -> ip, _ -> 200));
+    field = new RouteReport(true, true, 7, 0, ips, true, true, weights).encode();
+    assertThat(Objects.requireNonNull(RouteReport.parse(field)).weights().values())
+        .hasSizeGreaterThan(150)
+        .containsOnly(200);
   }
 }
