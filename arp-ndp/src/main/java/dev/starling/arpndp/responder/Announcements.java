@@ -10,6 +10,7 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The frames that tell a segment, unasked, where a service IP is. */
 public final class Announcements {
@@ -47,12 +48,18 @@ public final class Announcements {
    * order: two frames for IPv4, one for IPv6.
    */
   public static List<byte[]> frames(InetAddress ip, MacAddress mac) {
+    return frames(ip, mac, /* router= */ false);
+  }
+
+  /** The same, with the Router flag for a link that forwards IPv6. */
+  @Internal
+  public static List<byte[]> frames(InetAddress ip, MacAddress mac, boolean router) {
     return switch (ip) {
       case Inet4Address v4 ->
           List.of(
               arp(ArpPacket.Operation.REQUEST, v4, mac, MacAddress.ZERO),
               arp(ArpPacket.Operation.REPLY, v4, mac, mac));
-      case Inet6Address v6 -> List.of(advertisement(v6, mac));
+      case Inet6Address v6 -> List.of(advertisement(v6, mac, router));
       default -> throw new IllegalArgumentException("neither IPv4 nor IPv6");
     };
   }
@@ -74,13 +81,13 @@ public final class Announcements {
   }
 
   /** RFC 4861 section 7.2.6; the source is the IP itself, since a link may have no address. */
-  private static byte[] advertisement(Inet6Address ip, MacAddress mac) {
+  private static byte[] advertisement(Inet6Address ip, MacAddress mac, boolean router) {
     long group = IpAddresses.multicastMac(IpAddresses.ALL_NODES_LOW);
     return new NeighborAdvertisement(
             new Ethernet(new MacAddress(group), mac),
             ip,
             IpAddresses.ipv6(IpAddresses.SOLICITED_NODE_HIGH, IpAddresses.ALL_NODES_LOW),
-            new NeighborAdvertisement.Flags(false, false, true),
+            new NeighborAdvertisement.Flags(router, false, true),
             ip,
             List.of(NdpOption.linkLayer(NdpOption.TARGET_LINK_LAYER, mac)))
         .encode();

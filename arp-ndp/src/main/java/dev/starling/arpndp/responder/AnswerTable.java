@@ -27,6 +27,7 @@ public final class AnswerTable {
 
   private final MacAddress mac;
   private final long macValue;
+  private final boolean router;
   private final InetAddress[] addresses;
   private final byte[] roles;
   private final AddressIndex index;
@@ -34,16 +35,14 @@ public final class AnswerTable {
   /** By number: the MAC address of the host in whose name an IP is answered for, or 0. */
   private final long @Nullable [] proxied;
 
-  private AnswerTable(MacAddress mac, InetAddress[] addresses, byte[] roles, AddressIndex index) {
-    this(mac, addresses, roles, index, null);
-  }
-
   private AnswerTable(
       MacAddress mac,
       InetAddress[] addresses,
       byte[] roles,
       AddressIndex index,
-      long @Nullable [] proxied) {
+      long @Nullable [] proxied,
+      boolean router) {
+    this.router = router;
     this.proxied = proxied;
     this.mac = mac;
     this.macValue = mac.value();
@@ -69,7 +68,8 @@ public final class AnswerTable {
     }
     InetAddress[] addresses = all.toArray(InetAddress[]::new);
     AnswerTable blank =
-        new AnswerTable(mac, addresses, new byte[addresses.length], new AddressIndex(addresses));
+        new AnswerTable(
+            mac, addresses, new byte[addresses.length], new AddressIndex(addresses), null, false);
     blank.mark(serviceIps, SERVICE);
     blank.mark(witnesses, WITNESS);
     return blank;
@@ -84,7 +84,7 @@ public final class AnswerTable {
     for (int i = 0; i < next.length; i++) {
       next[i] &= ~OWNED;
     }
-    AnswerTable table = new AnswerTable(mac, addresses, next, index, proxied);
+    AnswerTable table = new AnswerTable(mac, addresses, next, index, proxied, router);
     for (InetAddress ip : owned) {
       int number = index.find(ip);
       if (number < 0 || (next[number] & SERVICE) == 0) {
@@ -97,7 +97,13 @@ public final class AnswerTable {
 
   /** This table for a link whose MAC address is {@code other}. */
   public AnswerTable withMac(MacAddress other) {
-    return new AnswerTable(other, addresses, roles, index, proxied);
+    return new AnswerTable(other, addresses, roles, index, proxied, router);
+  }
+
+  /** This table for a link that does or does not forward IPv6. */
+  @Internal
+  public AnswerTable withRouter(boolean forwards) {
+    return new AnswerTable(mac, addresses, roles, index, proxied, forwards);
   }
 
   /**
@@ -107,7 +113,7 @@ public final class AnswerTable {
   @Internal
   public AnswerTable withProxied(Map<InetAddress, MacAddress> hosts) {
     if (hosts.isEmpty()) {
-      return new AnswerTable(mac, addresses, roles, index);
+      return new AnswerTable(mac, addresses, roles, index, null, router);
     }
     long[] macs = new long[addresses.length];
     hosts.forEach(
@@ -117,7 +123,7 @@ public final class AnswerTable {
             macs[number] = host.value();
           }
         });
-    return new AnswerTable(mac, addresses, roles, index, macs);
+    return new AnswerTable(mac, addresses, roles, index, macs, router);
   }
 
   /** Whether a question of {@code asker} for the service IP with this number is answered. */
@@ -134,6 +140,14 @@ public final class AnswerTable {
   /** The MAC address that an answer for the service IP with this number names. */
   long macOf(int number) {
     return proxied == null || isOwned(number) ? macValue : proxied[number];
+  }
+
+  /**
+   * Whether an advertisement has the Router flag. One in another host's name always has: a cleared
+   * flag deletes a default route, and a set one creates none (RFC 4861 section 7.2.5).
+   */
+  boolean isRouter(int number) {
+    return router || !isOwned(number);
   }
 
   private void mark(Collection<? extends InetAddress> which, byte role) {

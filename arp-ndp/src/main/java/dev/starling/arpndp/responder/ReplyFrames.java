@@ -42,16 +42,18 @@ final class ReplyFrames {
    * remembers the last owner's MAC address, and only O replaces it.
    */
   static int advertisement(
-      byte[] question, int ip, boolean probe, long mac, long named, byte[] out) {
+      byte[] question, int ip, boolean probe, AnswerTable table, int target, byte[] out) {
     int to = Ethernet.HEADER;
     long destination =
         probe
             ? IpAddresses.multicastMac(IpAddresses.ALL_NODES_LOW)
             : Octets.u48(question, Ethernet.SOURCE);
-    writeAdvertisement(out, destination, mac, named);
+    writeAdvertisement(out, destination, table.macValue(), table.macOf(target));
     System.arraycopy(question, ip + Icmpv6.TARGET, out, to + Icmpv6.SOURCE, 16);
     System.arraycopy(question, ip + Icmpv6.TARGET, out, to + Icmpv6.TARGET, 16);
-    int flags = NeighborAdvertisement.OVERRIDE;
+    int flags =
+        NeighborAdvertisement.OVERRIDE
+            | (table.isRouter(target) ? NeighborAdvertisement.ROUTER : 0);
     if (probe) {
       Octets.put64(out, to + Icmpv6.DESTINATION, IpAddresses.SOLICITED_NODE_HIGH);
       Octets.put64(out, to + Icmpv6.DESTINATION + 8, IpAddresses.ALL_NODES_LOW);

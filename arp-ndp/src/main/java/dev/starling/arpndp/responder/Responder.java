@@ -257,7 +257,7 @@ public final class Responder {
     }
     boolean probe = (high | low) == 0;
     counters.countAnswer(probe ? AnswerKind.DUPLICATE_ADDRESS_PROBE : AnswerKind.SOLICITATION);
-    return ReplyFrames.advertisement(frame, ip, probe, table.macValue(), table.macOf(target), out);
+    return ReplyFrames.advertisement(frame, ip, probe, table, target, out);
   }
 
   private int judgeAdvertisement(AnswerTable table, byte[] frame, int length) {

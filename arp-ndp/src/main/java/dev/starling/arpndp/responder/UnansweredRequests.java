@@ -82,6 +82,6 @@ final class UnansweredRequests {
     }
     int source = at + Icmpv6.SOURCE;
     boolean probe = (Octets.i64(frame, source) | Octets.i64(frame, source + 8)) == 0;
-    return ReplyFrames.advertisement(frame, at, probe, table.macValue(), table.macOf(target), out);
+    return ReplyFrames.advertisement(frame, at, probe, table, target, out);
   }
 }

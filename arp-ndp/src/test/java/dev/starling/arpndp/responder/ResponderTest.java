@@ -104,6 +104,27 @@ class ResponderTest {
     assertThat(reason(ReferenceTable.request(f -> {}))).isEqualTo(DropReason.NOT_OWNED);
   }
 
+  @Test
+  void aRouterAndAProxySetTheRouterFlag() {
+    assertThat(advertisesARouter()).isFalse();
+    responder.publish(
+        ReferenceTable.answerTable()
+            .withRouter(true)
+            .withOwned(List.of(ReferenceTable.V6))
+            .withProxied(Map.of()));
+    assertThat(advertisesARouter()).isTrue();
+    proxyFor(new MacAddress(0x0200_0000_0777L));
+    assertThat(advertisesARouter()).isTrue();
+  }
+
+  private boolean advertisesARouter() {
+    byte[] question =
+        ReferenceTable.solicitation(
+            ReferenceTable.V6_ASKER, ReferenceTable.group(ReferenceTable.V6), true);
+    int length = responder.respond(question, question.length, out);
+    return ok(NeighborAdvertisement.parse(out, length)).flags().router();
+  }
+
   private void proxyFor(MacAddress host) {
     responder.publish(
         ReferenceTable.answerTable()

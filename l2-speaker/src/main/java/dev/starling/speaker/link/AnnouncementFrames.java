@@ -15,18 +15,20 @@ final class AnnouncementFrames {
   static final int PREPARED_MAX = 4_096;
 
   private final MacAddress mac;
+  private final boolean router;
   private final SortedMap<ServiceIp, List<byte[]>> prepared = new TreeMap<>();
 
-  AnnouncementFrames(MacAddress mac, SortedSet<ServiceIp> ips) {
+  AnnouncementFrames(MacAddress mac, SortedSet<ServiceIp> ips, boolean router) {
+    this.router = router;
     this.mac = mac;
     ips.stream()
         .limit(PREPARED_MAX)
-        .forEach(ip -> prepared.put(ip, Announcements.frames(ip.address(), mac)));
+        .forEach(ip -> prepared.put(ip, Announcements.frames(ip.address(), mac, router)));
   }
 
   /** The frames of one round. */
   List<byte[]> of(ServiceIp ip) {
     @Nullable List<byte[]> frames = prepared.get(ip);
-    return frames == null ? Announcements.frames(ip.address(), mac) : frames;
+    return frames == null ? Announcements.frames(ip.address(), mac, router) : frames;
   }
 }

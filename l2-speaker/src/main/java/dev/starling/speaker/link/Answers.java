@@ -25,6 +25,7 @@ final class Answers {
   private SortedSet<ServiceIp> owned = Collections.emptySortedSet();
   private Map<InetAddress, MacAddress> proxied = Map.of();
   private boolean silent;
+  private boolean router;
 
   Answers(Responder responder) {
     this.responder = responder;
@@ -54,6 +55,11 @@ final class Answers {
     }
   }
 
+  synchronized void router(boolean forwards) {
+    router = forwards;
+    publish();
+  }
+
   /** These are to be answered for, and no others. */
   synchronized void own(SortedSet<ServiceIp> ips) {
     owned = new TreeSet<>(ips);
@@ -79,6 +85,7 @@ final class Answers {
         silent
             ? List.of()
             : owned.stream().filter(configured::contains).map(ServiceIp::address).toList();
-    responder.publish(blank.withOwned(addresses).withProxied(silent ? Map.of() : proxied));
+    responder.publish(
+        blank.withRouter(router).withOwned(addresses).withProxied(silent ? Map.of() : proxied));
   }
 }

@@ -49,6 +49,7 @@ public final class Port {
   private long pauseNanos;
   private long openedNanos;
   private boolean seen;
+  private boolean router;
 
   private volatile LinkAddresses addresses = LinkAddresses.NONE;
   private volatile LinkInfo info;
@@ -132,6 +133,15 @@ public final class Port {
     Link open = link;
     if (open != null) {
       opener.refilter(open, named());
+    }
+  }
+
+  /** Sets the Router flag of replies and announcements. */
+  void router(boolean forwards) {
+    if (router != forwards) {
+      router = forwards;
+      answers.router(forwards);
+      prepareRounds();
     }
   }
 
@@ -373,7 +383,7 @@ public final class Port {
 
   private void prepareRounds() {
     MacAddress mac = info.mac();
-    rounds = mac == null ? null : new AnnouncementFrames(mac, addresses.ownable());
+    rounds = mac == null ? null : new AnnouncementFrames(mac, addresses.ownable(), router);
   }
 
   private List<InetAddress> named() {

@@ -169,6 +169,7 @@ public final class Ports {
     LinkAddresses all = planned.get(port.name());
     LinkAddresses next = all == null ? port.addresses() : reserved.filter(port.name(), all);
     port.configure(next, witnesses(port.name(), next));
+    readForwarding(port);
     if (plan != null) {
       List<LinkAddress> own = port.linkAddresses();
       List<ServiceIp> witnesses = plan.checkedWitnesses(routers(port.name()), next.ips(), own);
@@ -196,6 +197,13 @@ public final class Ports {
       // The ports first: they must know a freed IP before the core announces it.
       table.all().forEach(this::configure);
       queue.post(new Event.AddressesReserved(reserved.addresses()));
+    }
+  }
+
+  private void readForwarding(Port port) {
+    SortedSet<ServiceIp> ips = port.addresses().ownable();
+    if (!ips.isEmpty() && ips.last().isIpv6()) {
+      port.router(host.interfaces.forwardsIpv6(port.name()));
     }
   }
 
@@ -337,6 +345,7 @@ public final class Ports {
       neighboursChanged = false;
     }
     for (Port port : table.all()) {
+      readForwarding(port);
       port.open(now);
       postState(port);
     }

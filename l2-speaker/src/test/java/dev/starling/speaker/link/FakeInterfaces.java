@@ -16,6 +16,11 @@ public final class FakeInterfaces implements LinkPlan.Interfaces {
   int listings;
 
   @Override
+  public boolean forwardsIpv6(String name) {
+    return false;
+  }
+
+  @Override
   public @Nullable String withAddress(InetAddress address) {
     return bindLink;
   }

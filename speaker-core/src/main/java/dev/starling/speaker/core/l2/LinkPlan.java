@@ -34,6 +34,9 @@ public final class LinkPlan {
 
     /** Sorts interfaces: first those with an IP address, then those with a carrier. */
     List<String> likeliestFirst(SortedSet<String> names);
+
+    /** Whether the interface is an IPv6 router. */
+    boolean forwardsIpv6(String name);
   }
 
   /**
