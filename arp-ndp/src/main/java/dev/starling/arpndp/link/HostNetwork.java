@@ -29,7 +29,24 @@ public interface HostNetwork {
    * @param validSeconds the remaining lifetime
    */
   record Address(
-      InetAddress ip, int device, boolean hostScope, boolean leased, long validSeconds) {}
+      InetAddress ip,
+      int prefixLength,
+      int device,
+      boolean hostScope,
+      boolean leased,
+      long validSeconds) {}
+
+  /**
+   * An address that the speaker keeps on the link with the index {@code device}.
+   *
+   * @param preferred whether IPv6 may select it as a source like any other address
+   */
+  record Lease(InetAddress ip, int prefixLength, int device, boolean preferred) {
+    /** Returns the lease of a single address on {@code lo}. */
+    public static Lease onLoopback(InetAddress ip) {
+      return new Lease(ip, 8 * ip.getAddress().length, LOOPBACK, /* preferred= */ false);
+    }
+  }
 
   List<Device> devices() throws IOException;
 
@@ -50,12 +67,12 @@ public interface HostNetwork {
   /** Sets the sysctls of a link, unless it has vanished. */
   void setArp(int device, Arp arp) throws IOException;
 
-  /** Adds an address to {@code lo} for some seconds, unless it is there. */
-  void add(InetAddress ip, int seconds) throws IOException;
+  /** Adds an address for some seconds, unless it is there. */
+  void add(Lease lease, int seconds) throws IOException;
 
-  /** Replaces the lifetime of an address on {@code lo}. */
-  void renew(InetAddress ip, int seconds) throws IOException;
+  /** Replaces the lifetime of an address. */
+  void renew(Lease lease, int seconds) throws IOException;
 
-  /** Removes an address from {@code lo}, if it is there. */
-  void remove(InetAddress ip) throws IOException;
+  /** Removes an address, if it is there. */
+  void remove(Lease lease) throws IOException;
 }

@@ -1,6 +1,7 @@
 package dev.starling.arpndp.link;
 
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -76,7 +77,8 @@ public final class Netlink implements HostNetwork {
   /** The kernel checks the capability before it finds that no link has the index 0. */
   @Override
   public boolean mayChange() throws IOException {
-    return exchange(NetlinkRequests.add(PROBE, 0, 1, false)).errno != NetlinkException.EPERM;
+    return exchange(NetlinkRequests.add(new Lease(PROBE, 32, 0, false), 1, false)).errno
+        != NetlinkException.EPERM;
   }
 
   @Override
@@ -85,18 +87,22 @@ public final class Netlink implements HostNetwork {
   }
 
   @Override
-  public void add(InetAddress ip, int seconds) throws IOException {
-    change(NetlinkRequests.add(ip, LOOPBACK, seconds, false), NetlinkException.EEXIST);
+  public void add(Lease lease, int seconds) throws IOException {
+    if (lease.device() != LOOPBACK && lease.ip() instanceof Inet4Address) {
+      // Otherwise the end of a subnet's first address deletes all later ones, the host's own too.
+      change(NetlinkRequests.promoteSecondaries(lease.device()), 0);
+    }
+    change(NetlinkRequests.add(lease, seconds, false), NetlinkException.EEXIST);
   }
 
   @Override
-  public void renew(InetAddress ip, int seconds) throws IOException {
-    change(NetlinkRequests.add(ip, LOOPBACK, seconds, true), 0);
+  public void renew(Lease lease, int seconds) throws IOException {
+    change(NetlinkRequests.add(lease, seconds, true), 0);
   }
 
   @Override
-  public void remove(InetAddress ip) throws IOException {
-    change(NetlinkRequests.remove(ip), NetlinkException.EADDRNOTAVAIL);
+  public void remove(Lease lease) throws IOException {
+    change(NetlinkRequests.remove(lease), NetlinkException.EADDRNOTAVAIL);
   }
 
   private NetlinkReply dump(byte[] request) throws NetlinkException {

@@ -123,14 +123,18 @@ final class NetlinkReply {
         times.hasRemaining() ? Integer.toUnsignedLong(slice(times, 4, 4).getInt(0)) : FOREVER;
     int device = body.getInt(4);
     int marks = IFA_F_DEPRECATED | IFA_F_NOPREFIXROUTE;
-    boolean leased =
+    int length = Math.min(body.get(1) & 0xff, 8 * bytes.length);
+    ByteBuffer metric = find(attributes, NetlinkRequests.IFA_RT_PRIORITY);
+    boolean marked =
         device == HostNetwork.LOOPBACK
-            && (body.get(1) & 0xff) == 8 * bytes.length
-            && (flags & (marks | IFA_F_PERMANENT)) == marks
-            && valid <= LEASE_MAX_SECONDS;
+            ? length == 8 * bytes.length && (flags & marks) == marks
+            : metric.hasRemaining()
+                && slice(metric, 0, 4).getInt(0) == NetlinkRequests.LEASE_METRIC;
+    boolean leased = marked && (flags & IFA_F_PERMANENT) == 0 && valid <= LEASE_MAX_SECONDS;
     boolean hostScope = (body.get(3) & 0xff) == RT_SCOPE_HOST;
     try {
-      addresses.add(new Address(InetAddress.getByAddress(bytes), device, hostScope, leased, valid));
+      addresses.add(
+          new Address(InetAddress.getByAddress(bytes), length, device, hostScope, leased, valid));
     } catch (UnknownHostException e) {
       throw new IllegalStateException("4 or 16 bytes are an address", e);
     }

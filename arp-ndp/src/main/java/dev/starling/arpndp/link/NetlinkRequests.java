@@ -1,5 +1,6 @@
 package dev.starling.arpndp.link;
 
+import dev.starling.arpndp.link.HostNetwork.Lease;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -21,6 +22,10 @@ final class NetlinkRequests {
   static final int IFA_F_NOPREFIXROUTE = 0x200;
   static final int RT_SCOPE_HOST = 254;
   static final int RTM_NEWADDR = 20;
+  static final int IFA_RT_PRIORITY = 9;
+
+  /** Marks a lease on a card, and ranks its prefix route behind that of the host's own address. */
+  static final int LEASE_METRIC = 946;
 
   private static final int RTM_GETLINK = 18;
   private static final int RTM_SETLINK = 19;
@@ -36,6 +41,7 @@ final class NetlinkRequests {
   private static final int NLA_F_NESTED = 0x8000;
   private static final int IFLA_EXT_MASK = 29;
   private static final int RTEXT_FILTER_SKIP_STATS = 0x8;
+  private static final int IPV4_DEVCONF_PROMOTE_SECONDARIES = 20;
   private static final int IFA_F_NODAD = 0x2;
   private static final int RTA_DST = 1;
   private static final int RTA_SRC = 2;
@@ -68,35 +74,53 @@ final class NetlinkRequests {
     return end(out);
   }
 
-  static byte[] setArp(int device, HostNetwork.Arp arp) {
+  private static ByteBuffer sysctls(int device, int count) {
     ByteBuffer out = begin(RTM_SETLINK, NLM_F_ACK).putInt(0).putInt(device).putLong(0);
-    attribute(out, IFLA_AF_SPEC | NLA_F_NESTED, 24);
-    attribute(out, AF_INET | NLA_F_NESTED, 20);
-    attribute(out, IFLA_INET_CONF | NLA_F_NESTED, 16);
+    attribute(out, IFLA_AF_SPEC | NLA_F_NESTED, 8 * count + 8);
+    attribute(out, AF_INET | NLA_F_NESTED, 8 * count + 4);
+    return attribute(out, IFLA_INET_CONF | NLA_F_NESTED, 8 * count);
+  }
+
+  static byte[] promoteSecondaries(int device) {
+    return end(attribute(sysctls(device, 1), IPV4_DEVCONF_PROMOTE_SECONDARIES, 4).putInt(1));
+  }
+
+  static byte[] setArp(int device, HostNetwork.Arp arp) {
+    ByteBuffer out = sysctls(device, 2);
     attribute(out, IPV4_DEVCONF_ARP_IGNORE, 4).putInt(arp.ignore());
     attribute(out, IPV4_DEVCONF_ARP_ANNOUNCE, 4).putInt(arp.announce());
     return end(out);
   }
 
-  static byte[] add(InetAddress ip, int device, int seconds, boolean replace) {
+  static byte[] add(Lease lease, int seconds, boolean replace) {
     int flags = NLM_F_ACK | NLM_F_CREATE | (replace ? NLM_F_REPLACE : NLM_F_EXCL);
-    ByteBuffer out = address(begin(RTM_NEWADDR, flags), ip, device);
-    int noDad = ip instanceof Inet6Address ? IFA_F_NODAD : 0;
-    attribute(out, IFA_FLAGS, 4).putInt(IFA_F_NOPREFIXROUTE | noDad);
+    ByteBuffer out = address(begin(RTM_NEWADDR, flags), lease);
+    int noDad = lease.ip() instanceof Inet6Address ? IFA_F_NODAD : 0;
+    boolean onCard = lease.device() != HostNetwork.LOOPBACK;
+    // The route of a single IPv6 address would outlive it.
+    boolean routed = onCard && lease.prefixLength() < 128;
+    attribute(out, IFA_FLAGS, 4).putInt((routed ? 0 : IFA_F_NOPREFIXROUTE) | noDad);
+    if (onCard) {
+      attribute(out, IFA_RT_PRIORITY, 4).putInt(LEASE_METRIC);
+    }
     // A preferred lifetime of 0 deprecates the address, so IPv6 avoids it as a source.
-    attribute(out, IFA_CACHEINFO, 16).putInt(0).putInt(seconds).putLong(0);
+    attribute(out, IFA_CACHEINFO, 16)
+        .putInt(lease.preferred() ? seconds : 0)
+        .putInt(seconds)
+        .putLong(0);
     return end(out);
   }
 
-  static byte[] remove(InetAddress ip) {
-    return end(address(begin(RTM_DELADDR, NLM_F_ACK), ip, HostNetwork.LOOPBACK));
+  static byte[] remove(Lease lease) {
+    return end(address(begin(RTM_DELADDR, NLM_F_ACK), lease));
   }
 
   /** IPv4 never selects an address with host scope as a source; IPv6 ignores the field. */
-  private static ByteBuffer address(ByteBuffer out, InetAddress ip, int device) {
-    byte[] bytes = ip.getAddress();
-    out.put(family(ip)).put((byte) (8 * bytes.length)).put((byte) 0).put((byte) RT_SCOPE_HOST);
-    out.putInt(device);
+  private static ByteBuffer address(ByteBuffer out, Lease lease) {
+    byte[] bytes = lease.ip().getAddress();
+    int scope = lease.device() == HostNetwork.LOOPBACK ? RT_SCOPE_HOST : 0;
+    out.put(family(lease.ip())).put((byte) lease.prefixLength()).put((byte) 0).put((byte) scope);
+    out.putInt(lease.device());
     attribute(out, IFA_LOCAL, bytes.length).put(bytes);
     return attribute(out, IFA_ADDRESS, bytes.length).put(bytes);
   }

@@ -25,7 +25,10 @@ final class NetlinkReplyCheck {
     for (HostNetwork.Address address : reply.addresses) {
       assertThat(text).contains(new String(address.ip().getAddress(), ISO_8859_1));
       // The speaker removes what counts as leased.
-      assertThat(!address.leased() || (address.device() == 1 && address.validSeconds() <= 300))
+      boolean hasMetric = text.contains(new String(new byte[] {(byte) 0xb2, 3, 0, 0}, ISO_8859_1));
+      assertThat(
+              !address.leased()
+                  || ((address.device() == 1 || hasMetric) && address.validSeconds() <= 300))
           .isTrue();
     }
     assertThat(reply.complete || reply.errno == 0).isTrue();

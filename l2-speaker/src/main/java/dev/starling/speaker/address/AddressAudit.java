@@ -96,13 +96,14 @@ public final class AddressAudit {
 
   private void unmanaged(Service service) throws IOException {
     boolean layer2 = config.of(service).announce().l2();
-    Collection<String> names = service.interfaces().isEmpty() ? bindLinks() : service.interfaces();
-    // The kernel's ARP matters only on the links on which the speaker answers.
-    List<Device> used =
-        now.devices().values().stream()
-            .filter(device -> layer2 && names.contains(device.name()))
-            .toList();
     for (ServiceIp ip : service.ips()) {
+      Collection<String> named = config.interfacesOf(service, ip);
+      Collection<String> names = named.isEmpty() ? bindLinks() : named;
+      // The kernel's ARP matters only on the links on which the speaker answers.
+      List<Device> used =
+          now.devices().values().stream()
+              .filter(device -> layer2 && names.contains(device.name()))
+              .toList();
       List<Address> found = now.of(ip);
       List<Device> cards = now.foreign(ip).stream().filter(Device::resolves).toList();
       if (!found.isEmpty()) {

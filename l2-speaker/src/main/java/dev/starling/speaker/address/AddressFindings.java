@@ -16,7 +16,14 @@ final class AddressFindings {
           + " value on a link.";
 
   /** The message has the IPs between {@code before} and {@code after}. */
-  record Kind(String cause, String before, String after, String remedy) {}
+  record Kind(String cause, String before, String after, String remedy) {
+    /** Returns the same finding for an IP with {@code address: link}. */
+    Kind forCard() {
+      return equals(NO_IPV6)
+          ? this
+          : new Kind(cause, before, after.replaceFirst("^ (on|off) lo", " $1 the card"), remedy);
+    }
+  }
 
   static final Kind DENIED =
       new Kind(

@@ -4,12 +4,14 @@ import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.HostNetwork.Address;
 import dev.starling.arpndp.link.HostNetwork.Arp;
 import dev.starling.arpndp.link.HostNetwork.Device;
+import dev.starling.arpndp.link.HostNetwork.Lease;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.address.AddressFindings.Kind;
 import dev.starling.speaker.core.Effect.HoldAddresses;
 import dev.starling.speaker.core.Event;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -113,7 +115,7 @@ final class AddressKeeper {
   void close() {
     if (isActive()) {
       var none = new TreeSet<ServiceIp>();
-      hold(new HoldAddresses(confirmed, new TreeMap<>(), none, none, 0), requestNanos);
+      hold(new HoldAddresses(confirmed, new TreeMap<>(), none, none, 0, Map.of()), requestNanos);
     }
   }
 
@@ -219,28 +221,36 @@ final class AddressKeeper {
 
   private boolean addMissing(HoldAddresses wish, HostSnapshot now, Map<ServiceIp, Kind> obstacles)
       throws IOException {
-    List<ServiceIp> added = new ArrayList<>();
+    List<Lease> added = new ArrayList<>();
+    var places = new LeasePlaces(now, wish.cards());
     for (ServiceIp ip : wish.wanted()) {
-      boolean present = now.of(ip).stream().anyMatch(at -> at.device() == HostNetwork.LOOPBACK);
-      if (!present
-          && !obstacles.containsKey(ip)
-          && attempt(ip, () -> host.add(ip.address(), wish.lifetimeSeconds()))) {
-        added.add(ip);
+      for (Lease lease : places.of(ip)) {
+        boolean present = now.of(ip).stream().anyMatch(at -> at.device() == lease.device());
+        if (!present
+            && !obstacles.containsKey(ip)
+            && attempt(ip, () -> host.add(lease, wish.lifetimeSeconds()))) {
+          added.add(lease);
+        }
       }
     }
     // The kernel inserts the local route of an IPv6 address after its acknowledgement.
     long began = clock.getAsLong();
-    for (ServiceIp ip : added) {
-      while (ip.isIpv6()
-          && !host.isLocal(ip.address())
+    for (Lease lease : added) {
+      while (lease.ip() instanceof Inet6Address
+          && !host.isLocal(lease.ip())
           && clock.getAsLong() - began < ROUTE_WAIT_NANOS) {
         LockSupport.parkNanos(ROUTE_POLL_NANOS);
       }
     }
     // Before the log lines, for which the claim need not wait.
     confirm(wish);
-    for (ServiceIp ip : added) {
-      log("address-added", held.add(ip) ? "added {} to lo" : "restored {} on lo", ip);
+    for (Lease lease : added) {
+      var ip = new ServiceIp(lease.ip());
+      log(
+          "address-added",
+          held.add(ip) ? "added {} to {}" : "restored {} on {}",
+          ip,
+          now.nameOf(lease.device()));
     }
     return !added.isEmpty();
   }
@@ -255,19 +265,26 @@ final class AddressKeeper {
   private boolean removeUnwanted(
       HoldAddresses wish, HostSnapshot now, Map<ServiceIp, Kind> obstacles) {
     // An address that this speaker never wanted may be a live speaker's. A dead one's expires.
-    wish.wanted().stream().filter(ip -> now.lease(ip) != null).forEach(held::add);
+    wish.wanted().stream().filter(ip -> !now.leases(ip).isEmpty()).forEach(held::add);
     if (adopting) {
       adopting = false;
-      wish.services().keySet().stream().filter(ip -> now.lease(ip) != null).forEach(held::add);
+      wish.services().keySet().stream().filter(ip -> !now.leases(ip).isEmpty()).forEach(held::add);
     }
     boolean changed = false;
+    var places = new LeasePlaces(now, wish.cards());
     for (ServiceIp ip : List.copyOf(held)) {
       boolean stays = wish.wanted().contains(ip) || wish.fading().contains(ip);
       if (!stays || obstacles.containsKey(ip)) {
         // After a failure the address expires.
         held.remove(ip);
-        if (now.lease(ip) != null && attempt(ip, () -> host.remove(ip.address()))) {
-          log("address-removed", "removed {} from lo", ip);
+      }
+      for (Address at : now.leases(ip)) {
+        boolean misplaced =
+            wish.wanted().contains(ip)
+                && places.of(ip).stream().noneMatch(lease -> LeasePlaces.matches(lease, at));
+        var lease = new Lease(at.ip(), at.prefixLength(), at.device(), /* preferred= */ false);
+        if ((misplaced || !held.contains(ip)) && attempt(ip, () -> host.remove(lease))) {
+          log("address-removed", "removed {} from {}", ip, now.nameOf(at.device()));
           changed = true;
         }
       }
@@ -278,14 +295,21 @@ final class AddressKeeper {
   private void renew(HoldAddresses wish, HostSnapshot now, Map<ServiceIp, Kind> obstacles) {
     boolean due = clock.getAsLong() - renewedNanos >= RENEW_MIN_NANOS;
     renewedNanos = due ? clock.getAsLong() : renewedNanos;
+    var places = new LeasePlaces(now, wish.cards());
     for (ServiceIp ip : wish.wanted()) {
-      Address lease = now.lease(ip);
-      if (lease != null
-          && !obstacles.containsKey(ip)
-          && (due || lease.validSeconds() < wish.lifetimeSeconds())) {
-        boolean renewed = attempt(ip, () -> host.renew(ip.address(), wish.lifetimeSeconds()));
-        if (!renewed && lease.validSeconds() > LAST_CHANCE_SECONDS) {
-          failures.remove(ip);
+      for (Lease place : places.of(ip)) {
+        Address lease =
+            now.leases(ip).stream()
+                .filter(at -> LeasePlaces.matches(place, at))
+                .findFirst()
+                .orElse(null);
+        if (lease != null
+            && !obstacles.containsKey(ip)
+            && (due || lease.validSeconds() < wish.lifetimeSeconds())) {
+          boolean renewed = attempt(ip, () -> host.renew(place, wish.lifetimeSeconds()));
+          if (!renewed && lease.validSeconds() > LAST_CHANCE_SECONDS) {
+            failures.remove(ip);
+          }
         }
       }
     }
@@ -308,8 +332,11 @@ final class AddressKeeper {
     }
   }
 
-  private static void log(String event, String text, ServiceIp ip) {
-    LOG.atInfo().addKeyValue("event", event).addKeyValue("ip", ip.text()).log(text, ip.text());
+  private static void log(String event, String text, ServiceIp ip, String link) {
+    LOG.atInfo()
+        .addKeyValue("event", event)
+        .addKeyValue("ip", ip.text())
+        .log(text, ip.text(), link);
   }
 
   private void describe(HoldAddresses wish, HostSnapshot now, AddressFindings findings) {
@@ -328,7 +355,7 @@ final class AddressKeeper {
             (ip, service) -> {
               Kind kind = obstacles.get(ip);
               if (kind != null) {
-                found.add(kind, ip);
+                found.add(wish.cards().containsKey(ip) ? kind.forCard() : kind, ip);
                 services.add(service);
               }
             });

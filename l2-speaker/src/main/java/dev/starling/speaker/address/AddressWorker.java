@@ -204,7 +204,7 @@ public final class AddressWorker {
     closed = true;
     LockSupport.unpark(thread);
     if (!thread.join(CLOSE_LIMIT)) {
-      LOG.warn("the addresses were not removed from lo in time; they will expire");
+      LOG.warn("the addresses were not removed in time; they will expire");
     }
   }
 }

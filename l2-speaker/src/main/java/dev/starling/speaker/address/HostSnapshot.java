@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The host's links, by index, and addresses at one moment. */
 record HostSnapshot(SortedMap<Integer, Device> devices, Map<ServiceIp, List<Address>> addresses) {
@@ -32,9 +31,9 @@ record HostSnapshot(SortedMap<Integer, Device> devices, Map<ServiceIp, List<Addr
     return addresses.getOrDefault(ip, List.of());
   }
 
-  /** Returns the address that a speaker has added, or null. */
-  @Nullable Address lease(ServiceIp ip) {
-    return of(ip).stream().filter(Address::leased).findFirst().orElse(null);
+  /** Returns the addresses that a speaker has added. */
+  List<Address> leases(ServiceIp ip) {
+    return of(ip).stream().filter(Address::leased).toList();
   }
 
   /** Returns the links on which the IP is, but for a speaker's own address. */
@@ -45,6 +44,10 @@ record HostSnapshot(SortedMap<Integer, Device> devices, Map<ServiceIp, List<Addr
   /** Returns the names of all links that have the IP. */
   List<String> links(ServiceIp ip) {
     return of(ip).stream().map(address -> device(address).name()).distinct().toList();
+  }
+
+  String nameOf(int device) {
+    return Objects.requireNonNull(devices.get(device)).name();
   }
 
   private Device device(Address address) {

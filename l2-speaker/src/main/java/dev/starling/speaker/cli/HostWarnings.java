@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
@@ -68,7 +69,7 @@ public record HostWarnings(
       String text = new ServiceIp(bind).text();
       warnings.add("bind: this host has no address " + text + hint(text, usable));
     }
-    for (String name : named(config)) {
+    for (String name : named(extended)) {
       if (!interfaces.contains(name)) {
         warnings.add("interfaces: this host has no interface " + name + hint(name, interfaces));
       } else if (name.equals("lo")) {
@@ -77,15 +78,15 @@ public record HostWarnings(
     }
     if (addresses.contains(bind)) {
       List<String> misplaced =
-          onLayer2.stream().flatMap(each -> misplaced(each, config).stream()).toList();
+          onLayer2.stream().flatMap(each -> misplaced(each, extended).stream()).toList();
       misplaced.stream().limit(MAX_LISTED).forEach(warnings::add);
       if (misplaced.size() > MAX_LISTED) {
         warnings.add("services: the same holds for " + (misplaced.size() - MAX_LISTED) + " more");
       }
-      outsideSubnets(onLayer2, config).ifPresent(warnings::add);
+      outsideSubnets(onLayer2, extended).ifPresent(warnings::add);
       config.witness().stream()
           .map(ServiceIp::new)
-          .filter(ip -> homesOf(ip).isEmpty())
+          .filter(outside(extended))
           .forEach(
               ip ->
                   warnings.add(
@@ -107,12 +108,12 @@ public record HostWarnings(
   /**
    * An IP in no subnet may be routed here; one in the subnet of an unused interface is a mistake.
    */
-  private Optional<String> misplaced(SpeakerConfig.Service service, SpeakerConfig config) {
-    Collection<String> used = usedBy(service, config);
+  private Optional<String> misplaced(SpeakerConfig.Service service, ExtendedConfig extended) {
+    SpeakerConfig config = extended.base();
     if (service.nodes() == null || service.nodes().contains(config.node())) {
       for (ServiceIp ip : service.ips()) {
         List<String> homes = homesOf(ip);
-        if (!homes.isEmpty() && Collections.disjoint(homes, used)) {
+        if (!homes.isEmpty() && Collections.disjoint(homes, usedBy(service, ip, extended))) {
           return Optional.of(
               "services: %s (%s) is in a subnet of %s, which the service does not use; add 'interfaces: [%s]'"
                   .formatted(ip, service.name(), homes.getFirst(), homes.getFirst()));
@@ -124,15 +125,19 @@ public record HostWarnings(
 
   /** One line for all IPs that are in no subnet of this host. */
   private Optional<String> outsideSubnets(
-      List<SpeakerConfig.Service> services, SpeakerConfig config) {
+      List<SpeakerConfig.Service> services, ExtendedConfig extended) {
+    SpeakerConfig config = extended.base();
     List<String> outside = new ArrayList<>();
+    Predicate<ServiceIp> isOutside = outside(extended);
     for (SpeakerConfig.Service service : services) {
       // A missing interface and lo have their own warnings.
-      if ((service.nodes() == null || service.nodes().contains(config.node()))
-          && usedBy(service, config).stream()
-              .anyMatch(name -> interfaces.contains(name) && !name.equals("lo"))) {
+      if (service.nodes() == null || service.nodes().contains(config.node())) {
         service.ips().stream()
-            .filter(ip -> homesOf(ip).isEmpty())
+            .filter(isOutside)
+            .filter(
+                ip ->
+                    usedBy(service, ip, extended).stream()
+                        .anyMatch(name -> interfaces.contains(name) && !name.equals("lo")))
             .forEach(ip -> outside.add(ip + " (" + service.name() + ")"));
       }
     }
@@ -147,10 +152,22 @@ public record HostWarnings(
             + "; look for a typing error, unless the router sends such IPs to this segment");
   }
 
-  private Collection<String> usedBy(SpeakerConfig.Service service, SpeakerConfig config) {
-    return service.interfaces().isEmpty()
-        ? homesOf(new ServiceIp(config.bind()))
-        : service.interfaces();
+  private Collection<String> usedBy(
+      SpeakerConfig.Service service, ServiceIp ip, ExtendedConfig config) {
+    Collection<String> named = config.interfacesOf(service, ip);
+    return named.isEmpty() ? homesOf(new ServiceIp(config.base().bind())) : named;
+  }
+
+  /** An IP with {@code address: link} brings its subnet along. */
+  private Predicate<ServiceIp> outside(ExtendedConfig config) {
+    List<Subnet> brought =
+        config.services().values().stream()
+            .flatMap(options -> options.cardPrefixes().entrySet().stream())
+            .filter(each -> each.getValue() < (each.getKey().isIpv6() ? 128 : 32))
+            .map(each -> new Subnet(each.getKey(), each.getValue()))
+            .distinct()
+            .toList();
+    return ip -> homesOf(ip).isEmpty() && brought.stream().noneMatch(each -> each.contains(ip));
   }
 
   private List<String> homesOf(ServiceIp ip) {
@@ -162,11 +179,12 @@ public record HostWarnings(
         .toList();
   }
 
-  private static SortedSet<String> named(SpeakerConfig config) {
+  private static SortedSet<String> named(ExtendedConfig extended) {
+    SpeakerConfig config = extended.base();
     SortedSet<String> names = new TreeSet<>();
     for (SpeakerConfig.Service service : config.services()) {
       if (service.nodes() == null || service.nodes().contains(config.node())) {
-        names.addAll(service.interfaces());
+        service.ips().forEach(ip -> names.addAll(extended.interfacesOf(service, ip)));
       }
     }
     KubernetesConfig kubernetes = config.kubernetes();

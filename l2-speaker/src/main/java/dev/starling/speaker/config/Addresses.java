@@ -65,6 +65,13 @@ public final class Addresses {
     return unicast(ip, node, path);
   }
 
+  /** Returns the prefix length after an address that was read from {@code node} without a fault. */
+  int prefixLength(YamlNode node, ServiceIp ip) {
+    String text = String.valueOf(values.word(node, "", WANTED));
+    int slash = text.indexOf('/');
+    return slash >= 0 ? Integer.parseInt(text.substring(slash + 1)) : ip.isIpv6() ? 128 : 32;
+  }
+
   /** An address that a speaker can be reached at; loopback is good for speakers on one host. */
   public @Nullable InetAddress ofSpeaker(YamlNode node, String path) {
     // On a point-to-point link, both addresses of the prefix belong to hosts (RFC 3021).

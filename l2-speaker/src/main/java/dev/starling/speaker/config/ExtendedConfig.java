@@ -1,5 +1,6 @@
 package dev.starling.speaker.config;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Password;
 import dev.starling.frr.model.Router;
 import dev.starling.speaker.config.assign.AssignSettings;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
@@ -138,6 +140,11 @@ public record ExtendedConfig(
   /** Whether this node keeps an IP of the service during a restart. An owner's route must move. */
   public boolean survivesRestart(SpeakerConfig.Service service) {
     return !of(service).announce().ownerOnly();
+  }
+
+  /** Returns the interfaces of one IP; none for the link that has {@code bind}. */
+  public SortedSet<String> interfacesOf(SpeakerConfig.Service service, ServiceIp ip) {
+    return of(service).ipInterfaces().getOrDefault(ip, service.interfaces());
   }
 
   /** Returns the options of a service of {@link #base}. */

@@ -16,6 +16,7 @@ import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.address.AddressMode;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,11 @@ final class ServicesReader {
           PlacementSettings.SERVICE_FAILBACK,
           HealthSettings.ON_CLAIM,
           HealthSettings.ON_RELEASE);
+
+  private record Ips(
+      List<ServiceIp> all,
+      Map<ServiceIp, SortedSet<String>> interfaces,
+      Map<ServiceIp, Integer> prefixes) {}
 
   private final Faults faults;
   private final Values values;
@@ -97,13 +103,54 @@ final class ServicesReader {
   private Service service(YamlNode item, String path) {
     Section section = new Section(item, "services[].", path, faults);
     String name = name(section);
-    List<ServiceIp> ips = ips(section);
-    SortedSet<String> interfaces = interfaces(section);
+    Ips ips = ips(section);
+    SortedSet<String> interfaces = interfaces(section, Settings.SERVICE_INTERFACES);
     SortedSet<String> nodes = new Fields(section, faults).nodes(Settings.SERVICE_NODES, knownNodes);
-    var service = new Service(name == null ? "" : name, ips, interfaces, nodes, policy(section));
-    options.put(
-        service.name(), options(section, service.name(), ips, nodes, announce(section, service)));
+    var service =
+        new Service(name == null ? "" : name, ips.all, interfaces, nodes, policy(section));
+    ServiceOptions read = options(section, service.name(), ips, nodes, announce(section, service));
+    checkCards(new Fields(section, faults), service, read);
+    options.put(service.name(), read);
     return service;
+  }
+
+  private static void checkCards(Fields fields, Service service, ServiceOptions read) {
+    Announce announce = read.announce();
+    if (!read.ipInterfaces().isEmpty()) {
+      if (!announce.l2()) {
+        fields.fault(
+            Settings.SERVICE_IPS,
+            "names interfaces, but the service is not announced on layer 2",
+            "remove them, or add l2 to announce");
+      } else if (!read.together() && service.ips().size() > 1) {
+        fields.fault(
+            Settings.SERVICE_IPS,
+            "names interfaces for an IP, which needs together: true",
+            "add that, or give the IP a service of its own");
+      }
+    }
+    if (read.address() != AddressMode.LINK) {
+      return;
+    }
+    if (service.policy() == Policy.UNIQUE) {
+      fields.refuse(
+          Settings.SERVICE_ADDRESS,
+          "cannot keep policy: unique, because the kernel answers after its speaker has died",
+          "give address: owner, or policy: available");
+    } else if (!announce.l2()) {
+      fields.refuse(
+          Settings.SERVICE_ADDRESS,
+          "needs a card, but the service is not announced on layer 2",
+          "give address: owner, or add l2 to announce");
+    } else if (announce.isRouted() && !announce.ownerOnly()) {
+      fields.refuse(
+          Settings.SERVICE_ADDRESS,
+          "would let the kernel of every node with a route answer for the IPs",
+          "give address: healthy, or bgp: {ownerOnly: true}");
+    } else if (read.cardPrefixes().containsValue(0)) {
+      fields.fault(
+          Settings.SERVICE_IPS, "has the prefix length 0", "give that of the card's subnet");
+    }
   }
 
   private Announce announce(Section section, Service service) {
@@ -145,20 +192,19 @@ final class ServicesReader {
   }
 
   private ServiceOptions options(
-      Section section,
-      String name,
-      List<ServiceIp> ips,
-      @Nullable SortedSet<String> nodes,
-      Announce announce) {
+      Section section, String name, Ips ips, @Nullable SortedSet<String> nodes, Announce announce) {
     Setting setting = PlacementSettings.SERVICE_TOGETHER;
     YamlNode together = section.value(setting);
+    AddressMode address = address(section, ips.all);
     return new ServiceOptions(
         together != null && Boolean.TRUE.equals(values.flag(together, section.pathOf(setting))),
         new PreferenceReader(faults, knownNodes).ofService(section, nodes),
-        address(section, ips),
+        address,
         checks.read(section, name, announce.hasOwner()),
         new CommandReader(faults).hooks(section),
-        announce);
+        announce,
+        ips.interfaces,
+        address == AddressMode.LINK ? ips.prefixes : Map.of());
   }
 
   private AddressMode address(Section section, List<ServiceIp> ips) {
@@ -172,7 +218,7 @@ final class ServicesReader {
     for (AddressMode mode : AddressMode.values()) {
       if (mode.word().equalsIgnoreCase(word)) {
         if (mode != AddressMode.NONE) {
-          checkManaged(node, path, ips);
+          checkManaged(node, path, ips, mode);
         }
         return mode;
       }
@@ -184,11 +230,15 @@ final class ServicesReader {
     return AddressMode.NONE;
   }
 
-  private void checkManaged(YamlNode node, String path, List<ServiceIp> ips) {
+  private void checkManaged(YamlNode node, String path, List<ServiceIp> ips, AddressMode mode) {
     for (ServiceIp ip : ips) {
-      if (ip.isIpv6() && ip.address().isLinkLocalAddress()) {
+      if (mode != AddressMode.LINK && ip.isIpv6() && ip.address().isLinkLocalAddress()) {
         String problem = Faults.shown(ip.text()) + " is link-local, and does not work on lo";
-        faults.add(node, path, problem, "move that IP to a service with address: none");
+        faults.add(
+            node,
+            path,
+            problem,
+            "give address: link, or move that IP to a service with address: none");
       }
     }
     if (managedCount <= MANAGED_MAX && managedCount + ips.size() > MANAGED_MAX) {
@@ -211,37 +261,59 @@ final class ServicesReader {
     return name;
   }
 
-  private List<ServiceIp> ips(Section section) {
-    YamlNode node = section.value(Settings.SERVICE_IPS);
-    String path = section.pathOf(Settings.SERVICE_IPS);
-    List<YamlNode> items =
-        node == null ? List.of() : values.items(node, path, Settings.SERVICE_IPS);
-    List<ServiceIp> ips = new ArrayList<>();
+  private Ips ips(Section section) {
+    List<YamlNode> items = new Fields(section, faults).items(Settings.SERVICE_IPS);
+    var ips = new Ips(new ArrayList<>(), new HashMap<>(), new HashMap<>());
     for (int i = 0; i < items.size(); i++) {
-      String at = path + "[" + i + "]";
-      ServiceIp ip = addresses.onSegment(items.get(i), at);
-      Integer first = ip == null ? null : lineByIp.putIfAbsent(ip, items.get(i).line());
+      String at = section.pathOf(Settings.SERVICE_IPS) + "[" + i + "]";
+      YamlNode node = items.get(i);
+      SortedSet<String> links = Collections.emptySortedSet();
+      if (node instanceof YamlNode.Entries entries
+          && entries.entries().stream().anyMatch(ServicesReader::hasValue)) {
+        var entry = new Section(node, "services[].ips[].", at + ".", faults);
+        node = entry.value(Settings.IP_ADDRESS);
+        at = entry.pathOf(Settings.IP_ADDRESS);
+        links = interfaces(entry, Settings.IP_INTERFACES);
+      }
       ipCount++;
-      String host = ip == null ? null : hosts.get(ip.address());
-      if (first != null) {
-        twice(items.get(i), at, first);
-      } else if (ip != null && host != null) {
-        String fault = Faults.shown(ip.text()) + " is the address of " + host;
-        faults.add(items.get(i), at, fault, "give one that no host has");
-      } else if (ip != null) {
-        ips.add(ip);
+      ServiceIp ip = node == null ? null : ip(node, at);
+      if (node != null && ip != null) {
+        ips.all.add(ip);
+        ips.prefixes.put(ip, addresses.prefixLength(node, ip));
+        if (!links.isEmpty()) {
+          ips.interfaces.put(ip, links);
+        }
       }
     }
     return ips;
   }
 
-  private SortedSet<String> interfaces(Section section) {
-    YamlNode node = section.value(Settings.SERVICE_INTERFACES);
-    String path = section.pathOf(Settings.SERVICE_INTERFACES);
+  /* An unquoted "2001:db8::" is a key without a value, and has its own advice. */
+  private static boolean hasValue(YamlNode.Entry entry) {
+    return !entry.value().isNothing();
+  }
+
+  private @Nullable ServiceIp ip(YamlNode node, String at) {
+    ServiceIp ip = addresses.onSegment(node, at);
+    if (ip == null) {
+      return null;
+    }
+    Integer first = lineByIp.putIfAbsent(ip, node.line());
+    String host = hosts.get(ip.address());
+    if (first != null) {
+      twice(node, at, first);
+    } else if (host != null) {
+      String fault = Faults.shown(ip.text()) + " is the address of " + host;
+      faults.add(node, at, fault, "give one that no host has");
+    }
+    return first == null && host == null ? ip : null;
+  }
+
+  private SortedSet<String> interfaces(Section section, Setting setting) {
+    YamlNode node = section.value(setting);
+    String path = section.pathOf(setting);
     List<YamlNode> items =
-        node == null || node.isEmpty()
-            ? List.of()
-            : values.items(node, path, Settings.SERVICE_INTERFACES);
+        node == null || node.isEmpty() ? List.of() : values.items(node, path, setting);
     SortedSet<String> names = new TreeSet<>();
     for (int i = 0; i < items.size(); i++) {
       String name = values.linkName(items.get(i), path + "[" + i + "]");

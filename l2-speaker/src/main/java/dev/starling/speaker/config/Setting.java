@@ -42,7 +42,7 @@ public record Setting(
     /** One of a few words. */
     CHOICE("available or unique"),
     /** One of the words of the setting {@code address}. */
-    ADDRESS_MODE("none, owner or healthy"),
+    ADDRESS_MODE("none, owner, healthy or link"),
     /** What a failed health check does to its node. */
     FAILURE_ACTION("demote or exclude"),
     /** The autonomous system of a BGP peer. */

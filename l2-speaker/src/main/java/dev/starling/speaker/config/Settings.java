@@ -92,6 +92,19 @@ public final class Settings {
   static final Setting SERVICE_IPS =
       required("services[].ips", Kind.ADDRESSES, 1, MAX_IPS, true)
           .saying("Its IPs, of either family. At most 20000 in all services together.");
+  static final Setting IP_ADDRESS =
+      required("services[].ips[].ip", Kind.ADDRESS, 0, 0, true)
+          .saying("The IP, if the element is a section.");
+  static final Setting IP_INTERFACES =
+      new Setting(
+          "services[].ips[].interfaces",
+          Kind.NAMES,
+          null,
+          "those of the service",
+          1,
+          16,
+          true,
+          "[Links for this IP](gateways.md#cards-for-each-ip) of a `together` service.");
   static final Setting SERVICE_INTERFACES =
       new Setting(
           "services[].interfaces",
@@ -121,7 +134,8 @@ public final class Settings {
       optional("services[].address", Kind.ADDRESS_MODE, "none", 0, 0, true)
           .saying(
               "Where the speaker [keeps the IPs on `lo`](addresses.md): nowhere, on the `owner`, or also on every"
-                  + " node that is `healthy`. The last two need CAP_NET_ADMIN.");
+                  + " node that is `healthy`; `link` puts them on the owner's card instead. All but"
+                  + " `none` need CAP_NET_ADMIN.");
   static final Setting WITNESS =
       new Setting(
           "witness",
@@ -232,6 +246,8 @@ public final class Settings {
                   SERVICES,
                   SERVICE_NAME,
                   SERVICE_IPS,
+                  IP_ADDRESS,
+                  IP_INTERFACES,
                   SERVICE_INTERFACES,
                   SERVICE_NODES,
                   SERVICE_POLICY,

@@ -61,7 +61,16 @@ public final class KernelArpCheck {
               ? Topic.KERNEL_ARP.pass("The kernel does not answer for the IPs on kube-ipvs0.")
               : Topic.KERNEL_ARP.skipped("No service IP on layer 2 is known."));
     }
-    return Topic.KERNEL_ARP.orPass(found, "The kernel answers for no service IP.");
+    return Topic.KERNEL_ARP.orPass(
+        found,
+        targets.stream().anyMatch(check::isLeasedOnCard)
+            ? "The kernel answers only for the IPs with address: link."
+            : "The kernel answers for no service IP.");
+  }
+
+  private boolean isLeasedOnCard(Target target) {
+    return addresses.getOrDefault(target.ip(), List.of()).stream()
+        .anyMatch(each -> each.leased() && each.device() != HostNetwork.LOOPBACK);
   }
 
   private static boolean isIpvs(HostNetwork.Device device) {
@@ -73,6 +82,7 @@ public final class KernelArpCheck {
     List<HostNetwork.Address> held = addresses.getOrDefault(ip, List.of());
     List<String> cards =
         held.stream()
+            .filter(address -> !address.leased())
             .map(address -> host.nameOf(address.device()))
             .filter(target.links()::contains)
             .toList();

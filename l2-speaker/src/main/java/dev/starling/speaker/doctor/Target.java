@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A service IP, as far as it concerns this host.
  *
  * @param links where this host would answer for it; empty if it is only routed
- * @param managed whether the speaker puts it on {@code lo}
+ * @param managed whether the speaker puts it on {@code lo} or a card
  */
 public record Target(ServiceIp ip, List<String> links, boolean managed) {
   /** Returns the IPs that this node may own: from the file, or on Kubernetes from the speaker. */
@@ -28,11 +28,13 @@ public record Target(ServiceIp ip, List<String> links, boolean managed) {
     for (SpeakerConfig.Service service : base.services()) {
       if (service.nodes() == null || service.nodes().contains(base.node())) {
         ServiceOptions options = config.of(service);
-        List<String> named =
-            service.interfaces().isEmpty() ? usual : List.copyOf(service.interfaces());
-        List<String> links = options.announce().l2() ? named : List.of();
-        boolean managed = options.address() != AddressMode.NONE;
-        service.ips().forEach(ip -> targets.add(new Target(ip, links, managed)));
+        for (ServiceIp ip : service.ips()) {
+          List<String> own = List.copyOf(config.interfacesOf(service, ip));
+          List<String> named = own.isEmpty() ? usual : own;
+          List<String> links = options.announce().l2() ? named : List.of();
+          boolean managed = options.address() != AddressMode.NONE;
+          targets.add(new Target(ip, links, managed));
+        }
       }
     }
     return targets;

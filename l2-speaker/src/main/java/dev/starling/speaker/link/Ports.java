@@ -53,6 +53,7 @@ public final class Ports {
   private final SortedMap<String, List<InetAddress>> lastGateways = new TreeMap<>();
   private final ReservedAddresses reserved = new ReservedAddresses();
   private final SolicitedAddresses solicited;
+  private final CardLeases leases = new CardLeases();
   private volatile List<ReservedAddresses.Withheld> withheld = List.of();
   private @Nullable LinkPlan plan;
   private SortedMap<String, LinkAddresses> planned = new TreeMap<>();
@@ -129,6 +130,7 @@ public final class Ports {
   public void configure(Effect.ConfigureLinks request) {
     LinkPlan next = new LinkPlan(request.plan(), request.policy());
     plan = next;
+    leases.plan(request.policy().cardPrefixes().keySet());
     neighboursChanged = true;
     selectGeneral(next);
     apply(next);
@@ -252,6 +254,7 @@ public final class Ports {
     postedAddresses.remove(port.name());
     solicited.forget(port.name());
     reserved.forget(port.name());
+    leases.forget(port.name());
     port.close();
     host.groups.keep(LinkInfo.absent(port.name()), new TreeSet<>(), false);
   }
@@ -275,12 +278,13 @@ public final class Ports {
     }
   }
 
-  /** An interface is as {@code info} says. */
-  public void seen(LinkInfo info) {
-    Port port = table.find(info.name());
+  /** An interface is as {@code read} says. */
+  public void seen(LinkInfo read) {
+    Port port = table.find(read.name());
     if (port == null) {
       return;
     }
+    LinkInfo info = leases.hide(read);
     long now = host.clock.getAsLong();
     boolean was = port.info().usable() && port.info().carrierChanges() == info.carrierChanges();
     boolean back = !was && info.usable() && posted.containsKey(info.name());

@@ -23,6 +23,7 @@ import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,8 +88,14 @@ public final class FilePlanSource implements PlanSource {
     List<ServicePlan> services =
         config.services().stream()
             .filter(service -> extended.of(service).announce().hasOwner())
-            .map(service -> service(service, extended.of(service).announce()))
+            .map(service -> service(service, extended))
             .toList();
+    Map<ServiceIp, SortedSet<String>> ipLinks = new HashMap<>();
+    Map<ServiceIp, Integer> cardPrefixes = new HashMap<>();
+    for (SpeakerConfig.Service service : config.services()) {
+      ipLinks.putAll(ipLinks(service, extended));
+      cardPrefixes.putAll(extended.of(service).cardPrefixes());
+    }
     var policy =
         new LinkPolicy(
             config.node(),
@@ -96,7 +103,9 @@ public final class FilePlanSource implements PlanSource {
             new LinkPolicy.BindLink(),
             config.witness(),
             speakers,
-            /* reservesHostAddresses= */ false);
+            /* reservesHostAddresses= */ false,
+            ipLinks,
+            cardPrefixes);
     var plan = new Plan(expected, services, config.drain() ? "drain: true" : "");
     return new Event.PlanChanged(
         plan,
@@ -172,12 +181,29 @@ public final class FilePlanSource implements PlanSource {
         .reduce(ServiceHealth.HEALTHY, ServiceHealth::worst);
   }
 
-  private static ServicePlan service(SpeakerConfig.Service service, Announce announce) {
-    String link = announce.l2() ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
+  private static Map<ServiceIp, SortedSet<String>> ipLinks(
+      SpeakerConfig.Service service, ExtendedConfig config) {
+    Map<ServiceIp, SortedSet<String>> links = new HashMap<>();
+    if (!config.of(service).ipInterfaces().isEmpty()) {
+      service.ips().forEach(ip -> links.put(ip, links(service, ip, config)));
+    }
+    return links;
+  }
+
+  private static SortedSet<String> links(
+      SpeakerConfig.Service service, ServiceIp ip, ExtendedConfig config) {
+    SortedSet<String> named = config.interfacesOf(service, ip);
+    String link = config.of(service).announce().l2() ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
+    return named.isEmpty() ? new TreeSet<>(List.of(link)) : named;
+  }
+
+  private static ServicePlan service(SpeakerConfig.Service service, ExtendedConfig config) {
+    SortedSet<String> links = new TreeSet<>();
+    service.ips().forEach(ip -> links.addAll(links(service, ip, config)));
     return ServicePlan.alike(
         service.name(),
         new TreeSet<>(service.ips()),
-        service.interfaces().isEmpty() ? new TreeSet<>(List.of(link)) : service.interfaces(),
+        links,
         service.nodes(),
         service.policy() == SpeakerConfig.Policy.UNIQUE);
   }

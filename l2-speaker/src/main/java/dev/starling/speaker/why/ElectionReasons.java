@@ -32,6 +32,8 @@ final class ElectionReasons {
               "the previous owner might still hold its lease",
               "Ask again; the lease ends within the detection timeout, or within eight timeouts"
                   + " where there are more peers than observers.");
+      case "CARD_LOST" ->
+          new Reason("the group has no quorum, and a card of the service fails", "Repair it.");
       case "UNIQUE_NEEDS_OBSERVERS" ->
           new Reason(
               "its policy is unique, there are more peers than observers, and a speaker runs a"

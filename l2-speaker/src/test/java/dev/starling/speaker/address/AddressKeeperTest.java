@@ -8,6 +8,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Effect.HoldAddresses;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.address.CardAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,7 @@ class AddressKeeperTest {
   private final FakeHost host = new FakeHost();
   private long nanos;
   private long requests;
+  private Map<ServiceIp, CardAddress> cards = Map.of();
   private boolean joined = true;
   private ServiceIp ip = ServiceIp.of(IP);
   private Set<String> refused = Set.of();
@@ -54,13 +56,58 @@ class AddressKeeperTest {
             new TreeMap<>(Map.of(ip, "web")),
             new TreeSet<>(wish == Wish.WANTED ? Set.of(ip) : Set.of()),
             new TreeSet<>(wish == Wish.FADING ? Set.of(ip) : Set.of()),
-            5),
+            5,
+            cards),
         nanos);
     return host.changes;
   }
 
   private List<String> causes() {
     return keeper.problems().stream().map(Problem::cause).toList();
+  }
+
+  private void onCards(int prefixLength, String... links) {
+    cards = Map.of(ip, new CardAddress(prefixLength, Set.of(links), ServiceIp.of("10.0.0.1")));
+  }
+
+  private List<String> leases() {
+    return host.addresses.stream()
+        .filter(HostNetwork.Address::leased)
+        .map(each -> host.devices.get(each.device() - 1).name() + "/" + each.prefixLength())
+        .toList();
+  }
+
+  @Test
+  void anAddressFollowsItsModeItsCardAndItsPrefix() {
+    host.configure("10.0.0.1", FakeHost.CARD);
+    host.devices.add(new HostNetwork.Device(4, "eth1", true, new HostNetwork.Arp(1, 2)));
+    request(Wish.WANTED);
+    onCards(24, "*");
+    request(Wish.WANTED);
+    assertThat(leases()).as("the link of bind").containsExactly("eth0/24");
+    onCards(24, "eth0", "eth1");
+    request(Wish.WANTED);
+    assertThat(leases()).as("the card without an address").containsExactly("eth1/24");
+    host.configure("192.0.2.1", FakeHost.CARD);
+    keeper.verify();
+    assertThat(leases()).as("the card in the subnet").containsExactly("eth0/24");
+    onCards(25, "eth0");
+    request(Wish.WANTED);
+    keeper.verify();
+    assertThat(leases()).containsExactly("eth0/25");
+    assertThat(causes()).isEmpty();
+    keeper.close();
+    assertThat(leases()).isEmpty();
+    assertThat(host.addresses).hasSize(2);
+  }
+
+  @Test
+  void anotherProgramsAddressOnTheCardIsNeitherRenewedNorRemoved() {
+    host.configure(IP, FakeHost.CARD);
+    onCards(24, "eth0");
+    assertThat(request(Wish.WANTED)).containsExactly("sysctl 2 1 2", "confirm");
+    assertThat(request(Wish.STANDBY)).containsExactly("confirm");
+    assertThat(causes()).containsExactly("address_on_card");
   }
 
   @Test

@@ -31,12 +31,34 @@ final class FakeHost implements HostNetwork {
   boolean capable = true;
 
   void configure(String ip, int device) {
-    addresses.add(new Address(InetAddress.ofLiteral(ip), device, false, false, 0xffff_ffffL));
+    addresses.add(
+        new Address(
+            InetAddress.ofLiteral(ip),
+            ip.contains(":") ? 64 : 24,
+            device,
+            false,
+            false,
+            0xffff_ffffL));
   }
 
   void lease(String ip, int seconds) {
-    addresses.removeIf(each -> each.leased() && each.ip().equals(InetAddress.ofLiteral(ip)));
-    addresses.add(new Address(InetAddress.ofLiteral(ip), LOOPBACK, true, true, seconds));
+    put(Lease.onLoopback(InetAddress.ofLiteral(ip)), seconds);
+  }
+
+  private void put(Lease lease, int seconds) {
+    delete(lease);
+    addresses.add(
+        new Address(
+            lease.ip(),
+            lease.prefixLength(),
+            lease.device(),
+            lease.device() == LOOPBACK,
+            true,
+            seconds));
+  }
+
+  private void delete(Lease lease) {
+    addresses.removeIf(each -> each.device() == lease.device() && each.ip().equals(lease.ip()));
   }
 
   void cardHas(Arp arp) {
@@ -93,20 +115,20 @@ final class FakeHost implements HostNetwork {
   }
 
   @Override
-  public void add(InetAddress ip, int seconds) throws IOException {
-    perform("add", ip.getHostAddress());
-    lease(ip.getHostAddress(), seconds);
+  public void add(Lease lease, int seconds) throws IOException {
+    perform("add", lease.ip().getHostAddress());
+    put(lease, seconds);
   }
 
   @Override
-  public void renew(InetAddress ip, int seconds) throws IOException {
-    perform("renew", ip.getHostAddress());
-    lease(ip.getHostAddress(), seconds);
+  public void renew(Lease lease, int seconds) throws IOException {
+    perform("renew", lease.ip().getHostAddress());
+    put(lease, seconds);
   }
 
   @Override
-  public void remove(InetAddress ip) throws IOException {
-    perform("remove", ip.getHostAddress());
-    addresses.removeIf(each -> each.device() == LOOPBACK && each.ip().equals(ip));
+  public void remove(Lease lease) throws IOException {
+    perform("remove", lease.ip().getHostAddress());
+    delete(lease);
   }
 }

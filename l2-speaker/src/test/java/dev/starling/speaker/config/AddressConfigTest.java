@@ -3,11 +3,14 @@ package dev.starling.speaker.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.l2.LinkPlan;
 import dev.starling.speaker.loop.Configs;
 import dev.starling.speaker.source.FilePlanSource;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,14 +40,59 @@ class AddressConfigTest {
         .isEqualTo(Map.of("a", AddressMode.OWNER, "b", AddressMode.HEALTHY));
   }
 
+  @Test
+  void eachIpMayHaveCardsAndAPrefix() {
+    var changed =
+        FilePlanSource.plan(
+            Configs.extended(
+                HEAD
+                    + """
+            - name: gate
+              ips: [{ip: 10.0.0.1/24, interfaces: [eth1]}, 10.0.1.1, "fe80::1/64"]
+              together: true
+              address: link
+            """));
+    ServiceIp outer = ServiceIp.of("10.0.0.1");
+    ServiceIp inner = ServiceIp.of("10.0.1.1");
+    ServiceIp local = ServiceIp.of("fe80::1");
+    assertThat(changed.linkPolicy().cardPrefixes())
+        .isEqualTo(Map.of(outer, 24, inner, 32, local, 64));
+    var links =
+        new LinkPlan(changed.plan(), changed.linkPolicy())
+            .addressesByLink(new TreeSet<>(List.of("eth0")));
+    assertThat(links.values())
+        .map(each -> List.copyOf(each.ips()))
+        .containsExactly(List.of(inner, local), List.of(outer));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          10.0.0.1  | true     | is unknown; give none, owner or healthy
+          [10.0.0.1], address: link, policy: unique      | cannot keep policy: unique
+          [10.0.0.1], address: link, announce: [bgp]     | needs a card
+          [10.0.0.1], address: link, announce: [l2, bgp] | ownerOnly: true
+          [10.0.0.1/0], address: link                    | prefix length 0
+          [{ip: 10.0.0.1, interfaces: a}], announce: bgp | not announced on layer 2
+          [{ip: 10.0.0.1, interfaces: a}, 10.0.0.2]      | needs together: true
+          [{ip: 10.0.0.1, interface: a}]                 | services[0].ips[0].interfaces?
+          [{interfaces: [a]}]                            | services[0].ips[0].ip: is missing
+          [{ip: 10.0.0.1/33}]                            | a length of at most 32
+          [10.0.0.1, {ip: 10.0.0.1}]                     | is given twice
+          """)
+  void aMistakeAboutCardsIsNamed(String rest, String fault) {
+    assertThat(faults("- {name: a, ips: " + rest + "}")).anyMatch(each -> each.contains(fault));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          10.0.0.1  | true     | is unknown; give none, owner, healthy or link
           10.0.0.1  | 10.0.0.1 | the service's IPs belong under ips
-          10.0.0.1  | [owner]  | none, owner or healthy
+          10.0.0.1  | [owner]  | none, owner, healthy or link
           "fe80::1" | owner    | is link-local, and does not work on lo
           """)
   void aMistakeIsNamed(String ip, String value, String fault) {

@@ -41,7 +41,7 @@ class ConfigFileTest {
         policy: unique
       - name: mail
         ips:
-        - fe80::25
+        - {ip: "fe80::25"}
         interfaces: *links
       witness: [10.0.0.254, 2001:db8::1]
       drain: true

@@ -7,6 +7,7 @@ import dev.starling.frr.model.Routing;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.StallPolicy;
+import dev.starling.speaker.core.address.CardAddress;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.restart.RestartState;
 import java.net.InetAddress;
@@ -37,6 +38,7 @@ public sealed interface Effect {
    *
    * @param services the service of each IP that this host may have to hold
    * @param fading the addresses that stay if they are there, but are neither added nor renewed
+   * @param cards the IPs that belong on a card instead
    */
   @Internal
   record HoldAddresses(
@@ -44,7 +46,8 @@ public sealed interface Effect {
       SortedMap<ServiceIp, String> services,
       SortedSet<ServiceIp> wanted,
       SortedSet<ServiceIp> fading,
-      int lifetimeSeconds)
+      int lifetimeSeconds,
+      Map<ServiceIp, CardAddress> cards)
       implements Effect {}
 
   /** Bring FRR to this state, and post {@link Event.SessionsChanged}. Replaces the last request. */

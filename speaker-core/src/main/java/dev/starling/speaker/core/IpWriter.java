@@ -9,7 +9,9 @@ import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -23,7 +25,8 @@ record IpWriter(
     SortedMap<String, NodeFacts> facts,
     Predicate<ServiceIp> advertised,
     SortedMap<ServiceIp, Silence> others,
-    QuorumStatus quorum) {
+    QuorumStatus quorum,
+    Map<ServiceIp, SortedSet<String>> ipLinks) {
 
   /**
    * Each IP with its candidates and the reason of each exclusion, made when it is read: all at once
@@ -57,7 +60,7 @@ record IpWriter(
         owner == null ? silence(ip, wanted, ranking, permitHeld) : null,
         candidates,
         excluded,
-        wanted.service().linksOf(node),
+        wanted.service().linksOf(node, ip, ipLinks),
         outcome.sinceMillis(ip, nowNanos));
   }
 

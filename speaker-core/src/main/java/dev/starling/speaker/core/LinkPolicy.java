@@ -1,8 +1,11 @@
 package dev.starling.speaker.core;
 
+import dev.starling.election.ServiceIp;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
@@ -16,6 +19,9 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param reservesHostAddresses whether the addresses of the node and its gateways are refused as
  *     service IPs. The author of a settings file knows the network; a tenant who creates a Service
  *     need not
+ * @param ipLinks the link names of each IP of the services that name cards for their IPs. The plan
+ *     has all names of such a service, so that its IPs have the same candidates
+ * @param cardPrefixes the prefix length of each IP with {@code address: link}
  */
 @Internal
 public record LinkPolicy(
@@ -24,12 +30,27 @@ public record LinkPolicy(
     AnyLink anyLink,
     List<InetAddress> witnesses,
     Set<InetAddress> speakers,
-    boolean reservesHostAddresses) {
+    boolean reservesHostAddresses,
+    Map<ServiceIp, SortedSet<String>> ipLinks,
+    Map<ServiceIp, Integer> cardPrefixes) {
 
   /** Copies the collections. */
   public LinkPolicy {
     witnesses = List.copyOf(witnesses);
     speakers = Set.copyOf(speakers);
+    ipLinks = Map.copyOf(ipLinks);
+    cardPrefixes = Map.copyOf(cardPrefixes);
+  }
+
+  /** A policy without settings for single IPs. */
+  public LinkPolicy(
+      String node,
+      InetAddress bind,
+      AnyLink anyLink,
+      List<InetAddress> witnesses,
+      Set<InetAddress> speakers,
+      boolean reservesHostAddresses) {
+    this(node, bind, anyLink, witnesses, speakers, reservesHostAddresses, Map.of(), Map.of());
   }
 
   /** The interfaces that a service uses if it names none. */

@@ -4,6 +4,7 @@ import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Terms;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -65,6 +66,14 @@ public record ServicePlan(
   public SortedSet<String> linksOf(String node) {
     Terms terms = eligibility.of(node);
     return terms == null ? Collections.emptySortedSet() : terms.links();
+  }
+
+  /** The same for one IP, given {@link LinkPolicy#ipLinks}. */
+  @Internal
+  public SortedSet<String> linksOf(
+      String node, ServiceIp ip, Map<ServiceIp, SortedSet<String>> ipLinks) {
+    SortedSet<String> all = linksOf(node);
+    return all.isEmpty() || ipLinks.isEmpty() ? all : ipLinks.getOrDefault(ip, all);
   }
 
   /** Whether it has an owner but is not announced on layer 2. */

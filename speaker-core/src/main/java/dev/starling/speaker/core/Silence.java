@@ -34,5 +34,7 @@ public enum Silence {
    * The policy is {@code unique}, the members do not all observe one another, and one of them does
    * not support quorum leases.
    */
-  UNIQUE_NEEDS_OBSERVERS
+  UNIQUE_NEEDS_OBSERVERS,
+  /** This node has no majority, and lacks the card of one of the IPs of the service. */
+  CARD_LOST
 }

@@ -128,7 +128,8 @@ public final class Speaker {
     exchange = new DescriptionExchange(self, memberTable, own);
     exchange.withholdFrom(guard::holdsBack);
     placement = new Placement(node, memberTable, exchange);
-    addresses = new HostAddresses(node, patience.leaseNanos(), placement.health());
+    addresses =
+        new HostAddresses(node, patience.leaseNanos(), placement.health(), links::hasLostCard);
     settling = new Settling(patience.settleNanos());
     l2 = new L2Advertiser(node, memberTable, links, listening, seed);
     bgp = new BgpAdvertiser(memberTable, exchange, placement.health());

@@ -80,7 +80,8 @@ final class StatusWriter {
             memberTable.facts(own.effective()),
             advertised,
             silences,
-            in.quorum());
+            in.quorum(),
+            in.links().ipLinks());
     return () -> head.with(ips.write(held, nowNanos));
   }
 

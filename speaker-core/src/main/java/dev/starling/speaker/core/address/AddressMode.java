@@ -7,7 +7,9 @@ public enum AddressMode {
   /** On the owner of the IP. */
   OWNER("owner"),
   /** On the owner, and on every candidate whose checks pass. */
-  HEALTHY("healthy");
+  HEALTHY("healthy"),
+  /** On the owner's card instead of {@code lo}, with its prefix. */
+  LINK("link");
 
   private final String word;
 

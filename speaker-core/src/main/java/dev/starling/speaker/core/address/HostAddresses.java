@@ -3,6 +3,7 @@ package dev.starling.speaker.core.address;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
@@ -21,12 +22,13 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the addresses that belong on {@code lo} from the plan, the election, the health and the
+ * Derives the addresses that belong on the host from the plan, the election, the health and the
  * permit. The kernel removes an address that is not renewed, and only a step renews it.
  */
 public final class HostAddresses {
@@ -45,6 +47,8 @@ public final class HostAddresses {
   private final String node;
   private final int lifetimeSeconds;
   private final LocalHealth health;
+  private final Predicate<ServiceIp> hasLostCard;
+  private final LeaseOverlap overlap = new LeaseOverlap();
   private final ClaimGate gate = new ClaimGate();
   private final ReleaseGrace grace = new ReleaseGrace();
   private final SortedMap<ServiceIp, Managed> managed = new TreeMap<>();
@@ -56,11 +60,14 @@ public final class HostAddresses {
   private Effect.@Nullable HoldAddresses last;
   private boolean permitHeld = true;
   private boolean stale;
+  private Map<ServiceIp, CardAddress> cards = Map.of();
   private int graceSeconds;
   private int stallSeconds;
   private long renewNanos = Instants.NEVER;
 
-  public HostAddresses(String node, long leaseNanos, LocalHealth health) {
+  public HostAddresses(
+      String node, long leaseNanos, LocalHealth health, Predicate<ServiceIp> hasLostCard) {
+    this.hasLostCard = hasLostCard;
     this.node = node;
     this.health = health;
     long slowSeconds = Math.ceilDiv(SLOW_LEASES * leaseNanos + RENEW_NANOS, SECOND_NANOS);
@@ -72,6 +79,7 @@ public final class HostAddresses {
     switch (event) {
       case Event.PlanChanged changed -> plan(changed);
       case Event.HealthChanged _, Event.AddressesRefused _ -> stale = true;
+      case Event.LinkSeen _ -> stale |= !cards.isEmpty();
       case Event.PermitChanged(boolean held) -> {
         permitHeld = held;
         stale = true;
@@ -95,6 +103,8 @@ public final class HostAddresses {
     managed.putAll(dropped);
     retired.clear();
     retired.addAll(dropped.keySet());
+    cards = cardsOf(changed);
+    grace.onCards(cards.keySet());
     stale = true;
     for (ServicePlan service : changed.plan().services()) {
       AddressMode mode = changed.addresses().getOrDefault(service.name(), AddressMode.NONE);
@@ -110,6 +120,25 @@ public final class HostAddresses {
         service.ips().forEach(ip -> managed.putIfAbsent(ip, entry));
       }
     }
+  }
+
+  private Map<ServiceIp, CardAddress> cardsOf(Event.PlanChanged changed) {
+    LinkPolicy policy = changed.linkPolicy();
+    Map<ServiceIp, CardAddress> found = new HashMap<>();
+    for (ServicePlan service : changed.plan().services()) {
+      if (changed.addresses().get(service.name()) == AddressMode.LINK) {
+        for (ServiceIp ip : service.ips()) {
+          int length = policy.cardPrefixes().getOrDefault(ip, ip.isIpv6() ? 128 : 32);
+          found.put(
+              ip,
+              new CardAddress(
+                  length,
+                  service.linksOf(node, ip, policy.ipLinks()),
+                  new ServiceIp(policy.bind())));
+        }
+      }
+    }
+    return found;
   }
 
   /** Returns the addresses that routers may still send to, although the plan has dropped them. */
@@ -155,7 +184,7 @@ public final class HostAddresses {
         stale = true;
       }
     }
-    if (managed.isEmpty() && last == null) {
+    if (managed.isEmpty() && last == null && overlap.deadlineNanos() == Instants.NEVER) {
       return effects;
     }
     Effect.HoldAddresses request =
@@ -164,6 +193,7 @@ public final class HostAddresses {
     if (request != null) {
       all.addFirst(request);
     }
+    all.addAll(overlap.due(answers, lifetime(), nowNanos));
     return all;
   }
 
@@ -178,6 +208,7 @@ public final class HostAddresses {
             .collect(Collectors.toSet());
     served.addAll(routed);
     grace.update(served, managed.keySet(), nowNanos);
+    overlap.owned(ownedOnCards(), nowNanos);
     managed.keySet().removeIf(ip -> !grace.covers(ip) && retired.remove(ip));
     SortedMap<ServiceIp, String> services = new TreeMap<>();
     SortedSet<ServiceIp> wanted = new TreeSet<>();
@@ -188,7 +219,7 @@ public final class HostAddresses {
               || routed.contains(ip)
               || isWantedByHealth(each)) {
             wanted.add(ip);
-          } else if (grace.covers(ip)) {
+          } else if (grace.covers(ip) && !blocksSuccessor(ip)) {
             fading.add(ip);
           }
           if (each.candidate || grace.covers(ip)) {
@@ -201,22 +232,33 @@ public final class HostAddresses {
             ? services.isEmpty()
             : before.services().equals(services)
                 && before.wanted().equals(wanted)
-                && before.fading().equals(fading);
+                && before.fading().equals(fading)
+                && before.cards().equals(cards);
     Effect.HoldAddresses request = null;
     if (!unchanged || Instants.hasCome(renewNanos, nowNanos)) {
       request =
           new Effect.HoldAddresses(
-              gate.request(wanted),
-              services,
-              wanted,
-              fading,
-              Math.min(
-                  Math.max(lifetimeSeconds, stallSeconds) + graceSeconds, LIFETIME_MAX_SECONDS));
+              gate.request(wanted), services, wanted, fading, lifetime(), cards);
       last = services.isEmpty() ? null : request;
       renewNanos = wanted.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
     }
     gate.startWaiting(nowNanos);
     return request;
+  }
+
+  private int lifetime() {
+    return Math.min(Math.max(lifetimeSeconds, stallSeconds) + graceSeconds, LIFETIME_MAX_SECONDS);
+  }
+
+  private Set<ServiceIp> ownedOnCards() {
+    return cards.keySet().stream()
+        .filter(ip -> permitHeld && assignment.owned().containsKey(ip))
+        .collect(Collectors.toSet());
+  }
+
+  /* A successor outside the view waits while the kernel answers on the other cards. */
+  private boolean blocksSuccessor(ServiceIp ip) {
+    return cards.containsKey(ip) && hasLostCard.test(ip);
   }
 
   private boolean isWantedByHealth(Managed entry) {
@@ -235,6 +277,7 @@ public final class HostAddresses {
 
   /** Returns when a step is needed without an event, or {@link Instants#NEVER}. */
   public long deadlineNanos() {
-    return Instants.earlier(updateNanos(), gate.deadlineNanos());
+    return Instants.earlier(
+        Instants.earlier(updateNanos(), gate.deadlineNanos()), overlap.deadlineNanos());
   }
 }

@@ -14,6 +14,9 @@ final class ReleaseGrace {
   /** Covers the next owner's second announcement, 100 ms after the first, and queued packets. */
   private static final long AFTER_CLAIM_NANOS = 250_000_000L;
 
+  /** Ends before that second announcement, which overrides the kernel's last reply. */
+  private static final long ON_CARD_NANOS = 20_000_000L;
+
   /** The next owner waits at most 1.25 s for acknowledgements. */
   private static final long UNCLAIMED_NANOS = 1_500_000_000L;
 
@@ -24,6 +27,16 @@ final class ReleaseGrace {
 
   private final Map<ServiceIp, Entry> entries = new HashMap<>();
   private long deadlineNanos = Instants.NEVER;
+  private Set<ServiceIp> onCards = Set.of();
+
+  /** These addresses end sooner, because the kernel answers for them. */
+  void onCards(Set<ServiceIp> ips) {
+    onCards = ips;
+  }
+
+  private long afterClaimNanos(ServiceIp ip) {
+    return onCards.contains(ip) ? ON_CARD_NANOS : AFTER_CLAIM_NANOS;
+  }
 
   /** Another host has announced the IP. */
   void claimed(ServiceIp ip, long nowNanos) {
@@ -31,7 +44,7 @@ final class ReleaseGrace {
     if (entry != null) {
       entry.claimedNanos = nowNanos;
       if (entry.untilNanos != Instants.NEVER) {
-        entry.untilNanos = Instants.earlier(entry.untilNanos, nowNanos + AFTER_CLAIM_NANOS);
+        entry.untilNanos = Instants.earlier(entry.untilNanos, nowNanos + afterClaimNanos(ip));
         deadlineNanos = Instants.earlier(deadlineNanos, entry.untilNanos);
       }
     }
@@ -55,7 +68,7 @@ final class ReleaseGrace {
             boolean claimed =
                 entry.claimedNanos != Instants.NEVER
                     && nowNanos - entry.claimedNanos < UNCLAIMED_NANOS;
-            entry.untilNanos = nowNanos + (claimed ? AFTER_CLAIM_NANOS : UNCLAIMED_NANOS);
+            entry.untilNanos = nowNanos + (claimed ? afterClaimNanos(ip) : UNCLAIMED_NANOS);
           }
           deadlineNanos = Instants.earlier(deadlineNanos, entry.untilNanos);
         });

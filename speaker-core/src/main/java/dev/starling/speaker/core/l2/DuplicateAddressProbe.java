@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -121,6 +122,7 @@ public final class DuplicateAddressProbe {
   private final LargeOwners largeOwners = new LargeOwners();
   private long clearedNanos = NEVER;
   private boolean cleared;
+  private Set<ServiceIp> onCards = Set.of();
   private long round;
   private long changes;
   private int held;
@@ -130,6 +132,11 @@ public final class DuplicateAddressProbe {
   public DuplicateAddressProbe(long seed, ListeningClock clock) {
     this.clock = clock;
     jitter = new SplittableRandom(seed);
+  }
+
+  /** Probes these without a back-off: a dead speaker's kernel answers until the address expires. */
+  void onCards(Set<ServiceIp> ips) {
+    onCards = ips;
   }
 
   /** Changes whenever {@link #admits} may have another answer than before. */
@@ -412,7 +419,7 @@ public final class DuplicateAddressProbe {
   }
 
   private void hold(Check check, long nowNanos) {
-    boolean again = check.phase == Phase.HELD;
+    boolean again = check.phase == Phase.HELD && !onCards.contains(check.ip);
     check.waitNanos = again ? Math.min(2 * check.waitNanos, HELD_MAX_NANOS) : WAIT_MIN_NANOS;
     // Two that have each heard the other, on two links say, must not ask in step ever after.
     long jitterNanos = check.claimed ? jitter.nextLong(WAIT_MIN_NANOS) : 0;

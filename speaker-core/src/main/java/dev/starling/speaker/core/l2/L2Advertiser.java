@@ -40,7 +40,8 @@ public final class L2Advertiser implements Advertiser {
       SortedMap<String, SortedSet<String>> usableLinks,
       boolean mustProbe,
       boolean mayProbe,
-      long probeChanges) {}
+      long probeChanges,
+      List<SortedSet<ServiceIp>> yielded) {}
 
   private final String node;
   private final MemberTable members;
@@ -55,7 +56,7 @@ public final class L2Advertiser implements Advertiser {
 
   private @Nullable Plan plan;
   private boolean missesMajority;
-  private Input input = new Input(Collections.emptySortedMap(), false, false, 0);
+  private Input input = new Input(Collections.emptySortedMap(), false, false, 0, List.of());
   private Assignment assignment = Assignment.NONE;
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private Set<ServiceIp> withheld = Set.of();
@@ -105,6 +106,8 @@ public final class L2Advertiser implements Advertiser {
       case Event.PlanChanged(Plan next, LinkPolicy policy, _, _, _, _, _) -> {
         replacePlan(next);
         deference.plan(next, policy);
+        links.ipLinks(policy.ipLinks());
+        probe.onCards(policy.cardPrefixes().keySet());
         configuration.request(next, policy, out);
       }
       case Event.LinksConfigured _ -> linksConfigured(out);
@@ -251,8 +254,11 @@ public final class L2Advertiser implements Advertiser {
     mayKeepAnswering = !quorum.mustAsk() && canServe(now.self());
     // Without a lease no claim stands: peers may have probed and heard nothing.
     boolean mayProbe = permitHeld && (quorum.silence(false) == null || now.hailing());
+    // A peer outside the view hears of no demotion, and takes only what nobody answers for.
+    List<SortedSet<ServiceIp>> yielded = quorum.mustAsk() ? links.incomplete() : List.of();
     var next =
-        new Input(links.resolve(now.usableLinks()), quorum.mustAsk(), mayProbe, probe.changes());
+        new Input(
+            links.resolve(now.usableLinks()), quorum.mustAsk(), mayProbe, probe.changes(), yielded);
     if (!next.equals(input)) {
       input = next;
       revision++;
@@ -261,6 +267,10 @@ public final class L2Advertiser implements Advertiser {
 
   private static boolean canServe(@Nullable NodeFacts self) {
     return self != null && self.settled() && !self.draining() && !self.usableLinks().isEmpty();
+  }
+
+  private boolean isYielded(ServiceIp ip) {
+    return !input.yielded().isEmpty() && input.yielded().stream().anyMatch(ips -> ips.contains(ip));
   }
 
   private List<ServiceIp> ipsOn(String link) {
@@ -279,7 +289,7 @@ public final class L2Advertiser implements Advertiser {
 
   @Override
   public boolean admits(ClaimRequest request, long nowNanos) {
-    if (reserved.containsKey(request.ip())) {
+    if (reserved.containsKey(request.ip()) || isYielded(request.ip())) {
       return false;
     }
     if (request.service().unique() || !input.mustProbe() || request.service().isRouted()) {
@@ -309,7 +319,10 @@ public final class L2Advertiser implements Advertiser {
       probe.end();
       probe.begin();
       moves.elected(
-          ownedLinks((_, service) -> service.linksOf(node)), next, mayKeepAnswering, nowNanos);
+          ownedLinks((ip, service) -> service.linksOf(node, ip, links.ipLinks())),
+          next,
+          mayKeepAnswering,
+          nowNanos);
       answersAreStale = true;
     }
     if (answersAreStale) {
@@ -372,6 +385,7 @@ public final class L2Advertiser implements Advertiser {
     SortedMap<String, SortedSet<ServiceIp>> answers = announcer.answers();
     SortedMap<ServiceIp, Silence> silences = probe.silences();
     silences.putAll(reserved);
+    input.yielded().forEach(ips -> ips.forEach(ip -> silences.put(ip, Silence.CARD_LOST)));
     return new Status(ip -> answers.values().stream().anyMatch(ips -> ips.contains(ip)), silences);
   }
 

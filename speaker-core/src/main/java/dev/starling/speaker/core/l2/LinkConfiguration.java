@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class LinkConfiguration {
   private final String node;
   private List<ServicePlan> confirmed = List.of();
+  private Map<ServiceIp, SortedSet<String>> confirmedLinks = Map.of();
+  private Map<ServiceIp, SortedSet<String>> wantedLinks = Map.of();
   private Effect.@Nullable ConfigureLinks inFlight;
   private Effect.@Nullable ConfigureLinks waiting;
 
@@ -33,6 +35,7 @@ final class LinkConfiguration {
 
   void request(Plan plan, LinkPolicy policy, StepEffects out) {
     waiting = new Effect.ConfigureLinks(plan, policy);
+    wantedLinks = policy.ipLinks();
     if (inFlight == null) {
       sendWaiting(out);
     }
@@ -42,6 +45,7 @@ final class LinkConfiguration {
   void confirm(StepEffects out) {
     if (inFlight != null) {
       confirmed = inFlight.plan().services();
+      confirmedLinks = inFlight.policy().ipLinks();
       confirmedByIp = null;
       sendWaiting(out);
     }
@@ -58,12 +62,15 @@ final class LinkConfiguration {
   /** Returns the link names on which the captures know an IP of the current plan. */
   SortedSet<String> linksOf(ServiceIp ip, ServicePlan current) {
     ServicePlan service = inFlight == null ? current : confirmedService(ip);
-    return service == null ? Collections.emptySortedSet() : service.linksOf(node);
+    return service == null
+        ? Collections.emptySortedSet()
+        : service.linksOf(node, ip, confirmedLinks);
   }
 
   /** Whether the captures know an IP on all links of its current service. */
   boolean covers(ServiceIp ip, ServicePlan current) {
-    return inFlight == null || linksOf(ip, current).containsAll(current.linksOf(node));
+    return inFlight == null
+        || linksOf(ip, current).containsAll(current.linksOf(node, ip, wantedLinks));
   }
 
   private @Nullable ServicePlan confirmedService(ServiceIp ip) {

@@ -133,6 +133,13 @@ public final class LinkPlan {
         ownable.computeIfAbsent(link, _ -> new TreeSet<>()).addAll(service.ips());
       }
     }
+    policy
+        .ipLinks()
+        .forEach(
+            (ip, names) -> {
+              confine(ip, names, general, ips);
+              confine(ip, names, general, ownable);
+            });
     SortedMap<String, LinkAddresses> links = new TreeMap<>();
     ips.forEach(
         (link, all) ->
@@ -143,6 +150,20 @@ public final class LinkPlan {
                     ownable.getOrDefault(link, Collections.emptySortedSet()),
                     general.contains(link))));
     return links;
+  }
+
+  private static void confine(
+      ServiceIp ip,
+      SortedSet<String> names,
+      SortedSet<String> general,
+      SortedMap<String, SortedSet<ServiceIp>> byLink) {
+    byLink.forEach(
+        (link, ips) -> {
+          if (!names.contains(link)
+              && !(names.contains(ServicePlan.ANY_LINK) && general.contains(link))) {
+            ips.remove(ip);
+          }
+        });
   }
 
   private Names names(Eligibility eligibility, SortedSet<String> general) {

@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.l2;
 
 import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.PeerMessage;
@@ -11,10 +12,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,7 @@ public final class LinkTable {
   private final SortedSet<String> back = new TreeSet<>();
   private SortedSet<String> doubted = Collections.emptySortedSet();
   private Demotion demotion = Demotion.NONE;
+  private IpCards cards = IpCards.NONE;
   private boolean routedIsNamed;
   private boolean reachesRouter;
 
@@ -40,6 +44,35 @@ public final class LinkTable {
     services = plan.services();
     routedIsNamed = services.stream().anyMatch(ServicePlan::isRouted);
     lost.update(all(), services);
+  }
+
+  /** Takes over the cards of single IPs, after the plan. */
+  void ipLinks(Map<ServiceIp, SortedSet<String>> links) {
+    cards = new IpCards(services, links);
+  }
+
+  /** Returns the link names of the IPs that have their own. The map does not change. */
+  public Map<ServiceIp, SortedSet<String>> ipLinks() {
+    return cards.links();
+  }
+
+  /** Whether the service of {@code ip} needs a card that is down or dead. */
+  public boolean hasLostCard(ServiceIp ip) {
+    return lacking(LinkState::usable).stream().anyMatch(ips -> ips.contains(ip));
+  }
+
+  /** Returns the IPs of each service that needs a card that is down, dead or doubted. */
+  List<SortedSet<ServiceIp>> incomplete() {
+    return lacking(this::serves);
+  }
+
+  private List<SortedSet<ServiceIp>> lacking(Predicate<LinkState> works) {
+    return cards.lacking(
+        name ->
+            states.values().stream()
+                .filter(
+                    link -> name.equals(ServicePlan.ANY_LINK) ? link.general() : isIt(link, name))
+                .anyMatch(link -> works.test(link) && !demotion.deadLinks().contains(link.name())));
   }
 
   /** The links that any service names, on any node. */
@@ -66,10 +99,17 @@ public final class LinkTable {
 
   /** The subnets with service IPs that this node is cut off from, or is demoted for. */
   public SortedSet<Subnet> lostSubnets() {
-    if (demotion.subnets().isEmpty()) {
+    List<SortedSet<ServiceIp>> cardless = lacking(LinkState::usable);
+    if (demotion.subnets().isEmpty() && cardless.isEmpty()) {
       return lost.current();
     }
     SortedSet<Subnet> all = new TreeSet<>(lost.current());
+    // One IP demotes the node for all that go together with it.
+    all.addAll(
+        cardless.stream()
+            .map(ips -> new Subnet(ips.first(), ips.first().isIpv6() ? 128 : 32))
+            .limit(PeerMessage.SUBNETS_MAX - all.size())
+            .toList());
     all.addAll(demotion.subnets().stream().limit(PeerMessage.SUBNETS_MAX - all.size()).toList());
     return all;
   }
