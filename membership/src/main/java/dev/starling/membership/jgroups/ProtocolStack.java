@@ -1,5 +1,6 @@
 package dev.starling.membership.jgroups;
 
+import dev.starling.membership.jgroups.peers.RelayingGms;
 import java.util.List;
 import org.jgroups.protocols.FRAG4;
 import org.jgroups.protocols.pbcast.GMS;
@@ -67,8 +68,8 @@ record ProtocolStack(
     transport.logDiscardMsgsVersion(false);
   }
 
-  private static GMS views() {
-    GMS views = new GMS();
+  private GMS views() {
+    GMS views = new RelayingGms(() -> detector.pace().retransmitMillis());
     views.setJoinTimeout(JOIN_MILLIS);
     views.setLeaveTimeout(LEAVE_MILLIS);
     views.setMergeTimeout(Pace.USUAL.mergeMillis());

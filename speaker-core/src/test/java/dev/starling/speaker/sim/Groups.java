@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,11 @@ final class Groups {
 
   /** How long a member that is to get a view takes part in no merge. */
   private static final long OFFER_NANOS = 2_000 * MS;
+
+  /** When a member first compares its view with others; each further round waits twice as long. */
+  private static final long RELAY_NANOS = 100 * MS;
+
+  private static final int RELAY_ROUNDS = 4;
 
   private final Cluster cluster;
 
@@ -191,11 +197,55 @@ final class Groups {
     node.view = view;
     node.suspected.retainAll(view.members());
     cluster.say(node.name + " view " + view.id().sequence() + " " + view.members());
+    scheduleRelay(node, view, 0);
     // The detector has it first, the speaker's queue gets it in order.
     cluster.timeline.in(0, () -> cluster.whenAwake(node, () -> take(node, view)));
     cluster.perform(
         node,
         node.detector.viewInstalled(view.members(), view.id().sequence(), cluster.nowNanos()));
+  }
+
+  /* Only an exchange that brings a view is modelled, so the other histories draw no numbers. */
+  private void relay(SimNode node, View view, int round) {
+    List<MemberId> ring = view.members().subList(1, view.members().size());
+    int self = ring.indexOf(node.id);
+    int others = ring.size() - 1;
+    if (self < 0 || !view.equals(node.view)) {
+      return;
+    }
+    for (int i = 0; i < Math.min(others, 2); i++) {
+      SimNode to = cluster.node(ring.get((self + 1 + (2 * round + i) % others) % ring.size()));
+      if (to != null && continues(to, node, view) && cluster.faults.passes(node.index, to.index)) {
+        Runnable reply = () -> cluster.wires.reliably(node, to, () -> takeRelayed(to, node, view));
+        cluster.whenAwake(to, () -> cluster.wires.unreliably(to, node, reply));
+      }
+    }
+    scheduleRelay(node, view, round + 1);
+  }
+
+  private void scheduleRelay(SimNode node, View view, int round) {
+    if (round < RELAY_ROUNDS) {
+      cluster.timeline.in(
+          RELAY_NANOS << round, () -> cluster.whenAwake(node, () -> relay(node, view, round)));
+    }
+  }
+
+  private void takeRelayed(SimNode node, SimNode from, View view) {
+    if (continues(node, from, view)) {
+      node.gotView(cluster.nowNanos());
+      install(node, view);
+    }
+  }
+
+  private static boolean continues(SimNode node, SimNode from, View next) {
+    View current = node.view;
+    return current != null
+        && current.id().sequence() < next.id().sequence()
+        && current.members().contains(from.id)
+        && (next.isMerge()
+            ? next.subgroups().stream()
+                .anyMatch(group -> Set.copyOf(group).equals(Set.copyOf(current.members())))
+            : current.members().contains(next.id().creator()));
   }
 
   private void take(SimNode node, View view) {

@@ -23,6 +23,29 @@ class StrangersSimTest {
     assertThat(Histories.firstFailure(Histories.COUNT / 20, StrangersSimTest::giveUp)).isEmpty();
   }
 
+  @Test
+  void aMemberThatTheCoordinatorDoesNotReachTakesOverFromADeadOne() {
+    assertThat(Histories.firstFailure(Histories.COUNT / 20, StrangersSimTest::missView)).isEmpty();
+  }
+
+  private static void missView(long seed) {
+    var random = new SplittableRandom(seed);
+    var cluster = new Cluster(5, random.nextLong(), () -> {});
+    cluster.startTogether();
+    cluster.runMillis(4_000);
+    int cut = random.nextInt(1, 5);
+    cluster.faults.estrange(0, cut);
+    cluster.runMillis(random.nextInt(1_000));
+    cluster.kill(1 + cut % 4);
+    cluster.runMillis(1_500);
+    List<String> alive = cluster.nodes.stream().filter(n -> n.alive).map(n -> n.name).toList();
+    for (ServiceIp ip : cluster.ips) {
+      assertThat(answering(cluster, ip))
+          .as("%s%n%s", ip, cluster.story())
+          .containsExactly(Rendezvous.order(ip, alive).getFirst());
+    }
+  }
+
   private static void giveUp(long seed) {
     var random = new SplittableRandom(seed);
     Cluster cluster = settled(random);

@@ -1,0 +1,136 @@
+package dev.starling.membership.jgroups.peers;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jgroups.Address;
+import org.jgroups.BytesMessage;
+import org.jgroups.MergeView;
+import org.jgroups.Message;
+import org.jgroups.View;
+import org.jgroups.ViewId;
+import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.util.ByteArray;
+import org.jgroups.util.Digest;
+import org.jgroups.util.MutableDigest;
+import org.jgroups.util.Tuple;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JGroups' membership protocol, in which any member passes a view on to one that the coordinator
+ * does not reach (decision 26).
+ *
+ * <p>After each view a member sends its id to a few others. Whoever has the newer view sends it in
+ * full. Both messages are JGroups' own, and an older speaker ignores an id that is ahead of its
+ * own.
+ */
+public final class RelayingGms extends GMS {
+  private static final int ROUNDS = 4;
+  private static final int MEMBERS_PER_ROUND = 2;
+
+  private final LongSupplier retransmitMillis;
+
+  public RelayingGms(LongSupplier retransmitMillis) {
+    this.retransmitMillis = retransmitMillis;
+    setId(ClassConfigurator.getProtocolId(GMS.class));
+  }
+
+  @Override
+  public void installView(View next, Digest digest) {
+    ViewId before = getViewId();
+    super.installView(next, digest);
+    if (!next.getViewId().equals(before) && next.size() > 2) {
+      schedule(next, 0);
+    }
+  }
+
+  /* The first round leaves the coordinator the time for one retransmission. */
+  private void schedule(View installed, int round) {
+    long millis = retransmitMillis.getAsLong() << (round + 1);
+    var _ = timer.schedule(() -> offer(installed, round), millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void offer(View installed, int round) {
+    List<Address> ring = installed.getMembers().subList(1, installed.size());
+    int self = ring.indexOf(local_addr);
+    if (self < 0 || !installed.getViewId().equals(getViewId())) {
+      return;
+    }
+    int others = ring.size() - 1;
+    for (int i = 0; i < Math.min(others, MEMBERS_PER_ROUND); i++) {
+      int distance = 1 + (round * MEMBERS_PER_ROUND + i) % others;
+      sendId(ring.get((self + distance) % ring.size()), installed);
+    }
+    if (round + 1 < ROUNDS) {
+      schedule(installed, round + 1);
+    }
+  }
+
+  private void sendId(Address to, View current) {
+    down_prot.down(
+        message(to, GmsHeader.GET_CURRENT_VIEW, marshal(current.getViewId()))
+            .setFlag(Message.Flag.NO_RELIABILITY));
+  }
+
+  private Message message(Address to, byte type, ByteArray body) {
+    return new BytesMessage(to, body)
+        .putHeader(id, new GmsHeader(type))
+        .setFlag(Message.Flag.OOB)
+        .setFlag(Message.TransientFlag.DONT_BLOCK);
+  }
+
+  @Override
+  protected Object handle(GmsHeader header, Message message) {
+    if (header.getType() == GmsHeader.GET_CURRENT_VIEW && message.getLength() > 0) {
+      compare(
+          message.getSrc(),
+          readViewId(message.getArray(), message.getOffset(), message.getLength()));
+      return true;
+    }
+    boolean isReply =
+        header.getType() == GmsHeader.VIEW
+            && message.getDest() != null
+            && message.isFlagSet(Message.Flag.OOB);
+    if (isReply && !continuesOwnView(message)) {
+      return true;
+    }
+    return super.handle(header, message);
+  }
+
+  private void compare(Address member, @Nullable ViewId theirs) {
+    View current = view;
+    if (theirs == null || current == null || !current.containsMember(member)) {
+      return;
+    }
+    int order = current.getViewId().compareToIDs(theirs);
+    if (order < 0) {
+      sendId(member, current);
+    } else if (order > 0) {
+      // The digest tells the member where the multicasts of a newcomer begin.
+      var digest = new MutableDigest(current.getMembersRaw()).set(getDigest());
+      if (digest.allSet()) {
+        down_prot.down(message(member, GmsHeader.VIEW, marshal(current, digest)));
+      }
+    }
+  }
+
+  /* A member that has gone its own way returns by a merge, which makes it settle again. */
+  private boolean continuesOwnView(Message reply) {
+    View current = view;
+    Tuple<View, Digest> read =
+        readViewAndDigest(reply.getArray(), reply.getOffset(), reply.getLength());
+    if (current == null || read == null || read.val1() == null) {
+      return false;
+    }
+    View next = read.val1();
+    if (read.val2() == null) {
+      // JGroups itself asks the coordinator for a view whose delta does not apply.
+      return reply.getSrc().equals(next.getCreator()) && !(next instanceof MergeView);
+    }
+    return current.containsMember(reply.getSrc())
+        && (next instanceof MergeView merge
+            ? merge.getSubgroups().contains(current)
+            : current.containsMember(next.getCreator()));
+  }
+}

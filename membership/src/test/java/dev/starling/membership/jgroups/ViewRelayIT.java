@@ -1,0 +1,62 @@
+package dev.starling.membership.jgroups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.starling.membership.detect.DetectorSettings;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The path between the coordinator and one member is broken. */
+class ViewRelayIT {
+  /** Long enough that a busy machine changes no view. */
+  private static final DetectorSettings PATIENT =
+      DetectorSettings.of(Duration.ofMillis(50), Duration.ofSeconds(1), 4);
+
+  @Test
+  void theMemberLearnsOfACrashAJoinAndALeaveAndGoesOnWhenThePathHeals() {
+    try (Cluster cluster = Cluster.of("relayed", 4, PATIENT)) {
+      Speaker coordinator = cluster.speakers.getFirst();
+      Speaker cut = cluster.speakers.get(1);
+      Speaker crashed = cluster.speakers.getLast();
+      List<Speaker> staying = cluster.without(crashed);
+      int known = cut.views.size();
+      cut.faults.part(List.of(coordinator));
+
+      crashed.crash();
+      cluster.awaitViewOf(staying);
+      Speaker newcomer = cluster.start(4, Cluster.KEYS);
+      cluster.awaitViewOf(cluster.without(crashed));
+      awaitBroadcast(newcomer, cut);
+      newcomer.close();
+      cluster.awaitViewOf(staying);
+
+      cut.faults.heal();
+      awaitBroadcast(coordinator, cut);
+      staying.getLast().close();
+      cluster.awaitViewOf(List.of(coordinator, cut));
+      assertThat(cut.views.stream().skip(known).map(seen -> seen.view().members().size()))
+          .containsExactly(3, 4, 3, 2);
+    }
+  }
+
+  @Test
+  void theMemberIsInTheViewAfterAMerge() {
+    try (Cluster cluster = Cluster.of("relayed-merge", 4)) {
+      Speaker away = cluster.speakers.getLast();
+      away.faults.part(cluster.without(away));
+      cluster.awaitViewOf(cluster.without(away));
+      cluster.awaitViewOf(List.of(away));
+      cluster.speakers.get(1).faults.part(List.of(cluster.speakers.getFirst()));
+
+      away.faults.heal();
+      await().atMost(Duration.ofSeconds(30)).until(() -> Cluster.hasViewOf(cluster.speakers));
+    }
+  }
+
+  private static void awaitBroadcast(Speaker from, Speaker to) {
+    from.membership.broadcast(new byte[] {'x'});
+    await().until(() -> to.messages.contains(new Speaker.Said(from.membership.self(), "x")));
+  }
+}
