@@ -177,6 +177,7 @@ final class ModuleRulesTest {
           "dev.starling.speaker.core.health",
           "dev.starling.speaker.core.placement",
           "dev.starling.speaker.core.restart",
+          "dev.starling.speaker.core.stale",
           "dev.starling.speaker.core.stall",
           "dev.starling.speaker.kube.model..",
           "dev.starling.election",

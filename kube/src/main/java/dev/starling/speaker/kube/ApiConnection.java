@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
@@ -186,6 +187,19 @@ public final class ApiConnection implements AutoCloseable {
   /** How many requests were made, by verb, in the words of RBAC. */
   public SortedMap<String, Long> requests() {
     return requests.byVerb();
+  }
+
+  /** Returns when the server last sent anything over the connection of the watches. */
+  @Internal
+  public OptionalLong heardNanos() {
+    ApiClient client = monitor.current();
+    return client.wasHeard() ? OptionalLong.of(client.heardNanos()) : OptionalLong.empty();
+  }
+
+  /** Asks the server for a response, which shows in {@link #heardNanos}. Does not block. */
+  @Internal
+  public void probe() {
+    monitor.probe();
   }
 
   /** To parse what the server sends. */

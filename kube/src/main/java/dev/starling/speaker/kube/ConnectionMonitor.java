@@ -12,6 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,7 @@ final class ConnectionMonitor {
   /** Bounded, because each request of a retired client has a deadline. */
   private final List<Retired> retired = new ArrayList<>();
 
+  private final AtomicBoolean probing = new AtomicBoolean();
   private volatile ApiClient current;
   private volatile long roundTripMillis;
   private boolean started;
@@ -97,6 +99,23 @@ final class ConnectionMonitor {
       roundTripMillis = millisSince(sentNanos);
       // An unread body would cost an HTTP/1.1 connection its reuse.
       var _ = stream.readNBytes(PING_BYTES);
+    }
+  }
+
+  /** Sends a ping out of turn, unless one is under way. Does not block. */
+  void probe() {
+    if (probing.compareAndSet(false, true)) {
+      Thread.ofVirtual().name("kube-ping").start(this::pingOnce);
+    }
+  }
+
+  private void pingOnce() {
+    try {
+      ping(Purpose.PING);
+    } catch (IOException e) {
+      LOG.debug("no response; the regular ping judges the connection", e);
+    } finally {
+      probing.set(false);
     }
   }
 

@@ -473,6 +473,7 @@ final class RunningSpeaker {
             System::nanoTime);
     executor.holdAddressesBy(addresses::hold);
     executor.setRoutesBy(bgp::apply);
+    executor.probeSourceBy(plans.monitor(queue::post));
     executor.restartBy(this::onRestart);
     return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
   }

@@ -24,6 +24,7 @@ public final class EffectExecutor {
   private final LongSupplier clock;
   private Consumer<Effect.HoldAddresses> holdAddresses = _ -> {};
   private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
+  private Runnable probeSource = () -> {};
   private Consumer<RestartState> restart;
   private boolean lastKnown;
   private @Nullable Owners last;
@@ -72,6 +73,11 @@ public final class EffectExecutor {
     restart = handOver;
   }
 
+  /** Sets what {@link Effect.ProbeSource} runs. Call it before the loop starts. */
+  public void probeSourceBy(Runnable handOver) {
+    probeSource = handOver;
+  }
+
   /** Performs the effects of the step at {@code nowNanos}. */
   void execute(List<Effect> effects, long nowNanos) {
     for (Effect effect : effects) {
@@ -91,6 +97,7 @@ public final class EffectExecutor {
         case Effect.DemandQuorum request -> membership.demandQuorum(request.demand());
         case Effect.SetStallPolicy request -> membership.stallPolicy(request.policy());
         case Effect.JudgeStall stall -> membership.judgeStall(stall.member(), stall.serving());
+        case Effect.ProbeSource _ -> probeSource.run();
         case Effect.Hail _ -> membership.hail();
         case Effect.Tell tell -> notifications.post(tell.note(), nowNanos);
         case Effect.Leave _ -> leave.run();

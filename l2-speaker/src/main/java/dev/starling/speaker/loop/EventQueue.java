@@ -139,6 +139,7 @@ public final class EventQueue {
       case Event.AddressesReserved _ -> "AddressesReserved";
       case Event.AddressesHeld _ -> "AddressesHeld";
       case Event.AddressesRefused _ -> "AddressesRefused";
+      case Event.SourceSeen _ -> "SourceSeen";
       case Event.ViewInstalled _ -> "ViewInstalled";
       case Event.Suspected _ -> "Suspected";
       case Event.Unsuspected _ -> "Unsuspected";

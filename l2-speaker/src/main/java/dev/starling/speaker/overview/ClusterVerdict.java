@@ -94,7 +94,17 @@ final class ClusterVerdict {
     return 2 * state.members() <= state.election().expected().size();
   }
 
+  /**
+   * Such a speaker knows neither all IPs nor their candidates. Its own report gives the warning.
+   */
+  private boolean isStale() {
+    return state.election().outcome().stale().contains(state.status().node());
+  }
+
   private void judgeIps() {
+    if (isStale()) {
+      return;
+    }
     List<IpTable.Row> rows =
         state.ips().rows().subList(0, state.ips().problems()).stream()
             .filter(row -> !isAnsweredElsewhere(row))
@@ -254,7 +264,7 @@ final class ClusterVerdict {
           "api_server",
           nodes,
           "The speaker cannot follow the cluster: " + report.text("apiServer"),
-          "Run `starling doctor` there. Failover works meanwhile, but new Services are not announced.");
+          "Run `starling doctor` there. Failover works meanwhile, but that node learns of no change.");
     }
   }
 
@@ -351,6 +361,9 @@ final class ClusterVerdict {
   }
 
   private String ips() {
+    if (isStale()) {
+      return state.status().node() + " has a stale plan, so ask another node about the IPs";
+    }
     int total = state.ips().rows().size();
     int elsewhere = state.ips().problems() - unannounced;
     if (elsewhere > 0) {

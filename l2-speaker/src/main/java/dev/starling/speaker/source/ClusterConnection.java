@@ -3,6 +3,7 @@ package dev.starling.speaker.source;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.deadnode.DeadNodes;
 import dev.starling.speaker.kube.ApiConnection;
@@ -37,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -72,6 +74,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private @Nullable RouteRecorder routes;
   private @Nullable AssignFeed assign;
   private @Nullable DeadNodes deadNodes;
+  private SourceMonitor monitor = new SourceMonitor(_ -> {});
   private final Object life = new Object();
   private boolean generatesKey;
   private boolean told;
@@ -144,7 +147,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   /** Also watches the objects for BGP. Call it before {@link #start}. */
   void enableBgp(ClusterSettings settings, Consumer<BgpObjects> listener) {
     annotations.addAll(BgpPlanner.annotations(settings));
-    bgp = new BgpFeed(node, config, listener);
+    bgp = new BgpFeed(node, config, listener.andThen(_ -> monitor.changed()));
     routes = config.status() || config.events() ? new RouteRecorder(node, thread) : null;
   }
 
@@ -203,7 +206,29 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     }
   }
 
+  /** Posts the state of the watches to {@code events}. Call it before {@link #start}. */
+  void enableMonitor(Consumer<Event> events) {
+    monitor = new SourceMonitor(events);
+    thread.repeat(this::poll, SourceMonitor.POLL_MILLIS);
+  }
+
+  private void poll() {
+    Parts running = parts;
+    monitor.poll(
+        running != null && running.source.status().connected(),
+        running == null ? OptionalLong.empty() : running.api.heardNanos());
+  }
+
+  /** Asks the API server for a response. Does not block. */
+  void probe() {
+    Parts running = parts;
+    if (running != null) {
+      running.api.probe();
+    }
+  }
+
   private void acceptLive(Snapshot snapshot) {
+    monitor.changed();
     if (assign != null) {
       assign.snapshot(snapshot);
     }

@@ -7,6 +7,7 @@ import dev.starling.speaker.bgp.BgpReport;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
@@ -25,6 +26,7 @@ import dev.starling.speaker.link.HostInterfaces;
 import dev.starling.speaker.loop.GuardedExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +54,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private final @Nullable AssignFeed assign;
   private volatile @Nullable ClusterConnection connection;
   private @Nullable DeadNodes deadNodes;
+  private Consumer<Event> events = _ -> {};
 
   KubernetesPlanSource(
       ExtendedConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
@@ -103,6 +106,7 @@ public final class KubernetesPlanSource implements PlanSource {
     if (deadNodes != null) {
       opened.enableDeadNodes(deadNodes);
     }
+    opened.enableMonitor(events);
     connection = opened;
     opened.start();
   }
@@ -111,6 +115,13 @@ public final class KubernetesPlanSource implements PlanSource {
   @Override
   public void supply(DeadNodes receiver) {
     deadNodes = receiver;
+  }
+
+  @Internal
+  @Override
+  public Runnable monitor(Consumer<Event> receiver) {
+    events = receiver;
+    return () -> Optional.ofNullable(connection).ifPresent(ClusterConnection::probe);
   }
 
   @Override

@@ -65,6 +65,16 @@ public interface PlanSource extends AutoCloseable {
   @Internal
   default void supply(DeadNodes deadNodes) {}
 
+  /**
+   * Posts the state of a shared source to {@code events}. Call it before {@link #watch}.
+   *
+   * @return what asks the source's server for a response, without blocking
+   */
+  @Internal
+  default Runnable monitor(Consumer<Event> events) {
+    return () -> {};
+  }
+
   /** Applies a changed settings file. */
   void reconfigure(ExtendedConfig changed);
 

@@ -2,6 +2,11 @@ package dev.starling.speaker.why;
 
 /** The reasons why an IP has no owner, and why a node is no candidate. */
 final class ElectionReasons {
+  private static final Reason OWNER_UNKNOWN =
+      new Reason(
+          "this node has a stale plan, and does not know which node took over",
+          "Ask a speaker on another node, and repair this node's path to the API server.");
+
   private ElectionReasons() {}
 
   /** Explains why an IP has no owner, or why its owner does not answer. */
@@ -53,6 +58,7 @@ final class ElectionReasons {
               "the speakers are still forming their group",
               "Ask again in a few seconds. If this lasts, read the problems in starling"
                   + " status.");
+      case "STALE_PLAN" -> OWNER_UNKNOWN;
       case "IP_OF_GATEWAY" ->
           new Reason(
               "it is the address of the winning node's gateway",
@@ -92,6 +98,10 @@ final class ElectionReasons {
           new Reason(
               "the link to the IP's subnet is down, has no address or fails its check",
               "Repair the link that starling status names on that node.");
+      case "STALE_PLAN" ->
+          new Reason(
+              "a node has missed changes from the API server, and the newer plan decides",
+              "Repair the path to the API server on the node that reports plan_stale.");
       case "SETTINGS_DIFFER" ->
           new Reason(
               "the node's own file lacks the IP, or does not let the node own it",

@@ -102,11 +102,13 @@ final class IpExplanation {
               : ElectionReasons.silence(code);
       String who =
           owner.isEmpty() ? "No node owns " + ip : owner + " won " + ip + ", but is silent";
+      who = code.equals("STALE_PLAN") ? "The owner of " + ip + " is unknown" : who;
       answeredElsewhere = code.equals("ANSWERED_ELSEWHERE");
       headlines.add(
           answeredElsewhere
               ? "Another host answers for " + ip + ", probably a node outside this group."
               : who + " because " + reason.clause() + ".");
+      answeredElsewhere |= code.equals("STALE_PLAN");
       remedy("", reason);
     }
   }

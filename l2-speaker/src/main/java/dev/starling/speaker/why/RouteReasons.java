@@ -33,6 +33,7 @@ final class RouteReasons {
       case "removed" -> new Reason("the service is not configured any more", Reason.NOTHING);
       case "draining" -> ElectionReasons.exclusion("DRAINING");
       case "nodeNotListed" -> ElectionReasons.exclusion("NODE_NOT_LISTED");
+      case "stalePlan" -> ElectionReasons.exclusion("STALE_PLAN");
       case "noQuorum" -> ElectionReasons.silence("NO_MAJORITY");
       case "noLease" -> ElectionReasons.silence("LOCAL_STALL");
       case "noEndpoints" -> KubernetesReasons.service(code);

@@ -37,6 +37,8 @@ public enum Capability {
   /** The speaker relays quorum leases. Its incarnation says the same, and decides. */
   QUORUM_LEASE(7, "quorum-lease"),
 
+  /** The speaker reports that it has lost the API server, and takes over from a stale peer. */
+  STALE_PLANS(10, "stale-plans"),
   /** The speaker keeps a silent member in the view while its kernel answers. */
   STALL_GRACE(8, "stall-grace"),
 

@@ -112,6 +112,10 @@ public sealed interface Effect {
   /** Greet every expected speaker outside of the view, so that one that lives is heard at once. */
   record Hail() implements Effect {}
 
+  /** Ask the plan source's server for a response, which shows in {@link Event.SourceSeen}. */
+  @Internal
+  record ProbeSource() implements Effect {}
+
   /** Tell a person. */
   record Tell(Note note) implements Effect {}
 

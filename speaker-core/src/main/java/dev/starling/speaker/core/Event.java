@@ -134,6 +134,17 @@ public sealed interface Event {
     }
   }
 
+  /**
+   * The state of a plan source that all nodes share; posted at the start and on each change. Each
+   * time is {@link Long#MAX_VALUE} until it has happened.
+   *
+   * @param connected whether changes arrive, as far as the source knows
+   * @param heardNanos when the server was last heard while that was so
+   * @param changedNanos when the last change arrived, even one that left the plan as it was
+   */
+  @Internal
+  record SourceSeen(boolean connected, long heardNanos, long changedNanos) implements Event {}
+
   /** A view is in force. */
   record ViewInstalled(View view) implements Event {}
 

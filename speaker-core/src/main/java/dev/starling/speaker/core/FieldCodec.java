@@ -32,6 +32,9 @@ public final class FieldCodec {
   /** The field with a member's stall grace. */
   public static final int STALL = 6;
 
+  /** The field with a member's loss of the plan source, and the peers that it finds stale. */
+  public static final int SOURCE = 8;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

@@ -71,6 +71,9 @@ record IpWriter(
     if (wanted.service().eligibility().of(name) == null) {
       return wanted.service().why().getOrDefault(name, reason.name());
     }
+    if (!outcome.stale().isEmpty()) {
+      return "STALE_PLAN";
+    }
     return outcome.standings().health(name, wanted.ip()) == ServiceHealth.EXCLUDED
         ? "CHECK_FAILED"
         : "SETTINGS_DIFFER";
@@ -81,6 +84,9 @@ record IpWriter(
     Silence ofQuorum = quorum.silence(wanted.service().unique());
     if (ofQuorum != null) {
       return ofQuorum;
+    }
+    if (ranking.candidates().isEmpty() && outcome.stale().contains(node)) {
+      return Silence.STALE_PLAN;
     }
     if (ranking.candidates().isEmpty()) {
       return ranking.excluded().containsValue(Exclusion.SETTLING)

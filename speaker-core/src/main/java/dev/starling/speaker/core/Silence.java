@@ -36,5 +36,7 @@ public enum Silence {
    */
   UNIQUE_NEEDS_OBSERVERS,
   /** This node has no majority, and lacks the card of one of the IPs of the service. */
-  CARD_LOST
+  CARD_LOST,
+  /** This node has a stale plan, which lists no other candidate. A peer's plan may. */
+  STALE_PLAN
 }

@@ -33,9 +33,11 @@ import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.restart.ProxyAdvertiser;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
+import dev.starling.speaker.core.stale.StalePlans;
 import dev.starling.speaker.core.stall.StallGrace;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -92,6 +94,7 @@ public final class Speaker {
   private final HostAddresses addresses;
   private final RestartGrace restarts;
   private final StallGrace stalls;
+  private final StalePlans stale;
   private final StateClock clock;
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
@@ -143,6 +146,7 @@ public final class Speaker {
     advertisers = List.of(stalls, proxies, l2, bgp);
     ownership = new OwnershipReconciler(node, patience.leaseNanos(), table, advertisers);
     serviceLists = new ServiceLists(node, memberTable, ownership.table());
+    stale = new StalePlans(node, memberTable, exchange, ownership);
     quorums = new QuorumTracker(memberTable, own, isolation, holdDown, patience.leaseNanos());
     clock = new StateClock(nowNanos);
   }
@@ -152,6 +156,7 @@ public final class Speaker {
     StepEffects out = new StepEffects();
     restarts.handle(event, nowNanos, out);
     guard.handle(event, nowNanos);
+    stale.handle(event, nowNanos);
     handle(event, nowNanos, out);
     placement.handle(event, nowNanos);
     addresses.handle(event, nowNanos);
@@ -187,6 +192,7 @@ public final class Speaker {
     next = Instants.earlier(next, own.deadlineNanos());
     next = Instants.earlier(next, guard.deadlineNanos());
     next = Instants.earlier(next, holdDown.deadlineNanos());
+    next = Instants.earlier(next, stale.deadlineNanos());
     next = Instants.earlier(next, listening.when(isolation.deadlineNanos()));
     next = Instants.earlier(next, drainState.deadlineNanos());
     next = Instants.earlier(next, listening.when(linkChecks.deadlineNanos()));
@@ -257,12 +263,7 @@ public final class Speaker {
     var outcome = ownership.table().outcome();
     var facts = memberTable.facts(own.effective());
     List<String> expected = plan == null ? List.of(node) : List.copyOf(plan.expected());
-    List<ElectionSnapshot.Reporter> reporters =
-        memberTable.members().stream()
-            .filter(
-                each -> memberTable.isSelf(each) || memberTable.supports(each, Capability.REPORTS))
-            .map(each -> new ElectionSnapshot.Reporter(each, memberTable.nameOf(each)))
-            .toList();
+    var reporters = StatusWriter.reporters(memberTable);
     List<Grace> graces = restarts.graces();
     return () -> new ElectionSnapshot(status.get(), outcome, facts, expected, reporters, graces);
   }
@@ -270,10 +271,9 @@ public final class Speaker {
   /** Returns what the link checks and the comparison of the files have found. */
   @Internal
   public Diagnosis diagnosis() {
-    List<Problem> problems =
-        Stream.of(linkChecks.problems(), placement.problems(), bgp.problems(), guard.problems())
-            .flatMap(List::stream)
-            .toList();
+    List<Problem> problems = new ArrayList<>(linkChecks.problems());
+    Stream.of(placement.problems(), bgp.problems(), guard.problems(), stale.problems())
+        .forEach(problems::addAll);
     return new Diagnosis(
         linkChecks.evidence(),
         problems,
@@ -285,9 +285,7 @@ public final class Speaker {
   /** Returns, for each capability of this build, the members that lack it. */
   @Internal
   public List<Capability.Support> capabilities() {
-    return Stream.of(Capability.values())
-        .map(each -> new Capability.Support(each, memberTable.nodesLacking(each)))
-        .toList();
+    return StatusWriter.capabilities(memberTable);
   }
 
   private void handle(Event event, long nowNanos, StepEffects out) {
@@ -461,6 +459,7 @@ public final class Speaker {
 
   private void place(long nowNanos) {
     int used = linkChecks.field().size() + size(serviceLists.field()) + size(bgp.field());
+    used += size(stale.field());
     int room = restarts.fit(ExtensionFields.BYTES_MAX - used - size(stalls.field()));
     placement.update(ownership.table().owners(), room, nowNanos);
   }
@@ -477,6 +476,7 @@ public final class Speaker {
     fields.compute(FieldCodec.ROUTES, (_, _) -> bgp.field());
     fields.compute(FieldCodec.RESTART, (_, _) -> restarts.field());
     fields.compute(FieldCodec.STALL, (_, _) -> stalls.field());
+    fields.compute(FieldCodec.SOURCE, (_, _) -> stale.field());
     return fields;
   }
 
@@ -497,6 +497,7 @@ public final class Speaker {
         knowsAll(nowNanos) && isolation.permitHeld() && memberTable.covers(current.expected());
     boolean assured = isolation.witnessAnswers() || quorum(nowNanos).majority();
     boolean awaitsChecks = (linkChecks.isPending() || guard.delaysCandidacy()) && !isCandidate();
+    awaitsChecks |= stale.delaysCandidacy() && !isCandidate();
     settling.update(complete && restarts.knowsPeers(), assured, nowNanos);
     drainState.update(current.drain(), nowNanos);
     Description wanted =
@@ -555,6 +556,7 @@ public final class Speaker {
         new OwnershipReconciler.GroupState(
             facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos), placement.delayed());
     ownership.place(placement.standings());
+    stale.update(facts, nowNanos, out);
     ownership.resume(restarts.isResuming());
     ownership.guard(guard.verdict(), guard.isSparse());
     Assignment assignment = ownership.reconcile(group, nowNanos, out);

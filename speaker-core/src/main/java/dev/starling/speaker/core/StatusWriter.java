@@ -6,6 +6,7 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.l2.LinkTable;
 import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.OwnershipReconciler;
@@ -16,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the speaker's state into the form that people and machines read. */
@@ -83,6 +85,20 @@ final class StatusWriter {
             in.quorum(),
             in.links().ipLinks());
     return () -> head.with(ips.write(held, nowNanos));
+  }
+
+  /** Returns the members that answer the messages of the overview. */
+  static List<ElectionSnapshot.Reporter> reporters(MemberTable memberTable) {
+    return memberTable.members().stream()
+        .filter(each -> memberTable.isSelf(each) || memberTable.supports(each, Capability.REPORTS))
+        .map(each -> new ElectionSnapshot.Reporter(each, memberTable.nameOf(each)))
+        .toList();
+  }
+
+  static List<Capability.Support> capabilities(MemberTable memberTable) {
+    return Stream.of(Capability.values())
+        .map(each -> new Capability.Support(each, memberTable.nodesLacking(each)))
+        .toList();
   }
 
   private SpeakerStatus.@Nullable ViewStatus view(long viewNanos, long nowNanos) {

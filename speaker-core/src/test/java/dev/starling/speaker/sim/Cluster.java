@@ -98,6 +98,7 @@ final class Cluster {
   BiConsumer<SimNode, List<Effect>> afterStep = (_, _) -> {};
 
   final Configuration configuration = new Configuration(this);
+  final SimApi api = new SimApi(this);
 
   private final int size;
   private final SplittableRandom random;
@@ -359,6 +360,7 @@ final class Cluster {
         case Effect.DemandQuorum(var demand) -> demand(node, demand);
         case Effect.SetStallPolicy(var policy) -> kernels.setPolicy(node, policy);
         case Effect.JudgeStall stall -> kernels.judge(node, stall);
+        case Effect.ProbeSource _ -> api.ping(node);
         case Effect.Hail _ -> groups.helloNow(node);
         case Effect.Tell(Note note) -> conflicts += note instanceof Note.ConflictHeard ? 1 : 0;
         case Effect.Leave _, Effect.Restart _ -> groups.leave(node);

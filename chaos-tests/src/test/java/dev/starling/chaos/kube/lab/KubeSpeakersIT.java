@@ -175,6 +175,41 @@ class KubeSpeakersIT extends SpeakersCase {
     healed.oneOwner().onlyFrom(owner);
   }
 
+  @Test
+  @Tag("long")
+  void anOwnerThatLosesOnlyTheApiServerYieldsWhenItsEndpointMoves() {
+    undo.add(() -> cluster.service("{\"externalTrafficPolicy\":\"Cluster\"}"));
+    undo.add(() -> cluster.endpoints(lab.plan().nodes()));
+    cluster.service("{\"externalTrafficPolicy\":\"Local\"}");
+    cluster.endpoints(List.of(owner));
+    awaitPages(lab.plan().nodes(), "NO_LOCAL_ENDPOINT");
+
+    Watch cut = Watch.since(lab, lab.network().rule(Network.part(owner, CONTROL)));
+    cluster.endpoints(List.of(heir));
+    awaitPage(owner, "/status", "\"silence\":\"STALE_PLAN\"");
+    tell(
+        "cut from the API server to yielding: %.0f ms",
+        Millis.between(cut.nanos(), System.nanoTime()));
+    awaitPage(heir, "/api/cluster", "plan_stale");
+    awaitPage(owner, "/api/cluster", "has a stale plan");
+    Watch yielded = Watch.start(lab);
+    Patience.pause(500);
+    yielded.onlyFrom(heir).clientEndsAt(heir);
+    cut.noViewChange();
+
+    cluster.endpoints(lab.plan().nodes());
+    lab.network().heal();
+    awaitPage(owner, "/status", "\"owner\":\"" + owner + "\"");
+  }
+
+  private void awaitPage(String node, String path, String text) {
+    Patience.await(
+        text + " at " + node,
+        BACK_LIMIT,
+        () -> Ledger.page(lab, node, path).contains(text),
+        () -> Ledger.page(lab, node, path));
+  }
+
   /** Without its file, what it knew is gone with its process; the others go on without it. */
   @Test
   void aSpeakerThatIsRestartedWhileTheApiServerIsDeadWaitsAndLosesNothing() throws IOException {

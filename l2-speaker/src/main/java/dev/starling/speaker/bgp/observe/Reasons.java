@@ -13,6 +13,7 @@ final class Reasons {
       case "unhealthy" -> "a health check fails on this node";
       case "demoted" -> "this node is unhealthy, and a healthier node announces it";
       case "notOwner" -> "only the owner announces it, and this node is not the owner";
+      case "stalePlan" -> "this node has a stale plan, and a peer announces the IP";
       case "noQuorum" -> "the policy is unique, and this node has no quorum";
       case "noLease" -> "this speaker has lost its lease";
       case "reserved" -> "it is an address of this node or of its gateway";

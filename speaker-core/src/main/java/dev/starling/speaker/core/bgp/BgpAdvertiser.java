@@ -172,6 +172,12 @@ public final class BgpAdvertiser implements Advertiser {
   }
 
   @Override
+  public void staleNodesChanged(boolean self, boolean any) {
+    selection.staleNodes(self, any);
+    key = null;
+  }
+
+  @Override
   public long revision() {
     return 0;
   }

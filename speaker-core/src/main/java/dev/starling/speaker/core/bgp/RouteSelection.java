@@ -65,11 +65,19 @@ final class RouteSelection {
   private Map<ServiceIp, Integer> weights = Map.of();
   private BgpPlan plan = BgpPlan.NONE;
   private boolean serving;
+  private boolean stale;
+  private boolean replacesStalePeer;
   private boolean dependsOnPeers;
 
   RouteSelection(LocalHealth health, PeerReports peers) {
     this.health = health;
     this.peers = peers;
+  }
+
+  /** Sets whether this node, and whether any, yields because of a stale plan. */
+  void staleNodes(boolean self, boolean any) {
+    stale = self;
+    replacesStalePeer = any && !self;
   }
 
   /** Goes through every IP. */
@@ -123,6 +131,10 @@ final class RouteSelection {
     }
     if (service.unique() && !in.facts.quorum) {
       return "noQuorum";
+    }
+    dependsOnPeers |= stale;
+    if (stale && peers.isAnnounced(ip)) {
+      return "stalePlan";
     }
     boolean delayed = !fit.hasLasted(ip, in.plan.announceDelay().toNanos(), nowNanos);
     if (delayed && !announced.contains(ip)) {
@@ -201,7 +213,7 @@ final class RouteSelection {
       boolean displaces =
           service.ownerOnly()
               ? in.owned.contains(route.ip())
-              : in.checked && weight < ServiceHealth.FULL_WEIGHT;
+              : (in.checked || replacesStalePeer) && weight < ServiceHealth.FULL_WEIGHT;
       if (route.isAnnounced()
           && displaces
           && (in.facts.inSession || !byBgp)

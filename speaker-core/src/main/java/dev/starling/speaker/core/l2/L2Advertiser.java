@@ -68,6 +68,7 @@ public final class L2Advertiser implements Advertiser {
   private boolean probeAwaitsLinks;
   private boolean answersAreStale;
   private boolean answeredElsewhere;
+  private boolean peerHasYielded;
   private Event.@Nullable ForeignClaim lastClaim;
 
   /**
@@ -307,7 +308,17 @@ public final class L2Advertiser implements Advertiser {
   }
 
   @Override
+  public void staleNodesChanged(boolean self, boolean any) {
+    peerHasYielded = any && !self;
+  }
+
+  @Override
   public void reconcile(Assignment next, long nowNanos, StepEffects out) {
+    if (peerHasYielded) {
+      peerHasYielded = false;
+      // It may have answered for this node's IPs, and clients remember its MAC address.
+      announcer.announceAgain(nowNanos);
+    }
     SortedSet<ServiceIp> deferred =
         lacksWitness ? deference.allIps() : links.demotion().unanswerable();
     deference.update(input.mustProbe() ? deferred : Collections.emptySortedSet(), out);

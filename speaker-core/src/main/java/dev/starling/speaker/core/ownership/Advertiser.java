@@ -72,6 +72,9 @@ public interface Advertiser {
     return false;
   }
 
+  /** Called before {@link #reconcile}: whether this node, and whether any, has a stale plan. */
+  default void staleNodesChanged(boolean self, boolean any) {}
+
   /** Emits the effects that bring the advertisements in line with the assignment. */
   void reconcile(Assignment assignment, long nowNanos, StepEffects out);
 

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -53,12 +54,14 @@ public final class OwnerTable {
    * Who owns what, and since when.
    *
    * @param owners an IP without one is missing
+   * @param stale the nodes that yield because of a stale plan
    */
   public record Outcome(
       SortedMap<ServiceIp, Wanted> wanted,
       SortedMap<ServiceIp, String> owners,
       SortedMap<ServiceIp, Long> sinceNanos,
-      Standings standings) {
+      Standings standings,
+      Set<String> stale) {
 
     /** How long {@code ip} has had the owner that it has, or none. */
     public long sinceMillis(ServiceIp ip, long nowNanos) {
@@ -99,6 +102,7 @@ public final class OwnerTable {
   private List<String> nodes = List.of();
   private SortedMap<ServiceIp, SortedSet<String>> refusals = new TreeMap<>();
   private SortedMap<ServiceIp, Long> sinceNanos = new TreeMap<>();
+  private Set<String> stale = Set.of();
   private boolean sinceIsShared;
   private SortedMap<ServiceIp, SortedSet<ServiceIp>> companions = new TreeMap<>();
   private Standings standings = Standings.NONE;
@@ -202,7 +206,16 @@ public final class OwnerTable {
     return true;
   }
 
-  Standings standings() {
+  /** Returns the nodes that yield because of a stale plan. */
+  Set<String> stale() {
+    return stale;
+  }
+
+  void stale(Set<String> nodes) {
+    stale = nodes;
+  }
+
+  public Standings standings() {
     return standings;
   }
 
@@ -369,7 +382,7 @@ public final class OwnerTable {
   /** The outcome as it is now, for any thread: what is in it does not change any more. */
   public Outcome outcome() {
     sinceIsShared = true;
-    return new Outcome(wanted, owners, sinceNanos, standings);
+    return new Outcome(wanted, owners, sinceNanos, standings, stale);
   }
 
   private void unshare() {

@@ -21,6 +21,7 @@ import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -135,6 +136,17 @@ public final class OwnershipReconciler {
       successors.invalidate();
       trigger = edited ? Claims.Trigger.CONFIGURATION : trigger;
       lastInput = null;
+    }
+  }
+
+  /** Sets the nodes that yield because of a stale plan, and the refusals that follow. */
+  public void passOver(Set<String> stale, SortedMap<ServiceIp, SortedSet<String>> refusals) {
+    boolean changed = !stale.equals(table.stale());
+    // A stale node does not wait for its successor's claim, which may have been long ago.
+    refuse(refusals, /* edited= */ changed && !stale.contains(node));
+    if (changed) {
+      table.stale(stale);
+      advertisers.forEach(each -> each.staleNodesChanged(stale.contains(node), !stale.isEmpty()));
     }
   }
 

@@ -1,0 +1,129 @@
+package dev.starling.speaker.core.stale;
+
+import static dev.starling.speaker.core.time.Instants.NEVER;
+
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.time.Instants;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Reads the peers' reports, and finds the peers that have missed a change. */
+final class StalePeers {
+  /** Covers the way of a report, and a change that reaches the nodes at different times. */
+  private static final int MARGIN_SECONDS = 1;
+
+  /** A peer that is without the source. */
+  private static final class Outage {
+    final long reportedNanos;
+
+    /** Until when its plan was current; {@link Instants#NEVER} if that is not known. */
+    final long currentNanos;
+
+    boolean probed;
+    boolean stale;
+
+    Outage(long reportedNanos, long currentNanos) {
+      this.reportedNanos = reportedNanos;
+      this.currentNanos = currentNanos;
+    }
+  }
+
+  private final MemberTable members;
+  private final SortedMap<String, Outage> outages = new TreeMap<>();
+
+  /** When each node last had no outage to report. It outlasts a partition. */
+  private final Map<String, Long> connectedNanos = new TreeMap<>();
+
+  private Set<String> connected = Set.of();
+  private SortedMap<String, List<Byte>> fields = new TreeMap<>();
+  private SortedMap<String, SourceReport> reports = new TreeMap<>();
+
+  StalePeers(MemberTable members) {
+    this.members = members;
+  }
+
+  /** Follows a change of the members or their descriptions. */
+  void read(long nowNanos) {
+    SortedMap<String, List<Byte>> before = fields;
+    fields = members.field(FieldCodec.SOURCE);
+    SortedMap<String, SourceReport> next = new TreeMap<>();
+    fields.forEach(
+        (name, field) -> {
+          var report = field.equals(before.get(name)) ? of(name) : SourceReport.parse(field);
+          next.put(name, Objects.requireNonNullElse(report, SourceReport.NONE));
+        });
+    reports = next;
+    connected.forEach(name -> connectedNanos.put(name, nowNanos));
+    connectedNanos.keySet().retainAll(Set.copyOf(members.knownNodes()));
+    outages.keySet().removeIf(name -> !of(name).isDisconnected());
+    for (String name : matching(SourceReport::isDisconnected)) {
+      outages.computeIfAbsent(name, _ -> new Outage(nowNanos, currentNanos(name)));
+    }
+    // A member without link reports has sent no fields yet.
+    connected = new TreeSet<>(members.field(FieldCodec.LINK_REPORTS).keySet());
+    connected.removeAll(outages.keySet());
+  }
+
+  private long currentNanos(String name) {
+    Long seen = connectedNanos.get(name);
+    int seconds = of(name).silentSeconds();
+    return seen == null || seconds == SourceReport.SILENT_SECONDS_MAX
+        ? NEVER
+        : seen - (seconds + MARGIN_SECONDS) * 1_000_000_000L;
+  }
+
+  /**
+   * Returns the stale peers. The source must answer after a peer's report, because this node may be
+   * the next to notice an outage of all. A peer stays stale if this node loses the source later.
+   */
+  SortedSet<String> judge(SourceContact own, boolean yields, StepEffects out) {
+    SortedSet<String> stale = new TreeSet<>();
+    boolean probe = false;
+    for (Map.Entry<String, Outage> entry : outages.entrySet()) {
+      Outage peer = entry.getValue();
+      if (yields) {
+        peer.stale = false;
+      } else if (own.isConnected() && of(entry.getKey()).yields()) {
+        peer.stale = true;
+      } else if (own.isSteady()
+          && (peer.currentNanos == NEVER || own.hasChangedSince(peer.currentNanos))) {
+        peer.stale |= own.wasHeardSince(peer.reportedNanos);
+        probe |= !peer.stale && !peer.probed;
+        peer.probed = true;
+      }
+      if (peer.stale) {
+        stale.add(entry.getKey());
+      }
+    }
+    if (probe) {
+      out.send(new Effect.ProbeSource());
+    }
+    return stale;
+  }
+
+  /** Returns the peers that send a report which passes the test. */
+  SortedSet<String> matching(Predicate<SourceReport> test) {
+    SortedSet<String> names = new TreeSet<>(reports.keySet());
+    names.removeIf(name -> !test.test(of(name)));
+    return names;
+  }
+
+  SourceReport of(String name) {
+    return reports.getOrDefault(name, SourceReport.NONE);
+  }
+
+  /** Returns the reports by node, in a map that does not change. */
+  SortedMap<String, SourceReport> reports() {
+    return reports;
+  }
+}

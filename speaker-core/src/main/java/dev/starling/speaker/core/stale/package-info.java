@@ -1,0 +1,7 @@
+/** Makes a node that has missed a change of the plan yield to its peers (decision 65). */
+@Internal
+@NullMarked
+package dev.starling.speaker.core.stale;
+
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.NullMarked;
