@@ -51,7 +51,7 @@ final class ModuleRulesTest {
     "dev.starling.speaker.config..",
     "dev.starling.speaker.core..",
     "dev.starling.speaker.doctor",
-    "dev.starling.speaker.keepalived",
+    "dev.starling.speaker.keepalived..",
     "dev.starling.speaker.kube.assign.json",
     "dev.starling.speaker.kube.deadnode.json",
     "dev.starling.speaker.kube.deadnode.rules",

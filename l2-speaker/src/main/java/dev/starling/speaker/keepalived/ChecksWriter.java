@@ -1,16 +1,22 @@
 package dev.starling.speaker.keepalived;
 
+import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.keepalived.Instance.Vip;
 import dev.starling.speaker.keepalived.Report.Kind;
 import dev.starling.speaker.keepalived.Service.Member;
 import dev.starling.speaker.keepalived.Tracker.Probe;
+import dev.starling.speaker.keepalived.analysis.ScriptText;
+import dev.starling.speaker.keepalived.analysis.WeightSums;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes the {@code checks} of a service, and decides what each weight means. */
@@ -18,7 +24,15 @@ final class ChecksWriter {
   private final Service service;
   private final boolean allFiles;
   private final Report report;
-  private boolean demotes;
+  private final Map<Directive, ScriptText> scripts;
+
+  /** The applications that a master starts and a backup stops. */
+  private final Set<String> ownerUnits;
+
+  /** By name: the weight of each check that demotes. */
+  private final Map<String, Integer> weights = new HashMap<>();
+
+  private final boolean smallWeightsAddUp;
   private boolean excludes;
 
   /** {@code allFiles} is false if the priority of some host is unknown. */
@@ -26,6 +40,19 @@ final class ChecksWriter {
     this.service = service;
     this.allFiles = allFiles;
     this.report = report;
+    scripts = service.scripts();
+    ownerUnits = units("MASTER", "start", "restart");
+    ownerUnits.retainAll(units("BACKUP", "stop"));
+    smallWeightsAddUp = smallWeightsAddUp(service.ranked());
+  }
+
+  private Set<String> units(String state, String... verbs) {
+    return service.instances().stream()
+        .flatMap(instance -> instance.notifications().stream())
+        .filter(each -> each.state() == null || state.equals(each.state()))
+        .flatMap(
+            each -> Objects.requireNonNull(scripts.get(each.directive())).units(verbs).stream())
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /** Returns the lines, relative to the service's keys. */
@@ -45,6 +72,9 @@ final class ChecksWriter {
         lines.addAll(check(byHost, names));
       }
     }
+    if (allFiles) {
+      compareSums();
+    }
     if (!lines.isEmpty()) {
       boolean active = lines.stream().anyMatch(line -> !line.startsWith("#"));
       lines.addFirst(active ? "checks:" : "# checks:");
@@ -54,7 +84,7 @@ final class ChecksWriter {
 
   /** Whether {@link #lines} has written a check that demotes. */
   boolean demotes() {
-    return demotes;
+    return !weights.isEmpty();
   }
 
   /** Whether {@link #lines} has written a check that excludes. */
@@ -62,14 +92,17 @@ final class ChecksWriter {
     return excludes;
   }
 
-  /** keepalived needs all links of a sync group, while one of {@code interfaces} is enough. */
+  /** keepalived needs all links of an instance or a sync group, also one without an IP. */
   private static Stream<Tracker> ownLinks(Member member) {
     Map<String, Tracker> links = new LinkedHashMap<>();
     for (Instance instance : member.instances()) {
       for (Vip vip : instance.vips()) {
-        if (vip.link() != null && !vip.link().equals(Vip.UNKNOWN_LINK)) {
+        if (vip.link() != null) {
           links.putIfAbsent(vip.link(), TrackerReader.link(vip.entry(), vip.link()));
         }
+      }
+      if (instance.link() != null) {
+        links.putIfAbsent(instance.link(), TrackerReader.link(instance.block(), instance.link()));
       }
     }
     return links.size() > 1 ? links.values().stream() : Stream.empty();
@@ -102,7 +135,11 @@ final class ChecksWriter {
       note(Kind.MISSING, all, "its command differs between the hosts; fill in one that suits all");
       argv = List.of(Script.PLACEHOLDER);
     } else if (all.stream()
-        .anyMatch(t -> !t.probe().equals(probe) || t.reverse() != first.reverse())) {
+        .anyMatch(
+            t ->
+                !t.probe().equals(probe)
+                    || t.reverse() != first.reverse()
+                    || t.weight() != first.weight())) {
       note(Kind.CHANGED, all, "the hosts differ in its options; the preferred host's are used");
     }
     boolean everywhere = all.size() == service.members().size();
@@ -115,16 +152,87 @@ final class ChecksWriter {
     boolean exclude = everywhere && all.stream().allMatch(tracker -> tracker.weight() == 0);
     boolean active = exclude || moves(byHost);
     excludes |= exclude;
-    demotes |= active && !exclude;
+
     List<String> lines = new ArrayList<>();
     lines.add("  - name: " + Text.yaml(SettingsWriter.unusedName(first.name(), "check", names)));
     lines.addAll(keys(argv, first));
     lines.add("    onFailure: " + (exclude ? "exclude" : "demote"));
+    if (!exclude && first.weight() != 0) {
+      lines.add("    weight: " + Math.abs(first.weight()));
+    }
+    if (active && !exclude) {
+      weights.put(
+          first.name(), first.weight() == 0 ? ServiceHealth.FULL_WEIGHT : Math.abs(first.weight()));
+    }
+    if (active && isForOwner(all)) {
+      lines.add("    when: owner");
+    }
     if (!active) {
       lines.replaceAll(line -> "# " + line);
-      lines.addFirst("# With weight " + first.weight() + " this check never moved the IPs.");
+      lines.addFirst("# With weight " + first.weight() + " this check alone never moved the IPs.");
     }
     return lines;
+  }
+
+  private boolean isForOwner(Collection<Tracker> all) {
+    Tracker first = all.iterator().next();
+    ScriptText text = scripts.get(first.entry());
+    if (ownerUnits.isEmpty() || text == null || first.reverse() || first.isLink()) {
+      return false;
+    }
+    boolean tested = text.names(ownerUnits);
+    note(
+        Kind.CHANGED,
+        all,
+        tested
+            ? "it tests what only the master runs, so it has when: owner; a backup now counts as"
+                + " healthy, and failback defaults to never"
+            : "a backup stops an application; add when: owner if the check tests that one");
+    return tested;
+  }
+
+  /** What each weighted tracker takes off a host's priority, by name. */
+  private static Map<String, Integer> losses(Member member) {
+    Map<String, Integer> losses = new LinkedHashMap<>();
+    member.trackers().forEach(each -> losses.putIfAbsent(each.name(), Math.abs(each.weight())));
+    losses.values().removeIf(loss -> loss == 0);
+    return losses;
+  }
+
+  /** Whether weights that are each too small drop a host below the next together. */
+  private static boolean smallWeightsAddUp(List<Member> ranked) {
+    for (int i = 1; i < ranked.size(); i++) {
+      Member member = ranked.get(i - 1);
+      int next = ranked.get(i).priority(0);
+      int sum =
+          losses(member).values().stream()
+              .filter(loss -> member.priority(loss) >= next)
+              .reduce(0, Integer::sum);
+      if (member.priority(sum) < next) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Reports if some combination of failures orders two hosts otherwise than in keepalived. */
+  private void compareSums() {
+    if (service.members().stream().allMatch(member -> losses(member).size() < 2)) {
+      return;
+    }
+    List<WeightSums> better = new ArrayList<>();
+    for (Member member : service.ranked()) {
+      var sums = new WeightSums(member::priority);
+      losses(member).forEach((name, loss) -> sums.add(weights.getOrDefault(name, 0), loss));
+      if (!better.stream().allMatch(each -> each.agreesOn(sums))) {
+        report.changed(
+            service.lead().block(),
+            "some combinations of failures now select another host: the lowest sum of weights"
+                + " wins, and the priority only breaks a tie");
+        return;
+      }
+      better.add(sums);
+    }
   }
 
   private static List<String> keys(List<String> argv, Tracker tracker) {
@@ -172,6 +280,14 @@ final class ChecksWriter {
     if (!allFiles) {
       note(
           Kind.CHANGED, all, "a failure now demotes the host; import all files to test the weight");
+      return true;
+    }
+    if (!some && smallWeightsAddUp) {
+      note(
+          Kind.CHANGED,
+          all,
+          "its weight moved the IPs only together with others; now its failure alone does, so"
+              + " join the scripts in one check if all must fail");
       return true;
     }
     if (!some) {

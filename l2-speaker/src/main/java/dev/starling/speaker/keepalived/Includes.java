@@ -1,28 +1,36 @@
 package dev.starling.speaker.keepalived;
 
+import dev.starling.speaker.keepalived.analysis.ScriptText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the files that an {@code include} line names. */
+/** Finds the files that an {@code include} line or a command names. */
 final class Includes {
   /** Where keepalived's files are on a host. */
   static final Path HOME = Path.of("/etc/keepalived");
 
   private static final Pattern BRACES = Pattern.compile("\\{([^{}]*)}");
   private static final int MAX_PATTERNS = 256;
+  private static final int SCRIPT_BYTES = 65_536;
 
   private final Sources sources;
   private final Budget budget;
   private final Path home;
+  private final Map<List<String>, ScriptText> scripts = new HashMap<>();
 
   /** {@code home} is the folder of the host's main file, which stands for {@link #HOME}. */
   Includes(Sources sources, Budget budget, Path home) {
@@ -62,6 +70,27 @@ final class Includes {
       found.addAll(matches);
     }
     return found;
+  }
+
+  /** Reads a command, with the scripts that lie in the host's folder. */
+  ScriptText script(Script script, Place place) {
+    return scripts.computeIfAbsent(
+        script.argv(), argv -> ScriptText.of(argv, path -> text(Path.of(path).normalize(), place)));
+  }
+
+  private @Nullable String text(Path onHost, Place place) {
+    Path copy = onHost.startsWith(HOME) ? HOME.relativize(onHost) : onHost.getFileName();
+    if (copy == null) {
+      return null;
+    }
+    try {
+      byte[] bytes = sources.read(home.resolve(copy), SCRIPT_BYTES + 1);
+      budget.characters(bytes.length, place);
+      String text = new String(bytes, StandardCharsets.UTF_8);
+      return bytes.length > SCRIPT_BYTES || text.contains("\0") ? null : text;
+    } catch (IOException _) {
+      return null;
+    }
   }
 
   private List<Path> descend(List<Path> folders, String part, Place place) {

@@ -1,8 +1,10 @@
 package dev.starling.speaker.keepalived;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.keepalived.analysis.ScriptText;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param failback in milliseconds, or {@link #NEVER}
  * @param source its own address, if the file names it
  * @param trackers the first member of a sync group also has the group's trackers and notifications
+ * @param link its own interface, if a failure of that is a fault
+ * @param scripts what each tracker and notification runs, by its line
  */
 record Instance(
     Directive block,
@@ -25,16 +29,22 @@ record Instance(
     @Nullable ServiceIp source,
     List<Peer> peers,
     List<Tracker> trackers,
-    List<Notification> notifications) {
+    List<Notification> notifications,
+    @Nullable String link,
+    Map<Directive, ScriptText> scripts) {
   static final long NEVER = Long.MAX_VALUE;
 
   /** A virtual address. {@code ip} is null if it is not usable, {@code link} if none is named. */
   record Vip(Directive entry, @Nullable ServiceIp ip, @Nullable String link) {
-    static final String UNKNOWN_LINK = Text.placeholder("interface");
+    /** The slash and the prefix length, or the empty string if the line has only the address. */
+    String prefix() {
+      String length = entry.keyword().replaceFirst("^[^/]*", "");
+      return length.equals(ip != null && ip.isIpv6() ? "/128" : "/32") ? "" : length;
+    }
 
     /** Whether {@code address} is of the same family, and outside the prefix that the line has. */
     boolean excludes(ServiceIp address) {
-      String length = entry.keyword().replaceFirst("^[^/]*", "");
+      String length = prefix();
       if (ip == null || ip.isIpv6() != address.isIpv6() || !length.matches("/[0-9]{1,3}")) {
         return false;
       }

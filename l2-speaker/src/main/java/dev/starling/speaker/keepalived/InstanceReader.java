@@ -4,9 +4,11 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.keepalived.Instance.Notification;
 import dev.starling.speaker.keepalived.Instance.Peer;
 import dev.starling.speaker.keepalived.Instance.Vip;
+import dev.starling.speaker.keepalived.analysis.ScriptText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +22,8 @@ final class InstanceReader {
   private static final List<String> STATES = List.of("MASTER", "BACKUP", "FAULT", "STOP");
 
   private final Directive root;
+  private final Includes files;
+  private final Map<String, String> unknownLinks;
   private final Report report;
   private final TrackerReader trackers;
   private final Map<String, Directive> groupOfInstance = new HashMap<>();
@@ -27,7 +31,10 @@ final class InstanceReader {
   private @Nullable String defaultUser;
   private boolean strict;
 
-  InstanceReader(Directive root, Report report) {
+  /** {@code unknownLinks} collects a placeholder for each unusable interface name of all hosts. */
+  InstanceReader(Directive root, Includes files, Map<String, String> unknownLinks, Report report) {
+    this.files = files;
+    this.unknownLinks = unknownLinks;
     this.root = root;
     this.report = report;
     for (Directive global : root.all("global_defs")) {
@@ -37,7 +44,7 @@ final class InstanceReader {
         defaultUser = Script.user(user.arguments(), user, report);
       }
     }
-    this.trackers = new TrackerReader(root, defaultUser, report);
+    this.trackers = new TrackerReader(root, defaultUser, this::link, report);
   }
 
   List<Instance> read() {
@@ -67,6 +74,8 @@ final class InstanceReader {
       notifications.addAll(notifications(group, "GROUP", 0));
     }
     Directive source = block.single(report, "unicast_src_ip", "mcast_src_ip");
+    Directive given = block.single(report, "interface");
+    String link = given == null ? null : link(given, given.value());
     return new Instance(
         block,
         block.children().stream()
@@ -77,11 +86,38 @@ final class InstanceReader {
         priority,
         master,
         failback(block, master || priority == ADDRESS_OWNER),
-        vips(block),
+        vips(block, link),
         source == null ? null : hostAddress(source, source.value()),
         block.entries("unicast_peer").stream().map(this::peer).toList(),
         tracked,
-        notifications);
+        notifications,
+        has(block, "dont_track_primary") ? null : link,
+        scripts(tracked, notifications));
+  }
+
+  private Map<Directive, ScriptText> scripts(List<Tracker> tracked, List<Notification> notified) {
+    Map<Directive, ScriptText> texts = new LinkedHashMap<>();
+    tracked.forEach(it -> texts.put(it.entry(), inspect(it.entry(), it.probe().script())));
+    notified.forEach(it -> texts.put(it.directive(), inspect(it.directive(), it.script())));
+    return texts;
+  }
+
+  private ScriptText inspect(Directive line, Script script) {
+    ScriptText text = files.script(script, line.place());
+    if (text.usesKeepalived()) {
+      report.missing(
+          line,
+          "its script stops, starts or asks keepalived, which moves no IP of Starling; remove"
+              + " that, and let a check exit with 1 where the IPs should move");
+    }
+    if (!text.complete()) {
+      report.add(
+          Report.Kind.CHANGED,
+          line.place(),
+          "the script was not read, and may stop keepalived or look for the IP on a card; copy it"
+              + " beside the host's file and import again");
+    }
+    return text;
   }
 
   private boolean isMaster(Directive block, int priority) {
@@ -128,7 +164,7 @@ final class InstanceReader {
     for (Tracker tracker : tracked) {
       if (tracker.weight() == 0 || !(grouped || priority == ADDRESS_OWNER)) {
         obeyed.add(tracker);
-      } else if (grouped && !tracker.name().equals(tracker.entry().keyword())) {
+      } else if (grouped && tracker.isLink()) {
         report.changed(tracker.entry(), "keepalived ignores an interface's weight in a sync group");
         obeyed.add(tracker.unweighted());
       } else {
@@ -175,9 +211,7 @@ final class InstanceReader {
     }
   }
 
-  private List<Vip> vips(Directive block) {
-    Directive given = block.single(report, "interface");
-    String link = given == null ? null : link(given, given.value());
+  private List<Vip> vips(Directive block, @Nullable String link) {
     List<Vip> vips = new ArrayList<>();
     for (Directive entry : block.entries("virtual_ipaddress", "virtual_ipaddress_excluded")) {
       List<String> options = new ArrayList<>(entry.arguments());
@@ -191,7 +225,7 @@ final class InstanceReader {
         report.missing(
             entry,
             Text.shown(String.join(" ", options))
-                + " has no equivalent; the owner has the plain address on lo");
+                + " has no equivalent; the owner has the plain address");
       }
       vips.add(new Vip(entry, serviceIp(entry), device));
     }
@@ -213,10 +247,14 @@ final class InstanceReader {
     // An alias such as eth0:1 is a label of an address of eth0.
     String link = name.replaceFirst(":\\w+$", "");
     String fault = Validator.faultOf("interfaces", Text.yaml(List.of(link)));
-    if (fault != null) {
-      report.missing(directive, fault + "; fill in the interface");
+    if (fault == null) {
+      return link;
     }
-    return fault == null ? link : Vip.UNKNOWN_LINK;
+    String placeholder =
+        unknownLinks.computeIfAbsent(
+            link, _ -> Text.placeholder("interface-" + (unknownLinks.size() + 1)));
+    report.missing(directive, fault + "; fill in the interface for each " + placeholder);
+    return placeholder;
   }
 
   private Peer peer(Directive entry) {
@@ -239,7 +277,7 @@ final class InstanceReader {
     return ip;
   }
 
-  private static boolean has(Directive block, String keyword) {
+  static boolean has(Directive block, String keyword) {
     return block.children().stream().anyMatch(child -> child.keyword().equals(keyword));
   }
 }

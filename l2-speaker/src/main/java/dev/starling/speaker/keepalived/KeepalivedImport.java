@@ -4,7 +4,9 @@ import dev.starling.speaker.config.CommandValues;
 import dev.starling.speaker.keepalived.Preprocessor.Line;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the keepalived files of a group of hosts to one settings file. */
@@ -25,6 +27,7 @@ public final class KeepalivedImport {
   private final Report report = new Report();
   private final List<Host> hosts = new ArrayList<>();
   private final List<Directive> roots = new ArrayList<>();
+  private final Map<String, String> unknownLinks = new HashMap<>();
 
   private KeepalivedImport(Sources sources) {
     this.sources = sources;
@@ -102,7 +105,10 @@ public final class KeepalivedImport {
             .filter(directive -> directive.keyword().equals("router_id"))
             .map(directive -> ", router_id " + directive.value())
             .reduce("", (_, last) -> last);
-    List<Instance> instances = new InstanceReader(root, report).read();
+    List<Instance> instances =
+        new InstanceReader(
+                root, new Includes(sources, budget, Includes.folderOf(file)), unknownLinks, report)
+            .read();
     hosts.add(new Host(hosts.size() + 1, name, origin + routerId, instances));
   }
 

@@ -1,6 +1,7 @@
 package dev.starling.speaker.keepalived;
 
 import dev.starling.speaker.keepalived.Instance.Vip;
+import dev.starling.speaker.keepalived.analysis.ScriptText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,6 +21,10 @@ record Service(List<Member> members) {
   record Member(Host host, List<Instance> instances) {
     Instance lead() {
       return instances.getFirst();
+    }
+
+    List<Vip> vips() {
+      return instances.stream().flatMap(instance -> instance.vips().stream()).toList();
     }
 
     List<Tracker> trackers() {
@@ -90,6 +95,13 @@ record Service(List<Member> members) {
 
   List<Vip> vips() {
     return instances().stream().flatMap(instance -> instance.vips().stream()).toList();
+  }
+
+  /** What the trackers and notifications of all hosts run, by their lines. */
+  Map<Directive, ScriptText> scripts() {
+    Map<Directive, ScriptText> all = new LinkedHashMap<>();
+    instances().forEach(instance -> all.putAll(instance.scripts()));
+    return all;
   }
 
   /** The members, best first. */

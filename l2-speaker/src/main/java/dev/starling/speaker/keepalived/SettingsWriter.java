@@ -88,17 +88,8 @@ final class SettingsWriter {
     String name =
         unusedName(Objects.requireNonNullElse(lead.group(), lead.name()), "service", names);
     List<String> lines = new ArrayList<>();
-    Set<String> ips = ips(service);
-    String address = address(service, ips);
-    lines.add("ips: " + Text.list(ips));
-    if (ips.size() > 1) {
-      lines.add("together: true");
-    }
-    Set<String> links = links(service);
-    if (!links.isEmpty()) {
-      lines.add("interfaces: " + Text.yaml(List.copyOf(links)));
-    }
-    lines.add("address: " + address);
+    Set<String> links = linksOf(service.vips());
+    addresses(service, links, lines);
     placement(service, lines);
     failback(service, lines);
     ChecksWriter checks = new ChecksWriter(service, withoutFile.isEmpty(), report);
@@ -113,23 +104,66 @@ final class SettingsWriter {
     lines.forEach(line -> out.append("    ").append(line).append('\n'));
   }
 
-  private Set<String> ips(Service service) {
-    Map<String, String> ips = new LinkedHashMap<>();
+  private void addresses(Service service, Set<String> links, List<String> lines) {
+    List<List<Vip>> ips = ips(service);
+    boolean ownCards = ips.stream().map(SettingsWriter::linksOf).distinct().count() > 1;
+    String address = address(service, ips.size(), ownCards);
+    List<String> items = new ArrayList<>();
+    for (List<Vip> same : ips) {
+      String ip = ip(same, address.equals("link"));
+      List<String> cards = List.copyOf(linksOf(same));
+      items.add(
+          ownCards && !cards.isEmpty()
+              ? "{ip: " + ip + ", interfaces: " + Text.yaml(cards) + "}"
+              : ip);
+      if (cards.size() > 1) {
+        note(Kind.CHANGED, service, "the owner answers for an IP on all of " + cards + " it has");
+      }
+    }
+    if (ownCards) {
+      lines.add("ips:");
+      items.forEach(item -> lines.add("  - " + item));
+    } else {
+      lines.add("ips: " + Text.list(items));
+    }
+    if (ips.size() > 1) {
+      lines.add("together: true");
+    }
+    if (!ownCards && !links.isEmpty()) {
+      lines.add("interfaces: " + Text.yaml(List.copyOf(links)));
+    }
+    lines.add("address: " + address);
+  }
+
+  private String ip(List<Vip> same, boolean withPrefix) {
+    Vip vip = same.getFirst();
+    ServiceIp ip = vip.ip();
+    if (ip != null && !withPrefix) {
+      return Text.yaml(ip.text());
+    }
+    if (ip != null) {
+      String text = Text.yaml(ip.text() + vip.prefix());
+      if (vip.prefix().matches("(/[1-9][0-9]*)?")
+          && Validator.faultOf("ips", text) == null
+          && same.stream().allMatch(other -> other.prefix().equals(vip.prefix()))) {
+        return text;
+      }
+      report.missing(vip.entry(), "its prefix is unusable or differs by host; fill in the IP");
+    }
+    return Text.placeholder("ip-" + ++unknownIps + (withPrefix ? "-with-prefix" : ""));
+  }
+
+  /** Returns the lines of all hosts for each IP. */
+  private List<List<Vip>> ips(Service service) {
+    Map<String, List<Vip>> ips = new LinkedHashMap<>();
     Set<Set<String>> byHost = new HashSet<>();
     for (Member member : service.members()) {
       Set<String> own = new HashSet<>();
-      for (Vip vip : member.instances().stream().flatMap(i -> i.vips().stream()).toList()) {
+      for (Vip vip : member.vips()) {
         ServiceIp ip = vip.ip();
         String key = ip == null ? vip.entry().keyword() : ip.text();
         own.add(key);
-        ServiceIp host = cluster.addressOf(member.host());
-        if (host != null && vip.excludes(host)) {
-          report.changed(
-              vip.entry(),
-              "Starling adds no route for the prefix; give each host an address or a route in it");
-        }
-        ips.computeIfAbsent(
-            key, _ -> ip == null ? Text.placeholder("ip-" + ++unknownIps) : Text.yaml(ip.text()));
+        ips.computeIfAbsent(key, _ -> new ArrayList<>()).add(vip);
       }
       byHost.add(own);
       if (member.instances().size() > 1
@@ -140,31 +174,12 @@ final class SettingsWriter {
     if (byHost.size() > 1) {
       note(Kind.CHANGED, service, "its addresses differ between the hosts; the service has all");
     }
-    return new LinkedHashSet<>(ips.values());
+    return List.copyOf(ips.values());
   }
 
-  /** Returns the setting {@code address}, and removes from {@code ips} those that it rules out. */
-  private String address(Service service, Set<String> ips) {
-    Map<Directive, String> linkLocal = new LinkedHashMap<>();
-    for (Vip vip : service.vips()) {
-      ServiceIp ip = vip.ip();
-      if (ip != null && ip.isIpv6() && ip.address().isLinkLocalAddress()) {
-        linkLocal.put(vip.entry(), Text.yaml(ip.text()));
-      }
-    }
-    if (new HashSet<>(linkLocal.values()).size() == ips.size()) {
-      note(Kind.CHANGED, service, "Starling answers for link-local IPs, but puts none on a host");
-      return "none";
-    }
-    linkLocal.forEach(
-        (entry, ip) -> {
-          ips.remove(ip);
-          report.missing(
-              entry,
-              "Starling puts no link-local IP on a host; if clients route through it, give it a"
-                  + " service with address: none and the same prefer");
-        });
-    if (managedIps + ips.size() > MANAGED_IPS_MAX) {
+  /** Returns the setting {@code address}: the IPs are on a card only where something needs that. */
+  private String address(Service service, int count, boolean ownCards) {
+    if (managedIps + count > MANAGED_IPS_MAX) {
       note(
           Kind.CHANGED,
           service,
@@ -173,22 +188,69 @@ final class SettingsWriter {
               + " IPs on a host; add a local route for these on each");
       return "none";
     }
-    managedIps += ips.size();
+    managedIps += count;
+    Map<Directive, String> reasons = reasonsForCard(service);
+    if (ownCards) {
+      reasons.put(service.lead().block(), "its IPs are on different cards, as on a gateway");
+    }
+    reasons.forEach(
+        (line, reason) ->
+            report.changed(
+                line,
+                reason + ", so address: link puts the IPs on the card; see docs/gateways.md"));
+    if (!reasons.isEmpty()) {
+      return "link";
+    }
+    for (Member member : service.members()) {
+      ServiceIp host = cluster.addressOf(member.host());
+      for (Vip vip : member.vips()) {
+        ServiceIp ip = vip.ip();
+        if (!vip.prefix().isEmpty()
+            && (host == null || ip == null || ip.isIpv6() != host.isIpv6())) {
+          report.add(
+              Kind.CHANGED,
+              vip.entry().place(),
+              "the IP is on lo without its prefix; if a host has no address of its own in that"
+                  + " subnet, add the prefix and set address: link");
+        }
+      }
+    }
     return "owner";
   }
 
-  private Set<String> links(Service service) {
-    Set<String> links = new LinkedHashSet<>();
-    service.vips().stream().map(Vip::link).filter(Objects::nonNull).forEach(links::add);
-    if (links.size() > 1) {
-      note(
-          Kind.CHANGED,
-          service,
-          "the owner answers for each IP on all of "
-              + links
-              + " that it has; if these are"
-              + " different networks, make a service for each unless the IPs must move together");
+  private Map<Directive, String> reasonsForCard(Service service) {
+    Map<Directive, String> reasons = new LinkedHashMap<>();
+    for (Member member : service.members()) {
+      ServiceIp host = cluster.addressOf(member.host());
+      for (Vip vip : member.vips()) {
+        ServiceIp ip = vip.ip();
+        if (ip != null && ip.isIpv6() && ip.address().isLinkLocalAddress()) {
+          reasons.put(vip.entry(), "it is link-local");
+        } else if (host != null && vip.excludes(host)) {
+          reasons.put(vip.entry(), "the host's address is outside its prefix");
+        }
+      }
     }
+    for (Instance instance : service.instances()) {
+      if (InstanceReader.has(instance.block(), "virtual_routes")) {
+        reasons.put(instance.block(), "its routes may need the prefix");
+      }
+    }
+    Set<String> links = linksOf(service.vips());
+    service
+        .scripts()
+        .forEach(
+            (line, text) -> {
+              if (text.needsIpOn(links)) {
+                reasons.put(line, "its script looks for an address on a card");
+              }
+            });
+    return reasons;
+  }
+
+  private static Set<String> linksOf(List<Vip> vips) {
+    Set<String> links = new LinkedHashSet<>();
+    vips.stream().map(Vip::link).filter(Objects::nonNull).forEach(links::add);
     return links;
   }
 

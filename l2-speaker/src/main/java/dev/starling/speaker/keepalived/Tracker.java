@@ -16,6 +16,10 @@ record Tracker(Directive entry, String name, Probe probe, int weight, boolean re
     return (weight > 0) != reverse ? Math.abs(weight) : 0;
   }
 
+  boolean isLink() {
+    return !name.equals(entry.keyword());
+  }
+
   Tracker unweighted() {
     return new Tracker(entry, name, probe, 0, reverse);
   }

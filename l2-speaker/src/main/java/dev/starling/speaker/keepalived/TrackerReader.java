@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code track_script}, {@code track_process} and {@code track_interface} of one host. */
@@ -19,9 +20,15 @@ final class TrackerReader {
 
   private final Report report;
   private final @Nullable String defaultUser;
+  private final BiFunction<Directive, String, String> linkNames;
   private final Map<String, Directive> definitions = new HashMap<>();
 
-  TrackerReader(Directive root, @Nullable String defaultUser, Report report) {
+  TrackerReader(
+      Directive root,
+      @Nullable String defaultUser,
+      BiFunction<Directive, String, String> linkNames,
+      Report report) {
+    this.linkNames = linkNames;
     this.report = report;
     this.defaultUser = defaultUser;
     root.children().forEach(d -> definitions.putIfAbsent(d.keyword() + " " + d.value(), d));
@@ -39,25 +46,24 @@ final class TrackerReader {
       add(trackers, entry, definition, definition == null ? null : process(definition));
     }
     for (Directive entry : block.entries("track_interface")) {
-      String fault = Validator.faultOf("interfaces", Text.yaml(List.of(entry.keyword())));
-      if (fault == null) {
-        trackers.add(weighted(link(entry, entry.keyword()), entry, entry.arguments()));
-      } else {
-        report.missing(entry, fault + "; add a check for the interface");
-      }
+      Tracker link = link(entry, linkNames.apply(entry, entry.keyword()));
+      trackers.add(weighted(link, entry, entry.arguments()));
     }
     return trackers;
   }
 
   /** Drivers without carrier detection report "unknown", which keepalived counts as up. */
   static Tracker link(Directive entry, String name) {
+    // A placeholder must be a whole argument, or 'starling check' would not see it.
     List<String> argv =
-        List.of("grep", "-qxE", "up|unknown", "/sys/class/net/" + name + "/operstate");
+        Text.isTemplate(name)
+            ? List.of("/bin/sh", "-c", "grep -qxE 'up|unknown' /sys/class/net/$0/operstate", name)
+            : List.of("grep", "-qxE", "up|unknown", "/sys/class/net/" + name + "/operstate");
     return new Tracker(entry, linkCheckName(name), polled(argv, 0, 0), 0, false);
   }
 
   static String linkCheckName(String link) {
-    return "link " + link;
+    return "link " + link.replace("<FILL-IN-", "<");
   }
 
   private @Nullable Directive definition(String keyword, Directive entry) {

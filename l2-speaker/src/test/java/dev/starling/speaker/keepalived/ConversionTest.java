@@ -28,17 +28,17 @@ class ConversionTest {
   private static final String SCRIPT = "vrrp_script s {\nscript /bin/s\n}\n";
 
   /** An instance whose further lines, separated by semicolons, start at line 2. */
-  private static String instance(String lines) {
+  static String instance(String lines) {
     return "vrrp_instance i {\n"
         + lines.replace("; ", "\n")
         + "\nvirtual_ipaddress { 192.0.2.9 }\n}\n";
   }
 
-  private static ServiceOptions options(Result result) {
+  static ServiceOptions options(Result result) {
     return Objects.requireNonNull(ImportCheck.filled(result).services().get("i"));
   }
 
-  private static String report(Result result) {
+  static String report(Result result) {
     return String.join("\n", result.report());
   }
 
@@ -231,8 +231,9 @@ class ConversionTest {
         """;
     Result result = ImportCheck.hosts(file + SCRIPT, file + SCRIPT);
     assertThat(result.settings())
-        .contains("name: g\n    ips: [192.0.2.9, 198.51.100.9]\n    together: true")
-        .contains("interfaces: [eth0, eth1]", "net/eth0/operstate", "net/eth1/operstate")
+        .contains("name: g\n    ips:\n      - {ip: 192.0.2.9, interfaces: [eth0]}")
+        .contains("{ip: \"198.51.100.9/24\", interfaces: [eth1]}\n    together: true")
+        .contains("address: link", "net/eth0/operstate", "net/eth1/operstate")
         .contains("onClaim: [/bin/n, GROUP, g, MASTER, \"0\"]")
         .doesNotContain("[/bin/s]");
     assertThat(report(result)).contains("a:7, b:7: s: keepalived ignores a weighted check");
@@ -273,11 +274,6 @@ class ConversionTest {
 
   @Test
   void whatStarlingCannotPutOnAHostIsReported() {
-    Result mixed = ImportCheck.hosts(instance("virtual_ipaddress { fe80::1/64 }"));
-    assertThat(mixed.settings()).contains("ips: [192.0.2.9]", "address: owner");
-    assertThat(report(mixed)).contains("a:2: fe80::1/64: Starling puts no link-local IP");
-    assertThat(ImportCheck.hosts(instance("").replace("192.0.2.9", "fe80::1")).settings())
-        .contains("ips: [\"fe80::1\"]", "address: none");
     Result many =
         ImportCheck.hosts(instance("virtual_ipaddress {; ~SEQx(N, 1000) 2001:db8::$N; }"));
     assertThat(many.settings()).contains("address: none");
@@ -293,18 +289,19 @@ class ConversionTest {
         "fe80::100/64; }; }; vrrp_sync_group g {; group { i k }; }; vrrp_instance k {;"
             + " virtual_ipaddress {; fe80::100/64; 2001:db8::100/64"
       })
-  void aLinkLocalAddressLeavesTheOthersManaged(String ips) {
+  void aLinkLocalAddressPutsAllOnTheCard(String ips) {
     String file = ("vrrp_instance i {; virtual_ipaddress {; " + ips + "; }; }").replace("; ", "\n");
     assertThat(ImportCheck.hosts(file, file).settings())
-        .contains("ips: [\"2001:db8::100\"]", "address: owner");
+        .contains("\"2001:db8::100/64\"", "address: link")
+        .containsOnlyOnce("\"fe80::100/64\"");
   }
 
   @Test
-  void aPrefixWithoutTheHostsAddressIsReported() {
+  void aPrefixWithoutTheHostsAddressPutsTheIpsOnTheCard() {
     String vips = "virtual_ipaddress {; 10.0.0.9/24; 10.0.1.9/24; 10.0.2.9/32; }";
     assertThat(report(ImportCheck.hosts(instance("unicast_src_ip 10.0.0.1; " + vips))))
-        .containsOnlyOnce("adds no route")
-        .contains("a:5: 10.0.1.9/24: Starling adds no route");
+        .containsOnlyOnce("address: link")
+        .contains("a:5: 10.0.1.9/24: the host's address is outside");
   }
 
   @ParameterizedTest

@@ -109,6 +109,8 @@ public final class CommandReader {
       faults.add(node, path, node.what() + " is too long", "at most 4096 characters");
     } else if (text.indexOf(0) >= 0) {
       faults.add(node, path, node.what() + " has a NUL character", "remove it");
+    } else if (text.startsWith("<FILL-IN-interface")) {
+      faults.add(node, path, node.what() + " is a placeholder of 'starling import'", "replace it");
     } else if (VARIABLE.matcher(text).matches()) {
       String remedy = "read the variable in the program, or name a shell: [/bin/sh, -c, \"...\"]";
       faults.add(node, path, node.what() + " is a variable, which only a shell expands", remedy);

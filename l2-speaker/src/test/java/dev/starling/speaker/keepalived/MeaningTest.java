@@ -1,0 +1,147 @@
+package dev.starling.speaker.keepalived;
+
+import static dev.starling.speaker.keepalived.ConversionTest.instance;
+import static dev.starling.speaker.keepalived.ConversionTest.options;
+import static dev.starling.speaker.keepalived.ConversionTest.report;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.Fault;
+import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.keepalived.KeepalivedImport.Result;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files whose meaning lies in their scripts, or in several directives together. */
+class MeaningTest {
+  private static String script(String name, String command, String weight) {
+    return "vrrp_script %s {\nscript \"%s\"\nweight %s\n}\n".formatted(name, command, weight);
+  }
+
+  /** Imports a command as a check's line, as its script, and as a script that this one calls. */
+  private static List<Result> everyForm(String command, String more) {
+    return Stream.of(command, "/etc/keepalived/bin/inner", "/bin/bash /opt/outer.sh 1")
+        .map(
+            line ->
+                instance("interface lan0; track_script { s }; " + more) + script("s", line, "-9"))
+        .map(
+            file ->
+                MemoryFiles.of(
+                    "h/f",
+                    file,
+                    "h/bin/inner",
+                    "#!/bin/sh\n# stop keepalived\n" + command,
+                    "h/outer.sh",
+                    ". /etc/keepalived/bin/inner; . /opt/outer.sh"))
+        .map(files -> ImportCheck.files(files, "h/f"))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pgrep web || systemctl stop keepalived.service, true",
+    "/etc/init.d/keepalived stop, true",
+    "pkill -9 keepalived, true",
+    "xargs kill </run/keepalived.pid, true",
+    "grep MASTER /tmp/keepalived.data, true",
+    "echo keepalived is fine, false",
+    "test -e /etc/keepalived/up >>/var/log/keepalived.log, false"
+  })
+  void aScriptThatUsesKeepalivedIsReported(String command, boolean reported) {
+    for (Result result : everyForm(command, "")) {
+      assertThat(report(result).contains("asks keepalived")).as(report(result)).isEqualTo(reported);
+      assertThat(report(result)).doesNotContain("was not read");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/opt/probe", "python3 /usr/bin/probe.py", "/opt/probe || exit 1"})
+  void aScriptThatIsNotAtHandIsReported(String command) {
+    assertThat(report(everyForm(command, "").getFirst())).contains("f:3: the script was not read");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ip -4 -o a s dev lan0 | grep 192.0.2.9, link",
+    "/sbin/ip address | grep lan0 | grep 192.0.2.9, link",
+    "ip addr | grep 192.0.2.9/24, link",
+    "hostname -I | grep 192.0.2.9, link",
+    "ip addr show 2>/dev/null | grep -q 192.0.2.9, owner",
+    "ip link show lan0, owner"
+  })
+  void aScriptThatLooksAtTheCardFindsTheIpThere(String command, String address) {
+    for (Result result : everyForm(command, "")) {
+      assertThat(result.settings()).contains("address: " + address);
+      assertThat(report(result).contains("looks for an address")).isEqualTo(address.equals("link"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pidof kea, systemctl --no-block stop ntp kea.service, it has when: owner",
+    "pidof kea, /etc/init.d/kea stop, it has when: owner",
+    "nc -z ::1 67, service kea stop, add when: owner",
+    "pidof kea, systemctl restart kea, the command runs"
+  })
+  void aCheckOfWhatOnlyTheMasterRunsIsForTheOwner(String command, String onBackup, String note) {
+    String hooks = "notify_master \"systemctl start kea\"; notify_backup \"" + onBackup + "\"";
+    for (Result result : everyForm(command, hooks)) {
+      assertThat(report(result)).contains(note);
+      assertThat(options(result).hasOwnerChecks()).isEqualTo(note.startsWith("it has"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-70, -25, '[70, 25]', ",
+    "70, 25, '[70, 25]', ",
+    "-12, -14, '[12, 14]', only together with others",
+    "-30, -40, '[30, 40]', some combinations",
+    "-200, -25, '[200, 25]', some combinations",
+    "-25, -10, [25], some combinations",
+    "-3, -4, [], too small"
+  })
+  void weightsSelectTheSameHostOrTheReportSaysSo(
+      String one, String other, String weights, @Nullable String note) {
+    String scripts = script("x", "/bin/x", one) + script("y", "/bin/y", other);
+    String tracked = "; track_script {; x; y; }";
+    Result result =
+        ImportCheck.hosts(
+            instance("priority 140" + tracked) + scripts,
+            instance("priority 120" + tracked) + scripts);
+    assertThat(options(result).checks().stream().map(Check::weight).toList()).hasToString(weights);
+    if (note == null) {
+      assertThat(report(result)).doesNotContain("weight");
+    } else {
+      assertThat(report(result)).contains(note);
+    }
+  }
+
+  @Test
+  void eachCardVariableHasItsPlaceholderAndItsCheck() {
+    String file =
+        instance(
+            "interface {{ lan }}; track_interface { $SAN }; virtual_ipaddress {;"
+                + " 203.0.113.9/29 dev {{ wan }}; }");
+    Result result = ImportCheck.hosts(file, file);
+    assertThat(options(result).ipInterfaces().values()).hasSize(2).doesNotHaveDuplicates();
+    assertThat(options(result).checks()).extracting(Check::test).hasSize(3).doesNotHaveDuplicates();
+    var unfilled =
+        (ConfigResult.Bad)
+            ConfigFile.parse(String.valueOf(result.settings()), Surroundings.named("a"));
+    assertThat(unfilled.faults()).extracting(Fault::path).contains("services[0].checks[0].exec[3]");
+  }
+
+  @Test
+  void theCardOfAnInstanceIsCheckedAlthoughItsIpIsOnAnother() {
+    String file = instance("interface sync0").replace("192.0.2.9", "192.0.2.9 dev lan0");
+    assertThat(ImportCheck.hosts(file).settings()).contains("interfaces: [lan0]", "net/sync0/");
+  }
+}
