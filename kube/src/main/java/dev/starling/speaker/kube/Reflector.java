@@ -12,6 +12,7 @@ import dev.starling.speaker.kube.store.ObjectSink;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -212,8 +213,33 @@ public final class Reflector<T> implements Runnable {
       record.watched();
       if (failures < SETBACKS) {
         become(State.WATCHING);
+        return hear(in);
       }
+      return hearOnProbation(in);
+    }
+  }
+
+  /**
+   * After repeated failures a watch counts once it has an event, or has lasted. A quiet kind has no
+   * event until its bookmark a minute later, and no IP is assigned while a kind is lost.
+   */
+  private long hearOnProbation(InputStream in) throws IOException {
+    var lasted =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, times.retryMax(), TimeUnit.MILLISECONDS);
+    var recorded =
+        lasted.thenAccept(
+            passed -> {
+              if (passed) {
+                become(State.WATCHING);
+              }
+            });
+    try {
       return hear(in);
+    } finally {
+      lasted.complete(false);
+      // A failure must be recorded after the recovery.
+      recorded.join();
     }
   }
 

@@ -17,6 +17,7 @@ class ReflectorIT {
   private static final long DOUBT = 600;
 
   private final Names names = new Names();
+  private long retryMax = 100;
   private FakeApi server;
   private ApiConnection api;
   private Reflector<String> reflector;
@@ -31,7 +32,7 @@ class ReflectorIT {
   private void make(long silence, long retryFirst) throws IOException {
     KubeTimes times =
         new KubeTimes(
-            2_000, 2_000, 20_000, silence, 300_000, retryFirst, 100, 60_000, 100, DOUBT, 20);
+            2_000, 2_000, 20_000, silence, 300_000, retryFirst, retryMax, 60_000, 100, DOUBT, 20);
     api = new ApiConnection(new KubeAccess.Server(server.url(), null, null), times);
     reflector =
         new Reflector<>(
@@ -80,7 +81,19 @@ class ReflectorIT {
   }
 
   @Test
-  void theSecondErrorInARowIsAnsweredWithAList() {
+  void aQuietWatchRecoversFromRepeatedErrorsWithoutAnEvent() {
+    begin();
+
+    error(500);
+    error(500);
+
+    await().until(() -> reflector.status().state() == KindStatus.State.WATCHING);
+  }
+
+  @Test
+  void theSecondErrorInARowIsAnsweredWithAList() throws IOException {
+    retryMax = 60_000;
+    remake(60_000, 10);
     begin();
     error(500);
     assertThat(server.requests(FakeApi.LIST)).hasSize(1);
