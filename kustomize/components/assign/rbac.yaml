@@ -15,7 +15,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get, list, watch]
-  # Nothing is assigned while a Pod of MetalLB's controller exists, in any namespace.
+  # Nothing is assigned while a Pod of MetalLB's controller exists; it may be in another namespace.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]

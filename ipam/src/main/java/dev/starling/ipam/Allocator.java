@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Allocator {
   private final String loadBalancerClass;
+  private final boolean probing;
   private final Calls calls = new Calls();
   private Role role = Role.NONE;
   private @Nullable Pools pools;
@@ -35,8 +36,10 @@ public final class Allocator {
    * Creates an allocator without a role.
    *
    * @param loadBalancerClass of the Services to assign to; empty for those without a class
+   * @param probing whether to ask the segment for each address before it is assigned
    */
-  public Allocator(String loadBalancerClass) {
+  public Allocator(String loadBalancerClass, boolean probing) {
+    this.probing = probing;
     this.loadBalancerClass = loadBalancerClass;
   }
 
@@ -84,7 +87,7 @@ public final class Allocator {
 
   private void listed(List<Service> services) {
     if (term == null) {
-      term = new Term(loadBalancerClass, services, calls, () -> nowNanos);
+      term = new Term(loadBalancerClass, probing, services, calls, () -> nowNanos);
       reconfigured = true;
     } else {
       term.listed(services);

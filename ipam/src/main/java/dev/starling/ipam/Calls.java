@@ -48,7 +48,7 @@ final class Calls implements Api {
         long millis = Math.clamp(failure.retryAfterMillis(), PAUSE_MILLIS, PAUSE_MILLIS_MAX);
         resumeNanos = nowNanos + Duration.ofMillis(millis).toNanos();
       }
-    } else {
+    } else if (!(reply instanceof Reply.Hosts)) {
       failedInARow = 0;
     }
     call.then.accept(reply);

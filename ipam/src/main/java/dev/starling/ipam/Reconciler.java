@@ -44,6 +44,7 @@ final class Reconciler {
   private final AddressBook book;
   private final Agenda agenda;
   private final IpLocks locks;
+  private final Probes probes;
   private final Reports reports;
   private final Api api;
   private final Supplier<Rules> rules;
@@ -59,6 +60,7 @@ final class Reconciler {
   Reconciler(
       Agenda agenda,
       IpLocks locks,
+      Probes probes,
       Reports reports,
       Api api,
       Supplier<Rules> rules,
@@ -66,6 +68,7 @@ final class Reconciler {
     book = rules.get().book();
     this.agenda = agenda;
     this.locks = locks;
+    this.probes = probes;
     this.reports = reports;
     this.api = api;
     this.rules = rules;
@@ -176,9 +179,6 @@ final class Reconciler {
       String text =
           "The Service loses %s after %s s unless this changes: %s"
               .formatted(service.ips(), grace.toSeconds(), withdrawal.why());
-      if (rules.get().table().having(service.ips()) == null) {
-        text += ". An IP outside all pools is not announced meanwhile";
-      }
       report(service, new Decision.Refuse(Cause.KEPT, "IPKept", text));
     }
     if (due - now > 0) {
@@ -190,6 +190,9 @@ final class Reconciler {
   private void start(Service service, Decision.Write write) {
     List<ServiceIp> gained = StatusWrite.gained(service, write);
     book.plan(service.key(), gained);
+    if (probes.await(service.key(), gained)) {
+      return;
+    }
     if (!locks.tryLock(gained)) {
       locks.await(service.key(), gained);
       return;
@@ -216,6 +219,12 @@ final class Reconciler {
       case Outcome.Succeeded _ -> {
         historyOf(key).wrote(write);
         reports.written(service, write);
+        for (ServiceIp ip : StatusWrite.gained(service, write)) {
+          String host = book.otherHost(ip);
+          if (host != null) {
+            reports.assignedInUse(service, ip, host);
+          }
+        }
         book.plan(key, List.of());
       }
       case Outcome.Occupied(ServiceIp ip) -> {

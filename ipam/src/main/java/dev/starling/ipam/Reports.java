@@ -11,6 +11,7 @@ import dev.starling.ipam.rules.Decision;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -75,6 +76,21 @@ final class Reports {
       String advice = "The annotations " + deprecated + " work, but MetalLB's current prefix is ";
       post(Notice.about(before, true, "deprecatedAnnotation", advice + Annotations.PREFIX));
     }
+  }
+
+  void assignedInUse(Service service, ServiceIp ip, String host) {
+    String text =
+        "The Service has got %s on request, but another host answers for it: %s."
+                .formatted(ip, host)
+            + " Remove the address from that host, or request another IP";
+    post(Notice.about(service, true, "AddressInUse", text));
+  }
+
+  /** Returns whether a Service waits for an address to become free. */
+  boolean hasShortage() {
+    return findings.values().stream()
+        .map(told -> told.finding.cause())
+        .anyMatch(Set.of(Finding.Cause.NO_ADDRESS, Finding.Cause.FAMILY_MISSING)::contains);
   }
 
   void post(Notice notice) {

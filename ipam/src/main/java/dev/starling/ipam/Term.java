@@ -32,18 +32,25 @@ final class Term {
   private final Reports reports = new Reports();
   private final PoolReports poolReports;
   private final Releases releases;
+  private final Probes probes;
   private final Reconciler reconciler;
   private Rules rules;
   private boolean leader;
 
-  Term(String loadBalancerClass, List<Service> services, Calls calls, LongSupplier clock) {
+  Term(
+      String loadBalancerClass,
+      boolean probing,
+      List<Service> services,
+      Calls calls,
+      LongSupplier clock) {
     this.calls = calls;
     services.forEach(book::load);
     rules = new Rules(loadBalancerClass, new PoolTable(Pools.NONE), new Namespaces(Map.of()), book);
     var locks = new IpLocks(agenda::now);
     poolReports = new PoolReports(clock);
     releases = new Releases(book, this::call, locks, clock);
-    reconciler = new Reconciler(agenda, locks, reports, this::call, () -> rules, clock);
+    probes = new Probes(probing, agenda, () -> rules, clock);
+    reconciler = new Reconciler(agenda, locks, probes, reports, this::call, () -> rules, clock);
   }
 
   void configure(Role role, Pools pools, Namespaces namespaces, Set<ServiceIp> reserved) {
@@ -95,6 +102,7 @@ final class Term {
     book.put(service);
     if (old != null) {
       reconciler.edited(old, service);
+      old.ips().stream().filter(ip -> !service.ips().contains(ip)).forEach(probes::released);
     }
     if (old != null && !old.ips().containsAll(service.ips())) {
       reconciler.sawProgress(key);
@@ -110,6 +118,10 @@ final class Term {
   }
 
   void removed(ServiceKey key) {
+    Service old = book.get(key);
+    if (old != null) {
+      old.ips().forEach(probes::released);
+    }
     book.remove(key);
     reconciler.forget(key);
   }
@@ -152,7 +164,9 @@ final class Term {
   }
 
   void run() {
+    probes.expire(reports::hasShortage);
     reconciler.run(calls);
+    probes.send(calls);
     if (leader) {
       poolReports.run(rules, calls);
       releases.run(calls);
@@ -162,7 +176,8 @@ final class Term {
 
   long deadlineNanos() {
     long housekeeping = Timers.earlier(poolReports.deadlineNanos(), releases.deadlineNanos());
-    return Timers.earlier(reconciler.deadlineNanos(), leader ? housekeeping : Long.MAX_VALUE);
+    long decisions = Timers.earlier(reconciler.deadlineNanos(), probes.deadlineNanos());
+    return Timers.earlier(decisions, leader ? housekeeping : Long.MAX_VALUE);
   }
 
   SortedMap<String, Usage> usage() {

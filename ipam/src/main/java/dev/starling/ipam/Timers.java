@@ -32,6 +32,10 @@ final class Timers<K extends Comparable<K>> {
     byTime.add(timer);
   }
 
+  boolean isSet(K key) {
+    return byKey.containsKey(key);
+  }
+
   void cancel(K key) {
     Timer<K> timer = byKey.remove(key);
     if (timer != null) {

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +50,37 @@ class AllocatorSimTest {
       assertThat(dualStack).as("writes of two families").isGreaterThan(SEEDS / 5);
       assertThat(withdrawn).as("withdrawals").isGreaterThanOrEqualTo(calm ? 0 : SEEDS / 10);
     }
+  }
+
+  @Test
+  void noAddressInUseIsAssignedAndNoServiceIsForgotten() {
+    int skipped = 0;
+    for (long seed : seeds()) {
+      var inUse = Draft.ips(seed % 2 == 0 ? "fd00::1" : "10.0.1.1");
+      var simulation = new Simulation(seed, Shortcut.NONE, seed % 3 == 0, inUse);
+      ApiServerModel server = simulation.server;
+      try {
+        simulation.run();
+        Watcher leader = simulation.settle(false);
+        assertNothingIsLeftToDo(server);
+        skipped += leader.allocator.status().findings().toString().contains("a printer") ? 1 : 0;
+
+        server.hosts.clear();
+        simulation.rest(leader, 40);
+        assertNothingIsLeftToDo(server);
+      } catch (RuntimeException | AssertionError e) {
+        throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
+      }
+    }
+    if (seeds().length >= 100) {
+      assertThat(skipped).as("histories that end short of an address").isGreaterThan(SEEDS / 20);
+    }
+  }
+
+  private static void assertNothingIsLeftToDo(ApiServerModel server) {
+    List<Service> before = server.list();
+    new Watcher(server, Role.LEADER, 0).runUntil(0, 60_000_000_000L, server::serve);
+    assertThat(server.list()).as("after a restart").isEqualTo(before);
   }
 
   private static void assertSettled(Simulation simulation, Watcher leader) {

@@ -29,6 +29,11 @@ final class ApiServerModel {
   final List<Notice> notices = new ArrayList<>();
   final List<Request> requests = new ArrayList<>();
 
+  /** Whether the allocators probe, and the other hosts that they find. */
+  boolean hasSegment;
+
+  final Map<ServiceIp, String> hosts = new TreeMap<>();
+
   /** Sees each write of a status before it is applied. */
   BiConsumer<Service, List<ServiceIp>> onWrite = (_, _) -> {};
 
@@ -84,8 +89,16 @@ final class ApiServerModel {
       case Request.Fence(Claim.Holder holder) -> ifAt(holder, _ -> {});
       case Request.ReadPools _ -> new Reply.PoolsRead(poolLog.getLast(), new TreeMap<>());
       case Request.WriteUsage(String pool, Usage counts) -> done(() -> usage.put(pool, counts));
+      case Request.Probe(var ips) -> probe(ips);
       case Request.Post(Notice notice) -> done(() -> notices.add(notice));
     };
+  }
+
+  private Reply probe(List<ServiceIp> ips) {
+    Map<ServiceIp, String> answers = new TreeMap<>(hosts);
+    services.values().forEach(it -> it.ips.forEach(ip -> answers.putIfAbsent(ip, "a speaker")));
+    answers.keySet().retainAll(ips);
+    return new Reply.Hosts(answers);
   }
 
   private void apply(Request.WriteStatus write, Draft service) {

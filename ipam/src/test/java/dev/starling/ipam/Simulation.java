@@ -85,6 +85,13 @@ final class Simulation {
    * @param calm whether users do nothing that justifies taking an IP away
    */
   Simulation(long seed, Shortcut shortcut, boolean calm) {
+    this(seed, shortcut, calm, List.of());
+  }
+
+  /** The same with probes, if other hosts hold {@code inUse}, which no Service requests. */
+  Simulation(long seed, Shortcut shortcut, boolean calm, List<ServiceIp> inUse) {
+    server.hasSegment = !inUse.isEmpty();
+    inUse.forEach(ip -> server.hosts.put(ip, "a printer"));
     random = new SplittableRandom(seed);
     this.shortcut = shortcut;
     this.calm = calm;
@@ -135,6 +142,11 @@ final class Simulation {
 
   /** Lets every request land, and returns a leader that has had twenty quiet minutes. */
   Watcher settle() {
+    return settle(true);
+  }
+
+  /** Without a prompt, nothing but its own timers wakes an allocator that leads already. */
+  Watcher settle(boolean prompt) {
     flights.stream().filter(each -> each.reply == null).forEach(this::land);
     Watcher leader = speakers.getFirst();
     for (Flight flight : flights) {
@@ -142,8 +154,10 @@ final class Simulation {
         answer(flight, Objects.requireNonNull(flight.reply));
       }
     }
-    server.pools(MAIN, SPARE);
-    for (Role role : List.of(Role.STANDBY, Role.LEADER)) {
+    if (prompt) {
+      server.pools(MAIN, SPARE);
+    }
+    for (Role role : prompt ? List.of(Role.STANDBY, Role.LEADER) : List.of(Role.LEADER)) {
       leader.allocator.accept(new Input.RoleChanged(role), now);
       rest(leader, role == Role.LEADER ? 1_200 : 0);
     }
@@ -204,7 +218,9 @@ final class Simulation {
       }
     } else if (step >= flight.readyAtStep) {
       land(flight);
-    } else if (!flight.timedOut && random.nextInt(100) == 0) {
+    } else if (!flight.timedOut
+        && !(flight.call.request() instanceof Request.Probe)
+        && random.nextInt(100) == 0) {
       flight.timedOut = true;
       answer(flight, new Reply.Failed("no answer", 0));
     }
@@ -283,6 +299,9 @@ final class Simulation {
   }
 
   private void check(Service service, List<ServiceIp> ips) {
+    if (ips.stream().anyMatch(server.hosts::containsKey)) {
+      throw new Breach("in use: " + ips + " to " + service);
+    }
     if (!ips.containsAll(service.ips())) {
       withdrawn++;
       if (calm) {

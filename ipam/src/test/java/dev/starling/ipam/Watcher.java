@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /** An allocator with its positions in the API server's logs. */
 final class Watcher {
-  final Allocator allocator = new Allocator("");
+  final Allocator allocator;
   private final ApiServerModel server;
   private int servicesSeen;
   private int poolsSeen;
@@ -24,6 +24,7 @@ final class Watcher {
 
   Watcher(ApiServerModel server, Role role, long now) {
     this.server = server;
+    allocator = new Allocator("", server.hasSegment);
     allocator.accept(new Input.RoleChanged(role), now);
     allocator.accept(new Input.NamespacesChanged(Map.of("default", new TreeMap<>())), now);
     allocator.accept(new Input.ReservedChanged(Set.of()), now);

@@ -1,8 +1,10 @@
 package dev.starling.ipam.claims;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 
 /** The answer to a {@link Request}. */
@@ -17,6 +19,9 @@ public sealed interface Reply {
   record Claims(List<Claim> claims) implements Reply {}
 
   record Found(Service service) implements Reply {}
+
+  /** Who has answered for an address, as in "02:00:00:00:00:01 on eth0". */
+  record Hosts(Map<ServiceIp, String> byIp) implements Reply {}
 
   record PoolsRead(Pools pools, SortedMap<String, String> namespaceLabels) implements Reply {}
 

@@ -7,8 +7,8 @@ import dev.starling.ipam.model.Usage;
 import java.util.List;
 
 /**
- * A request to the API server. Reads must not come from a cache. Any request may get {@link
- * Reply.Failed}.
+ * A request to the API server, or a {@link Probe}. Reads must not come from a cache. Any request
+ * may get {@link Reply.Failed}.
  */
 public sealed interface Request {
   /** Answered by {@link Reply.Claims} with that one claim, or by {@link Reply.NotFound}. */
@@ -54,6 +54,9 @@ public sealed interface Request {
 
   /** Writes an IPAddressPool's status. Answered by {@link Reply.Done} or {@link Reply.NotFound}. */
   record WriteUsage(String pool, Usage usage) implements Request {}
+
+  /** Asks the segment who has these addresses. Answered by {@link Reply.Hosts}. */
+  record Probe(List<ServiceIp> ips) implements Request {}
 
   /** Creates an Event. It is not repeated after a failure. */
   record Post(Notice notice) implements Request {}

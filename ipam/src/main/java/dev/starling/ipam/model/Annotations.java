@@ -33,7 +33,7 @@ public final class Annotations {
   private Annotations() {}
 
   /** Returns the value under either prefix. The current prefix wins, even with an empty value. */
-  static String value(Map<String, String> annotations, String name) {
+  public static String value(Map<String, String> annotations, String name) {
     String value = annotations.get(PREFIX + name);
     return value != null ? value : annotations.getOrDefault(OLD_PREFIX + name, "");
   }

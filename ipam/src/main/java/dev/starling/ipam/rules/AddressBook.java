@@ -30,6 +30,7 @@ public final class AddressBook {
   private final SortedMap<ServiceIp, SortedSet<ServiceKey>> users = new TreeMap<>();
   private final Map<String, Set<ServiceKey>> bySharingKey = new HashMap<>();
   private final Set<ServiceIp> blocked = new HashSet<>();
+  private final SortedMap<ServiceIp, String> inUse = new TreeMap<>();
   private final Consumer<ServiceIp> vacated;
   private Set<ServiceIp> reserved = Set.of();
 
@@ -150,6 +151,29 @@ public final class AddressBook {
     searchAgainFrom(ip);
   }
 
+  /** Withholds an IP that another host answers for, except from a Service that requests it. */
+  public void markInUse(ServiceIp ip, String host) {
+    inUse.put(ip, host);
+  }
+
+  /** Returns whether the IP was marked. */
+  public boolean clearInUse(ServiceIp ip) {
+    boolean marked = inUse.remove(ip) != null;
+    if (marked) {
+      searchAgainFrom(ip);
+    }
+    return marked;
+  }
+
+  public SortedMap<ServiceIp, String> inUse() {
+    return Collections.unmodifiableSortedMap(inUse);
+  }
+
+  /** Returns the host outside the cluster that answers for {@code ip}, or null. */
+  public @Nullable String otherHost(ServiceIp ip) {
+    return inUse.get(ip);
+  }
+
   boolean isBlocked(ServiceIp ip) {
     return blocked.contains(ip);
   }
@@ -211,7 +235,10 @@ public final class AddressBook {
   }
 
   private boolean isWithheld(Pool pool, ServiceIp ip) {
-    return pool.avoids(ip) || reserved.contains(ip) || blocked.contains(ip);
+    return pool.avoids(ip)
+        || reserved.contains(ip)
+        || blocked.contains(ip)
+        || inUse.containsKey(ip);
   }
 
   private Entry entry(ServiceKey key) {

@@ -183,6 +183,7 @@ final class Chooser {
     return ips.stream()
         .filter(ip -> Family.of(ip) == family && pool.contains(ip))
         .filter(ip -> !book.isBlocked(ip) && obstacle(ip) == null)
+        .filter(ip -> book.otherHost(ip) == null || !book.holders(ip).isEmpty())
         .findFirst()
         .orElse(null);
   }
@@ -225,9 +226,24 @@ final class Chooser {
     return Refuse.failed(Cause.NO_ADDRESS, joined(reasons, "; "));
   }
 
-  static String shortage(Pool pool, Family family) {
+  String shortage(Pool pool, Family family) {
     String free = pool.size(family) == 0 ? "" : "free ";
-    return "pool " + pool.name() + " has no " + free + family + " address";
+    return "pool "
+        + pool.name()
+        + " has no "
+        + free
+        + family
+        + " address"
+        + otherHosts(pool, family);
+  }
+
+  private String otherHosts(Pool pool, Family family) {
+    List<String> hosts =
+        book.inUse().keySet().stream()
+            .filter(ip -> Family.of(ip) == family && pool.contains(ip) && book.users(ip).isEmpty())
+            .map(ip -> ip + " (" + book.otherHost(ip) + ")")
+            .toList();
+    return hosts.isEmpty() ? "" : ", and other hosts answer for " + joined(hosts, ", ");
   }
 
   private static String joined(List<String> parts, String separator) {

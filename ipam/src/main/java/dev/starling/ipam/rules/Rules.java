@@ -232,7 +232,7 @@ public record Rules(
         ? new Refuse(
             Cause.FAMILY_MISSING,
             "AdditionalAssignFailed",
-            "The Service prefers dual stack, but " + Chooser.shortage(pool, missing))
+            "The Service prefers dual stack, but " + chooser.shortage(pool, missing))
         : new Decision.Leave();
   }
 }

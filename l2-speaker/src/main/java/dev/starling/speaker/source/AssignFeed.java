@@ -3,6 +3,7 @@ package dev.starling.speaker.source;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
+import dev.starling.ipam.claims.Claim;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.config.ExtendedConfig;
@@ -17,6 +18,7 @@ import dev.starling.speaker.kube.assign.Assigner;
 import dev.starling.speaker.kube.assign.ClusterFacts;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
 import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.link.AddressProbe;
 import dev.starling.speaker.link.Gateways;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +64,8 @@ final class AssignFeed implements AutoCloseable {
             config.loadBalancerClass(),
             config.events(),
             KubeTimes.DEFAULTS);
-    var started = new Assigner(api, options, () -> source.status().kinds(), gateways);
+    var started =
+        new Assigner(api, options, () -> source.status().kinds(), gateways, AddressProbe::holders);
     synchronized (this) {
       assigner = started;
       started.setSettingsPools(pools);
@@ -128,6 +131,12 @@ final class AssignFeed implements AutoCloseable {
         .filter(name -> !view.isEmpty() && MemberId.hash(name) == view.getFirst().node())
         .findFirst()
         .orElse("");
+  }
+
+  /** Lists the claims, and blocks meanwhile. Returns null if the API server does not answer. */
+  @Nullable List<Claim> readClaims() {
+    Assigner running = running();
+    return running == null ? null : running.readClaims();
   }
 
   AllocatorStatus status() {

@@ -77,6 +77,7 @@ final class ClusterPlanner {
   private final BgpPlanner bgpPlanner = new BgpPlanner();
   private volatile BgpObjects bgpObjects = BgpObjects.NONE;
   private @Nullable BgpObjects plannedObjects;
+  private @Nullable Retention retention;
   private Set<ObjectName> withoutLayer2 = Set.of();
   private @Nullable Snapshot snapshot;
   private @Nullable Planned last;
@@ -125,6 +126,15 @@ final class ClusterPlanner {
     this.records = records;
     this.thread = thread;
     log = new UnplannedLog(clock, (level, line) -> LOG.atLevel(level).log(line));
+  }
+
+  /** Keeps IPs announced until they are renumbered. Call it before the first snapshot. */
+  void enableRetention(Retention enabled) {
+    retention = enabled;
+  }
+
+  void replan() {
+    thread.execute(this::plan);
   }
 
   /** A changed file. */
@@ -241,7 +251,8 @@ final class ClusterPlanner {
     if (known == null || kubernetes == null) {
       return;
     }
-    BgpPlanner.Result result = resolve(known, kubernetes);
+    Snapshot marked = retention == null ? known : retention.mark(known, rules(kubernetes).pools());
+    BgpPlanner.Result result = resolve(marked, kubernetes);
     Resolution resolved = result.resolution();
     located.accept(resolved.peers());
     Planned next = result.planned();

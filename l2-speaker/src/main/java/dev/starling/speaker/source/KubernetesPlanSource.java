@@ -52,6 +52,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private final GuardedExecutor planning;
   private final ClusterPlanner planner;
   private final @Nullable AssignFeed assign;
+  private @Nullable Retention retention;
   private volatile @Nullable ClusterConnection connection;
   private @Nullable DeadNodes deadNodes;
   private Consumer<Event> events = _ -> {};
@@ -102,6 +103,8 @@ public final class KubernetesPlanSource implements PlanSource {
     }
     if (assign != null) {
       opened.enableAssign(assign);
+      retention = new Retention(assign::readClaims, planner::replan, System::nanoTime, fatalErrors);
+      planner.enableRetention(retention);
     }
     if (deadNodes != null) {
       opened.enableDeadNodes(deadNodes);
@@ -247,6 +250,9 @@ public final class KubernetesPlanSource implements PlanSource {
   @Override
   public void close() {
     planning.close();
+    if (retention != null) {
+      retention.close();
+    }
     ClusterConnection open = connection;
     if (open != null) {
       open.close();

@@ -6,6 +6,7 @@ import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Call;
 import dev.starling.ipam.Input;
 import dev.starling.ipam.Role;
+import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.speaker.kube.ApiConnection;
@@ -14,6 +15,7 @@ import dev.starling.speaker.kube.assign.json.PoolSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs one speaker's {@link Allocator} on a thread of its own. It watches only while it has a role.
- * No method blocks.
+ * Only {@link #readClaims} blocks.
  */
 public final class Assigner implements AutoCloseable {
   static final String LOADING = "the allocator is listing the cluster's objects";
@@ -48,6 +50,7 @@ public final class Assigner implements AutoCloseable {
   private final Supplier<List<KindStatus>> kinds;
   private final Supplier<Set<ServiceIp>> gateways;
   private final Function<Request, Reply> sender;
+  private final boolean probing;
   private final AssignLog log = new AssignLog();
   private final Thread thread =
       Thread.ofPlatform().daemon().name("kube-assign").unstarted(this::run);
@@ -67,13 +70,15 @@ public final class Assigner implements AutoCloseable {
    * @param api stays open when this is closed
    * @param kinds returns the state of the watches behind {@link #setCluster}
    * @param gateways reads this node's gateways
+   * @param segment null to assign without a probe
    */
   public Assigner(
       ApiConnection api,
       AssignOptions options,
       Supplier<List<KindStatus>> kinds,
-      Supplier<Set<ServiceIp>> gateways) {
-    this(api, options, kinds, gateways, UnaryOperator.identity());
+      Supplier<Set<ServiceIp>> gateways,
+      @Nullable Segment segment) {
+    this(api, options, kinds, gateways, segment, UnaryOperator.identity());
   }
 
   /** Lets a test delay or alter the requests. */
@@ -82,13 +87,16 @@ public final class Assigner implements AutoCloseable {
       AssignOptions options,
       Supplier<List<KindStatus>> kinds,
       Supplier<Set<ServiceIp>> gateways,
+      @Nullable Segment segment,
       UnaryOperator<Function<Request, Reply>> decorator) {
     this.api = api;
     this.options = options;
     this.kinds = kinds;
     this.gateways = gateways;
-    sender = decorator.apply(new RequestSender(api, options, () -> settingsPools)::send);
-    status = new Allocator(options.loadBalancerClass()).status();
+    probing = segment != null;
+    Segment asked = segment != null ? segment : _ -> Map.of();
+    sender = decorator.apply(new RequestSender(api, options, () -> settingsPools, asked)::send);
+    status = new Allocator(options.loadBalancerClass(), probing).status();
   }
 
   /** Whether a reason to wait is part of every start. */
@@ -121,6 +129,11 @@ public final class Assigner implements AutoCloseable {
 
   public AllocatorStatus status() {
     return status;
+  }
+
+  /** Lists the claims, with or without a role. Returns null if the API server fails. */
+  public @Nullable List<Claim> readClaims() {
+    return sender.apply(new Request.ListClaims()) instanceof Reply.Claims(var all) ? all : null;
   }
 
   private void run() {
@@ -159,7 +172,7 @@ public final class Assigner implements AutoCloseable {
 
   /** The life of one allocator. */
   private final class Session {
-    private final Allocator allocator = new Allocator(options.loadBalancerClass());
+    private final Allocator allocator = new Allocator(options.loadBalancerClass(), probing);
     private final OpenCalls calls = new OpenCalls(sender, log, wakeUps::release);
 
     /** The counters go on from those of an allocator that has failed. */

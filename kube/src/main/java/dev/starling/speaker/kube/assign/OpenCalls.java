@@ -58,7 +58,10 @@ final class OpenCalls {
         call.request() instanceof Request.WriteStatus write
             ? ipsOf(write.service(), watched.apply(write.service().key()))
             : List.of();
-    Thread thread = Thread.ofVirtual().name("kube-assign-call").unstarted(() -> run(call));
+    // A probe blocks in native code, which would take a carrier thread from the watches.
+    Thread.Builder builder =
+        call.request() instanceof Request.Probe ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
+    Thread thread = builder.name("kube-assign-call").unstarted(() -> run(call));
     open.put(call.id(), new Open(call.request(), before, thread));
     thread.start();
   }

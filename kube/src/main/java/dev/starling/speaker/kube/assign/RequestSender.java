@@ -54,9 +54,15 @@ final class RequestSender {
   private final ApiRequests api;
   private final AssignOptions options;
   private final Supplier<List<PoolSpec>> settingsPools;
+  private final Segment segment;
   private final String leases;
 
-  RequestSender(ApiConnection api, AssignOptions options, Supplier<List<PoolSpec>> settingsPools) {
+  RequestSender(
+      ApiConnection api,
+      AssignOptions options,
+      Supplier<List<PoolSpec>> settingsPools,
+      Segment segment) {
+    this.segment = segment;
     this.api = new ApiRequests(api, options.times());
     this.options = options;
     this.settingsPools = settingsPools;
@@ -100,6 +106,7 @@ final class RequestSender {
           new Reply.PoolsRead(readPools(), readLabels(namespace));
       case Request.WriteUsage(String pool, Usage usage) ->
           write(patch(pools().objectPath(pool) + "/status", Bodies.usage(usage)));
+      case Request.Probe(var ips) -> new Reply.Hosts(segment.probe(ips));
       case Request.Post(Notice notice) -> postEvent(notice);
     };
   }
@@ -139,6 +146,7 @@ final class RequestSender {
       case Request.Fence fence -> "patch the status of " + fence.service().key();
       case Request.ReadPools read -> "read the pools and the namespace " + read.namespace();
       case Request.WriteUsage write -> "patch the status of the pool " + write.pool();
+      case Request.Probe _ -> "probe the segment";
       case Request.Post post -> "create an Event for " + post.notice().name();
     };
   }

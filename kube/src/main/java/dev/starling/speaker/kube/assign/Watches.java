@@ -55,7 +55,9 @@ final class Watches {
     this.lock = lock;
     this.wakeUp = wakeUp;
     for (String selector : ControllerPodReader.SELECTORS) {
-      var reader = new ControllerPodReader(options.loadBalancerClass());
+      var reader =
+          new ControllerPodReader(
+              options.loadBalancerClass(), options.namespace(), options.metallbNamespace());
       controllers.add(
           open(KubeResource.labelled("pods", "/api/v1/pods", selector, reader), PODS_BYTES));
     }

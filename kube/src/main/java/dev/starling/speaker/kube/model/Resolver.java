@@ -13,6 +13,7 @@ import dev.starling.speaker.kube.model.rules.Faults;
 import dev.starling.speaker.kube.model.rules.Peers;
 import dev.starling.speaker.kube.model.rules.Pools;
 import dev.starling.speaker.kube.model.rules.Pools.Pool;
+import dev.starling.speaker.kube.model.rules.RetainedIps;
 import dev.starling.speaker.kube.model.rules.ServiceScope;
 import dev.starling.speaker.kube.model.rules.ServiceScope.KnownNode;
 import dev.starling.speaker.kube.model.rules.SharedIps;
@@ -236,7 +237,8 @@ public final class Resolver {
         ips.add(ip);
       }
     }
-    Pool pool = pools.having(ips);
+    String retaining = RetainedIps.poolOf(service);
+    Pool pool = retaining == null ? pools.having(ips) : pools.named(retaining);
     if (pool == null) {
       return withheld(WithheldReason.IP_NOT_ALLOWED, listed(ips));
     }

@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The allocator on a real API server, with the rights that the manifests give it. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AssignerIT {
-  private static final String PODS = "/api/v1/namespaces/elsewhere/pods";
+  private static final String PODS = "/api/v1/namespaces/kube-system/pods";
   private static final String SHARED = "'metallb.io/allow-shared-ip':'web'";
   private static final Pattern REFUSAL = Pattern.compile("cannot (\\w+) resource \"([\\w/]+)\"");
 
@@ -153,6 +153,7 @@ class AssignerIT {
         List.of(
             new Request.ReadClaim(ip),
             new Request.ListClaims(),
+            new Request.Probe(List.of(ip)),
             new Request.CreateClaim(ip, claim.holders()),
             new Request.UpdateClaim(claim, List.of()),
             new Request.DeleteClaim(claim),
@@ -377,7 +378,7 @@ class AssignerIT {
          'spec':{'containers':[{'name':'controller','image':'none'}]}}
         """
             .formatted(labels));
-    speaker.awaitWaiting("MetalLB's controller", "elsewhere/controller");
+    speaker.awaitWaiting("MetalLB's controller", "kube-system/controller");
     cluster.createService("ours");
     cluster.createService("theirs");
     cluster.server.delete(PODS + "/controller");
@@ -391,6 +392,22 @@ class AssignerIT {
     cluster.server.patch(PODS + "/controller", "{'metadata':{'finalizers':null}}");
     cluster.awaitIps("ours", "192.0.2.11");
     assertThat(cluster.ips("theirs")).containsExactly("192.0.2.10");
+  }
+
+  @Test
+  void aTenantsPodWithTheLabelsOfMetalLbPausesNothing() throws IOException {
+    cluster.server.create(
+        "/api/v1/namespaces/elsewhere/pods",
+        """
+        {'metadata':{'name':'controller','labels':{'app':'metallb','component':'controller'}},
+         'spec':{'containers':[{'name':'controller','image':'none'}]}}
+        """);
+    cluster.createPool("lan", "{'addresses':['192.0.2.10/32']}");
+    cluster.createService("unpaused");
+
+    leader();
+
+    cluster.awaitIps("unpaused", "192.0.2.10");
   }
 
   @Test

@@ -48,6 +48,7 @@ final class TestSpeaker implements AutoCloseable {
             AssignCluster.options("n1"),
             () -> source.status().kinds(),
             () -> Set.of(ServiceIp.of(GATEWAY)),
+            null,
             decorator);
     assigner.setRole(role);
     assigner.start();

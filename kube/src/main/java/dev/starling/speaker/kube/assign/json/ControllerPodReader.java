@@ -24,10 +24,19 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
 
   private static final Set<String> NAME_LABELS = Set.of("app", "app.kubernetes.io/name");
 
-  private final String loadBalancerClass;
+  /** Where MetalLB is usually installed. */
+  private static final Set<String> NAMESPACES = Set.of("metallb-system", "metallb", "kube-system");
 
-  /** Creates a reader for the speakers' class, which is empty for none. */
-  public ControllerPodReader(String loadBalancerClass) {
+  private final String loadBalancerClass;
+  private final List<String> ownNamespaces;
+
+  /**
+   * Creates a reader for the speakers' class, which is empty for none.
+   *
+   * @param ownNamespaces those of the speakers and of the pools
+   */
+  public ControllerPodReader(String loadBalancerClass, String... ownNamespaces) {
+    this.ownNamespaces = List.of(ownNamespaces);
     this.loadBalancerClass = loadBalancerClass;
   }
 
@@ -35,7 +44,10 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
   public @Nullable ApiObject<ObjectName> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
     Json.object(json, draft::field);
-    boolean competes = draft.isMetalLb() && draft.mayRun() && serves(draft);
+    // Any user can give a Pod MetalLB's labels, so only an administrator's namespaces count.
+    String namespace = draft.metadata.name().namespace();
+    boolean trusted = NAMESPACES.contains(namespace) || ownNamespaces.contains(namespace);
+    boolean competes = trusted && draft.isMetalLb() && draft.mayRun() && serves(draft);
     return draft.metadata.with(competes ? draft.metadata.name() : null, Weight.OBJECT);
   }
 

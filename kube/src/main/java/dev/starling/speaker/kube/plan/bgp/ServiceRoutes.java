@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.plan.bgp;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
+import dev.starling.speaker.core.bgp.plan.Advertisement;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.Limits;
@@ -13,6 +14,7 @@ import dev.starling.speaker.kube.model.Verdict;
 import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.kube.model.rules.Admissions;
 import dev.starling.speaker.kube.model.rules.Admitted;
+import dev.starling.speaker.kube.model.rules.RetainedIps;
 import dev.starling.speaker.kube.model.rules.ServiceScope;
 import dev.starling.speaker.kube.model.rules.SharedIps;
 import dev.starling.speaker.kube.plan.Unplanned;
@@ -162,13 +164,26 @@ final class ServiceRoutes {
                   new RoutedService(
                       service.name().toString(),
                       ips,
-                      service.scope.advertisements(),
+                      advertisements(service),
                       /* gatesStaticBfd= */ false,
                       isOwnerOnly(service),
                       service.admitted.unique(),
                       ineligible)));
     }
     return routed;
+  }
+
+  /* The aggregate of an IP that has left its pool would cover addresses that no pool has. */
+  private static List<Advertisement> advertisements(Matched service) {
+    List<Advertisement> all = service.scope.advertisements();
+    if (RetainedIps.poolOf(service.admitted.service()) == null) {
+      return all;
+    }
+    Advertisement host = Advertisement.PLAIN;
+    return all.stream()
+        .map(each -> new Advertisement(host.lengthV4(), host.lengthV6(), each.export()))
+        .distinct()
+        .toList();
   }
 
   private String ineligible(Matched service) {

@@ -128,11 +128,12 @@ class ReadersTest {
       String app, String arguments, String phase, String ours, boolean inTheWay) {
     String pod =
         """
-        {'metadata':{'name':'c','labels':{'app.kubernetes.io/name':'%s'}},
+        {'metadata':{'namespace':'lb','name':'c','labels':{'app.kubernetes.io/name':'%s'}},
          'spec':{'containers':[{'args':[%s]}]},'status':{'phase':'%s'}}
         """
             .formatted(app, arguments, phase);
-    assertThat(kept(new ControllerPodReader(ours), pod) != null).isEqualTo(inTheWay);
+    assertThat(kept(new ControllerPodReader(ours, "lb"), pod) != null).isEqualTo(inTheWay);
+    assertThat(kept(new ControllerPodReader(ours, "other"), pod)).as("a tenant's Pod").isNull();
   }
 
   @Test

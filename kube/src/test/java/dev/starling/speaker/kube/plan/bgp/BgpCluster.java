@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -57,6 +58,7 @@ public final class BgpCluster {
   final SortedMap<String, List<BgpObject>> objects = new TreeMap<>();
   final SortedMap<String, String> errors = new TreeMap<>();
   Rules rules = Rules.DEFAULTS;
+  UnaryOperator<Snapshot> retention = UnaryOperator.identity();
   ClusterSettings settings = ClusterSettings.NONE;
   private final SortedMap<String, SpeakerPod> pods = new TreeMap<>();
   private final Map<String, BgpPlanner> planners = new HashMap<>();
@@ -211,7 +213,7 @@ public final class BgpCluster {
             Set.of("elsewhere"));
     return planners
         .computeIfAbsent(node, _ -> new BgpPlanner())
-        .plan(snapshot(), new BgpObjects(objects, errors), setup);
+        .plan(retention.apply(snapshot()), new BgpObjects(objects, errors), setup);
   }
 
   List<Neighbor> neighbors() {

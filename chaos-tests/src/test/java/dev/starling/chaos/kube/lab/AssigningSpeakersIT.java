@@ -1,0 +1,94 @@
+package dev.starling.chaos.kube.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.nodes.SpeakerSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Speakers that assign from the pools of their settings, on a segment with other hosts. */
+class AssigningSpeakersIT extends SpeakersCase {
+  private static final int PRINTER = 220;
+  private static final String SHARED_RANGES =
+      "[%s-%s, %s-%s]"
+          .formatted(
+              Plan.ipv4Of(PRINTER),
+              Plan.ipv4Of(PRINTER + 5),
+              Plan.ipv6Of(PRINTER),
+              Plan.ipv6Of(PRINTER + 5));
+
+  @Override
+  void definePools() {
+    Path rights = plane.setup().tools().home().resolve("kustomize/overlays/load-balancer");
+    for (String object : plane.kubectl().kustomize(rights).split("\n---\n", -1)) {
+      if (object.contains("name: starling-speaker-assign")) {
+        plane.kubectl().apply(object);
+      }
+    }
+    cluster.assign(List.of());
+    cluster.annotate(
+        "service",
+        "web",
+        "metallb.io/loadBalancerIPs=" + String.join(",", lab.plan().serviceIps()));
+  }
+
+  @Override
+  String moreOf(String node) {
+    return ", assign: true, pools: [{name: lan, addresses: %s}, {name: office, addresses: %s}]"
+        .formatted(Workload.POOL, SHARED_RANGES);
+  }
+
+  @Test
+  void theAddressesOfAnotherHostAreSkippedAndAssignedOnlyOnRequestWithAWarning() {
+    undo.add(() -> cluster.removeServices("any", "fixed"));
+    lab.network().attach("printer", PRINTER);
+
+    cluster.addServiceToAssign("any", "RequireDualStack", "{metallb.io/address-pool: office}");
+    assertThat(awaitEvent("any", "IPAllocated"))
+        .contains(Plan.ipv4Of(PRINTER + 1), Plan.ipv6Of(PRINTER + 1));
+
+    cluster.addServiceToAssign(
+        "fixed", "SingleStack", "{metallb.io/loadBalancerIPs: " + Plan.ipv4Of(PRINTER) + "}");
+    assertThat(awaitEvent("fixed", "AddressInUse")).contains(Plan.macOf(PRINTER));
+  }
+
+  @Test
+  void anIpThatHasLeftItsPoolIsServedEvenByANewSpeaker() throws IOException {
+    for (String node : lab.plan().nodes()) {
+      Path file = lab.files().configuration(node);
+      SpeakerSettings before = lab.files().settings(node);
+      undo.add(() -> lab.files().configure(node, before));
+      String moved = Files.readString(file).replace(Workload.POOL, "[10.77.1.0/24]");
+      lab.files().write(node, file.getFileName().toString(), moved);
+    }
+    awaitEvent("web", "IPKept");
+    Steadiness.await(lab);
+
+    restart(List.of(owner), Posix.SIGTERM);
+
+    Steadiness.await(lab);
+  }
+
+  private String awaitEvent(String service, String reason) {
+    Supplier<String> events =
+        () ->
+            cluster.events(service).stream()
+                .filter(line -> line.startsWith(reason))
+                .collect(Collectors.joining("\n"));
+    Patience.await(
+        service + " has the Event " + reason,
+        LIMIT,
+        () -> !events.get().isEmpty(),
+        () -> cluster.events(service).toString());
+    return events.get();
+  }
+}
