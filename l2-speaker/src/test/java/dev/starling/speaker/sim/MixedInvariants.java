@@ -50,6 +50,13 @@ final class MixedInvariants {
           "moved without a cause from %s: %s promoted, %s serving"
               .formatted(fixed, promoted, serving));
     }
+    tolerate(
+        "no answer for the primary",
+        fixed != null
+            && serving.isEmpty()
+            && hosts.stream()
+                .anyMatch(host -> host.isInService() && host.node().speaker.isSettled()),
+        COMMAND_MILLIS);
     // A speaker that does not run cannot demote its host.
     List<MixedHost> able = where(host -> host.promoted && host.isAwake() && host.isConnected());
     tolerate("two primaries", able.size() > 1, COMMAND_MILLIS);
@@ -101,6 +108,9 @@ final class MixedInvariants {
     if (hosts.stream().allMatch(host -> host.isInService() && !host.sick && host.ips.equals(ips))) {
       assertThat(verdicts()).as("a false alarm").containsOnly("healthy");
     }
+    List<MixedHost> addressed =
+        where(host -> host.isAwake() && cluster.addresses.holdsAny(host.node(), cluster.ips));
+    assertThat(addressed).as("hosts with the address").isEqualTo(serving(cluster.ips));
     stale.clear();
     where(host -> !host.isAwake()).forEach(host -> stale.put(host, host.promotions));
     primary = serving(cluster.ips).stream().findFirst().orElse(null);

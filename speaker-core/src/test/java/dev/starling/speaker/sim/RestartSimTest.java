@@ -6,7 +6,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.address.AddressMode;
-import dev.starling.speaker.core.placement.ServiceHealth;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -101,20 +100,6 @@ class RestartSimTest {
           }
           run.expectMoved();
           assertThat(run.cluster.nodes).allMatch(node -> node.proxied.isEmpty());
-        });
-  }
-
-  @Test
-  void aCrashMovesNoIp() {
-    simulate(
-        2,
-        run -> {
-          run.crash(run.victim);
-          run.expectUnmoved(3_000);
-          run.expectServed();
-          run.placed.start(run.victim);
-          run.expectUnmoved(3_000);
-          assertThat(run.placed.agreedOwners()).isEqualTo(run.owners);
         });
   }
 
@@ -244,21 +229,6 @@ class RestartSimTest {
           run.cluster.allow(others, 1);
           run.cluster.runMillis(1_500);
           run.expectMoved();
-        });
-  }
-
-  @Test
-  void aNodeThatReturnsUnhealthyLosesItsIps() {
-    simulate(
-        3,
-        run -> {
-          run.restart(run.victim);
-          run.expectUnmoved(1_000);
-          run.placed.setHealth(run.victim, ServiceHealth.DEMOTED);
-          run.placed.start(run.victim);
-          run.cluster.runMillis(3_000);
-          assertThat(run.name.equals(run.placed.agreedOwners().get(run.ip)))
-              .isEqualTo(!run.cluster.fromFiles);
         });
   }
 

@@ -67,6 +67,12 @@ final class SimAddresses {
     expiryNanos.remove(node);
   }
 
+  /** Whether this speaker has added an address that is still there. */
+  boolean holdsAny(SimNode node, List<ServiceIp> ips) {
+    return added.getOrDefault(node, Set.of()).stream()
+        .anyMatch(ip -> ips.contains(ip) && has(node.index, ip));
+  }
+
   boolean has(int node, ServiceIp ip) {
     Long expiry = expiryNanos.getOrDefault(node, Map.of()).get(ip);
     return expiry != null && expiry - cluster.nowNanos() > 0;

@@ -1,0 +1,31 @@
+package dev.starling.speaker.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+
+class SpeakerClientTest {
+  @Test
+  void aSpeakerThatNeedsSecondsForItsReplyIsHeard() throws Exception {
+    try (var server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      server.setSoTimeout(30_000);
+      var client = new SpeakerClient(List.of("127.0.0.1:" + server.getLocalPort()), _ -> {});
+      var body = new FutureTask<>(() -> client.get("/status"));
+      Thread.ofPlatform().daemon().start(body);
+      try (Socket speaker = server.accept()) {
+        Thread.sleep(3_300);
+        speaker
+            .getOutputStream()
+            .write(
+                "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}".getBytes(StandardCharsets.UTF_8));
+        assertThat(body.get()).asString(StandardCharsets.UTF_8).isEqualTo("{}");
+      }
+    }
+  }
+}
