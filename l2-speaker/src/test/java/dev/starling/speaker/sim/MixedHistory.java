@@ -1,5 +1,7 @@
 package dev.starling.speaker.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +63,7 @@ final class MixedHistory {
   private void operate() {
     MixedHost primary = invariants.primary;
     MixedHost host = primary != null && random.nextInt(3) == 0 ? primary : any(hosts);
-    switch (random.nextInt(16)) {
+    switch (random.nextInt(17)) {
       case 0, 1, 2 -> begin("health", host, this::toggleHealth);
       case 3 -> begin("drain", host, this::toggleDrain);
       case 4, 5, 6 -> begin("edit", host, this::edit);
@@ -69,6 +71,7 @@ final class MixedHistory {
       case 9, 10 -> begin("restart together", host, this::restartTogether);
       case 11 -> begin("stall", host, this::stall);
       case 12 -> begin("partition", host, this::partition);
+      case 13 -> begin("application dies", primary == null ? host : primary, this::crash);
       default -> begin("outage", host, this::outage);
     }
   }
@@ -136,6 +139,22 @@ final class MixedHistory {
       }
     }
     pass(5_500);
+  }
+
+  private void crash(MixedHost host) {
+    if (hosts.stream().anyMatch(each -> each.sick || each.drained)) {
+      return;
+    }
+    changes(host, false);
+    host.crashed = true;
+    pass(2_500);
+    invariants.checkAtRest();
+    assertThat(invariants.primary).isNotNull().isNotEqualTo(host);
+    changes(host, true);
+    host.crashed = false;
+    while (host.isBackingOff()) {
+      pass(100);
+    }
   }
 
   private void stall(MixedHost host) {

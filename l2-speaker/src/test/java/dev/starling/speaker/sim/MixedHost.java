@@ -9,13 +9,19 @@ import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.health.CheckResult;
 import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.health.OwnerCheck;
+import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.health.Tenure;
+import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.hooks.ApplicationStatus;
 import dev.starling.speaker.hooks.HookRunner;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.overview.Verdicts;
 import dev.starling.speaker.source.FilePlanSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -23,6 +29,7 @@ import java.util.SplittableRandom;
 /** One host: its file, its applications, and the threads around the loop of its speaker. */
 final class MixedHost {
   private static final long MS = 1_000_000;
+  private static final Penalty MINOR = Penalty.of(ServiceHealth.DEMOTED, 15);
 
   final int index;
   final String name;
@@ -38,6 +45,9 @@ final class MixedHost {
 
   int promotions;
 
+  /** Whether the application that {@code onClaim} starts has died. */
+  boolean crashed;
+
   private final Cluster cluster;
   private final MixedSettings settings;
   private final SplittableRandom random;
@@ -45,6 +55,7 @@ final class MixedHost {
   private CommandScheduler<Hooks> commands;
   private CommandScheduler.Election election = CommandScheduler.Election.NONE;
   private boolean tested;
+  private OwnerCheck ownerCheck = newOwnerCheck();
 
   MixedHost(int index, Cluster cluster, MixedSettings settings, SplittableRandom random) {
     this.index = index;
@@ -85,6 +96,7 @@ final class MixedHost {
   /** Starts a speaker. Half of the first checks take seconds. */
   void start() {
     tested = false;
+    ownerCheck = newOwnerCheck();
     election = CommandScheduler.Election.NONE;
     commands = new CommandScheduler<>(name, _ -> !sick);
     configureCommands();
@@ -115,19 +127,46 @@ final class MixedHost {
 
   void setSick(boolean next) {
     sick = next;
-    SimNode node = node();
     cluster.say(name + (sick ? " is sick" : " is healthy"));
-    if (tested) {
-      cluster.whenAwake(
-          node,
-          () ->
-              file.services()
-                  .forEach(
-                      (service, options) -> {
-                        ServiceHealth health =
-                            sick ? options.checks().getFirst().onFailure() : ServiceHealth.HEALTHY;
-                        cluster.step(node, new Event.HealthChanged(service, health));
-                      }));
+    cluster.whenAwake(node(), this::postHealth);
+  }
+
+  private void postHealth() {
+    if (!tested) {
+      return;
+    }
+    file.services()
+        .forEach(
+            (service, options) -> {
+              Penalty sum = settings.minorCheckFails() ? MINOR : Penalty.NONE;
+              sum = sick ? sum.plus(options.checks().getFirst().penalty()) : sum;
+              if (service.equals("db") && isBackingOff()) {
+                sum = sum.plus(options.checks().getLast().penalty());
+              }
+              cluster.step(node(), new Event.HealthChanged(service, sum.health(), sum.weight()));
+            });
+  }
+
+  /** Whether the check with {@code when: owner} counts as failing. */
+  boolean isBackingOff() {
+    return !ownerCheck.verdict().state().isGood();
+  }
+
+  private static OwnerCheck newOwnerCheck() {
+    return new OwnerCheck(Thresholds.DEFAULT, Duration.ofSeconds(2), Duration.ofSeconds(3));
+  }
+
+  private void runOwnerCheck() {
+    long now = cluster.nowNanos();
+    boolean before = isBackingOff();
+    Tenure tenure = commands.tenure("db", node().hasPermit(now));
+    if (ownerCheck.follow(tenure, now)) {
+      ownerCheck.record(
+          promoted && !crashed ? CheckResult.PASSED : CheckResult.down("refused"), tenure, now);
+    }
+    if (before != isBackingOff()) {
+      cluster.say(name + " has the owner's check " + ownerCheck.verdict().state());
+      postHealth();
     }
   }
 
@@ -171,6 +210,7 @@ final class MixedHost {
 
   private void tick(SimNode node) {
     runCommands();
+    runOwnerCheck();
     later(node, CommandScheduler.TICK_NANOS, () -> tick(node));
   }
 

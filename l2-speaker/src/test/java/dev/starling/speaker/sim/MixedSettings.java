@@ -12,6 +12,8 @@ import java.util.stream.IntStream;
 /**
  * The settings that all hosts of one history share. The database {@code db} has one owner, which
  * its commands promote. Every healthy host announces {@code web} by BGP.
+ *
+ * @param minorCheckFails whether a check of little weight fails on all hosts
  */
 record MixedSettings(
     int size,
@@ -20,7 +22,9 @@ record MixedSettings(
     boolean unique,
     boolean excludes,
     boolean routed,
-    boolean gracefulRestart) {
+    boolean gracefulRestart,
+    boolean minorCheckFails,
+    String address) {
   static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
   static final long GRACE_MILLIS = 15_000;
   static final long STALL_MILLIS = 3_000;
@@ -30,14 +34,17 @@ record MixedSettings(
     List<String> names =
         new ArrayList<>(IntStream.range(0, size).mapToObj(SimNode::nameOf).toList());
     Collections.shuffle(names, random);
+    boolean unique = size > 2 && random.nextInt(4) == 0;
     return new MixedSettings(
         size,
         names.subList(0, random.nextInt(size + 1)),
         List.of("0s", "2s", "never", "never").get(random.nextInt(4)),
-        size > 2 && random.nextInt(4) == 0,
+        unique,
         random.nextInt(4) == 0,
         random.nextBoolean(),
-        random.nextInt(4) > 0);
+        random.nextInt(4) > 0,
+        random.nextInt(4) == 0,
+        !unique && random.nextInt(3) == 0 ? "link" : "owner");
   }
 
   boolean failsBack() {
@@ -64,9 +71,9 @@ record MixedSettings(
         restartGrace: %dms
         drain: %s
         services:
-          - {name: db, ips: %s, interfaces: [eth0], together: true, address: owner,
+          - {name: db, ips: %s, interfaces: [eth0], together: true, address: %s,
              prefer: %s, failback: %s, policy: %s, onClaim: [promote], onRelease: [demote],
-             checks: [{tcp: 5432, timeout: 7s, onFailure: %s}]}
+             checks: [{tcp: 5432, timeout: 7s, onFailure: %s}, {tcp: 5433, when: owner}]}
         """
             .formatted(
                 host.name,
@@ -75,6 +82,7 @@ record MixedSettings(
                 GRACE_MILLIS,
                 host.drained,
                 host.ips.stream().map(ip -> "'" + ip.text() + "'").toList(),
+                address,
                 prefer,
                 failback,
                 unique ? "unique" : "available",
