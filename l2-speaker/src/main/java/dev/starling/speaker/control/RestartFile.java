@@ -54,13 +54,15 @@ final class RestartFile {
   }
 
   private static JsonObject json(RestartState.Peer peer) {
+    JsonObject routes = new JsonObject();
+    peer.routes().forEach((ip, weight) -> routes.with(ip.text(), weight));
     return new JsonObject()
         .with("node", peer.node())
         .with("endNanos", peer.endNanos())
         .with("macs", texts(peer.macs()))
         .with("addresses", texts(peer.addresses()))
         .with("owned", texts(peer.owned()))
-        .with("routes", texts(peer.routes()));
+        .with("routes", routes);
   }
 
   private static List<String> texts(Collection<?> items) {
@@ -107,13 +109,16 @@ final class RestartFile {
         json.texts("macs").stream()
             .flatMap(text -> MacAddress.parse(text).stream())
             .collect(Collectors.toSet());
+    JsonTree weights = json.object("routes");
+    Map<ServiceIp, Integer> routes = new HashMap<>();
+    weights.names().forEach(ip -> routes.put(ServiceIp.of(ip), (int) weights.whole(ip)));
     return new RestartState.Peer(
         json.text("node"),
         json.whole("endNanos"),
         macs,
         ips(json.object("addresses")),
         ips(json.texts("owned")),
-        Set.copyOf(ips(json.texts("routes"))));
+        routes);
   }
 
   private static List<ServiceIp> ips(List<String> texts) {

@@ -22,7 +22,7 @@ class RestartFileTest {
       {"version":1,"boot":"first","endNanos":9007199254740993,"owned":["192.0.2.1"],\
       "hashKeys":{"192.0.2.1":"2001:db8::2"},"peers":[{"node":"n2","endNanos":7,\
       "macs":["02:00:00:00:00:01"],"addresses":{"eth0":"192.0.2.12"},\
-      "owned":["2001:db8::2"],"routes":["192.0.2.1"]}]}""";
+      "owned":["2001:db8::2"],"routes":{"192.0.2.1":15}}]}""";
 
   private static final ServiceIp ONE = ServiceIp.of("192.0.2.1");
   private static final ServiceIp TWO = ServiceIp.of("2001:db8::2");
@@ -38,7 +38,7 @@ class RestartFileTest {
                   Set.of(new MacAddress(0x020000000001L)),
                   new TreeMap<>(Map.of("eth0", ServiceIp.of("192.0.2.12"))),
                   List.of(TWO),
-                  Set.of(ONE))));
+                  Map.of(ONE, 15))));
 
   @TempDir Path folder;
 

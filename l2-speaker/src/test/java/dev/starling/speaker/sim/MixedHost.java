@@ -201,6 +201,8 @@ final class MixedHost {
         cluster.stored.put(index, state);
         cluster.router.restart(node);
         commands.expectRestart();
+        // The loop has stopped, so the process cannot merge back in its last moments.
+        cluster.pause(index, 100);
       } else if (effect instanceof Effect.Leave) {
         commands.stop();
         runCommands();

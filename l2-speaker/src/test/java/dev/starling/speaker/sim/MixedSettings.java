@@ -68,7 +68,7 @@ record MixedSettings(
         peers: %s
         keyFile: key
         settle: 1s
-        restartGrace: %dms
+        restartGrace: %sms
         drain: %s
         services:
           - {name: db, ips: %s, interfaces: [eth0], together: true, address: %s,

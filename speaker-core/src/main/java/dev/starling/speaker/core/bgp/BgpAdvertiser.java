@@ -26,6 +26,7 @@ import dev.starling.speaker.core.placement.LocalHealth;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
@@ -272,8 +273,8 @@ public final class BgpAdvertiser implements Advertiser {
         next, Instants.earlier(selection.deadlineNanos(), level.deadlineNanos()));
   }
 
-  /** Returns the IPs whose healthy routes outlast a restart of that node. */
-  public Set<ServiceIp> keptRoutesOf(String node) {
+  /** Returns the IPs whose routes outlast a restart of that node, with their weights. */
+  public Map<ServiceIp, Integer> keptRoutesOf(String node) {
     return peers.keptRoutesOf(node);
   }
 

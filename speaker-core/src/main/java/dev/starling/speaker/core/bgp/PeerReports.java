@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,9 +24,7 @@ final class PeerReports {
   private final SortedMap<String, RouteReport> restarting = new TreeMap<>();
 
   /** The routes that the routers keep for each restarting node. */
-  private final Map<String, Set<ServiceIp>> kept = new TreeMap<>();
-
-  private final Map<String, Map<ServiceIp, Integer>> keptWeights = new TreeMap<>();
+  private final Map<String, Map<ServiceIp, Integer>> kept = new TreeMap<>();
 
   private long membersRevision = -1;
   private long revision;
@@ -46,12 +43,10 @@ final class PeerReports {
             (node, report) -> {
               restarting.put(node, report);
               if (report.graceful() && !report.connecting()) {
-                keep(node, report.announced());
-                keptWeights.put(node, report.weights());
+                keep(node, report.keptRoutes());
               }
             });
     if (kept.keySet().removeIf(node -> !restarts.test(node) && !reportOf(node).connecting())) {
-      keptWeights.keySet().retainAll(kept.keySet());
       revision++;
     }
     if (restarting.isEmpty()) {
@@ -103,19 +98,18 @@ final class PeerReports {
     return revision;
   }
 
-  void keep(String node, Set<ServiceIp> ips) {
+  void keep(String node, Map<ServiceIp, Integer> ips) {
     kept.put(node, ips);
   }
 
   /** Whether the routers have the route of a healthy node that restarts. */
   boolean isKept(ServiceIp ip) {
-    return kept.values().stream().anyMatch(ips -> ips.contains(ip));
+    return kept.values().stream().anyMatch(ips -> ips.getOrDefault(ip, 1) == 0);
   }
 
   /** Returns the routes that the routers keep for a node, or would if it restarted now. */
-  Set<ServiceIp> keptRoutesOf(String node) {
-    RouteReport report = reportOf(node);
-    return kept.getOrDefault(node, report.graceful() ? report.announced() : Set.of());
+  Map<ServiceIp, Integer> keptRoutesOf(String node) {
+    return kept.getOrDefault(node, reportOf(node).keptRoutes());
   }
 
   private RouteReport reportOf(String node) {
@@ -127,7 +121,7 @@ final class PeerReports {
   boolean hasLighter(ServiceIp ip, int weight, boolean byBgp) {
     Predicate<Map<ServiceIp, Integer>> lighter = all -> all.getOrDefault(ip, weight) < weight;
     return peers.values().stream().map(peer -> peer.report.weights()).anyMatch(lighter)
-        || (byBgp && keptWeights.values().stream().anyMatch(lighter));
+        || (byBgp && kept.values().stream().anyMatch(lighter));
   }
 
   boolean isMember(String node) {

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.FieldCodec;
 import dev.starling.speaker.core.placement.IpListCodec;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,6 +70,16 @@ record RouteReport(
       sorted.values().stream().limit(count).forEach(weight -> out.put(weight.byteValue()));
     }
     return FieldCodec.written(out);
+  }
+
+  /** Returns the IPs whose routes would outlast a restart, with weight 0 for a healthy one. */
+  Map<ServiceIp, Integer> keptRoutes() {
+    if (!graceful) {
+      return Map.of();
+    }
+    Map<ServiceIp, Integer> routes = new HashMap<>(weights);
+    announced.forEach(ip -> routes.put(ip, 0));
+    return routes;
   }
 
   /** Reads a field; returns null if it is malformed. */

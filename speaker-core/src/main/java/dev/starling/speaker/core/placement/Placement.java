@@ -89,9 +89,6 @@ public final class Placement {
         && (used || managesAddresses)) {
       delays.merged(nowNanos);
     }
-    if (event instanceof Event.Restored(var state) && !state.isExpired(nowNanos)) {
-      local.keys.restore(state.hashKeys());
-    }
     if (event instanceof Event.PlanChanged changed) {
       local.plan(changed);
       managesAddresses = !changed.addresses().isEmpty();
@@ -195,6 +192,11 @@ public final class Placement {
   /** Returns the IP that stands for each IP in the hash, for the next speaker. */
   public Map<ServiceIp, ServiceIp> hashKeys() {
     return local.keys.all();
+  }
+
+  /** Takes the keys of the previous speaker, before the first plan. */
+  public void restoreHashKeys(Map<ServiceIp, ServiceIp> keys) {
+    local.keys.restore(keys);
   }
 
   /** Sets the IPs that this node's previous speaker held, as the peers tell during its grace. */

@@ -39,7 +39,7 @@ public final class RestartGrace {
   private final String node;
   private final long nodeHash;
   private final OwnerTable table;
-  private final Function<String, Set<ServiceIp>> keptRoutes;
+  private final Function<String, Map<ServiceIp, Integer>> keptRoutes;
   private final MemberTable members;
   private final DrainState drain;
   private final LinkChecks linkChecks;
@@ -80,7 +80,7 @@ public final class RestartGrace {
       long leaseNanos,
       Parts parts,
       OwnerTable table,
-      Function<String, Set<ServiceIp>> keptRoutes) {
+      Function<String, Map<ServiceIp, Integer>> keptRoutes) {
     this.node = node;
     this.table = table;
     this.keptRoutes = keptRoutes;
@@ -107,6 +107,7 @@ public final class RestartGrace {
       case Event.RestartRequested _ -> own.request(nowNanos, out);
       case Event.Restored(RestartState state) when !state.isExpired(nowNanos) -> {
         restored = state;
+        placement.restoreHashKeys(state.hashKeys());
         absent.restore(state.peers(), nowNanos);
         state.peers().forEach(peer -> table.remember(peer.node(), peer.owned()));
         inherit();

@@ -21,7 +21,7 @@ public record RestartState(
    * A peer that is restarting, or may begin to before the next speaker meets it.
    *
    * @param addresses its address on the segment of each local link
-   * @param routes the IPs whose routes outlast its restart
+   * @param routes the IPs whose routes outlast its restart, with the weight of its failing checks
    */
   public record Peer(
       String node,
@@ -29,7 +29,7 @@ public record RestartState(
       Set<MacAddress> macs,
       SortedMap<String, ServiceIp> addresses,
       List<ServiceIp> owned,
-      Set<ServiceIp> routes) {}
+      Map<ServiceIp, Integer> routes) {}
 
   /** Whether the grace is over, so that the IPs may have moved. */
   public boolean isExpired(long nowNanos) {
