@@ -59,6 +59,7 @@ class ParsersTest {
   private static final Map<String, String> FUZZED =
       Map.ofEntries(
           Map.entry(ARP_NDP + "link.NetlinkReply", "NetlinkReplyFuzzTest"),
+          Map.entry(ARP_NDP + "link.RoutingMessages", "NetlinkReplyFuzzTest"),
           Map.entry(ARP_NDP + "wire.ArpPacket", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.EchoPacket", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.Ethernet", "WireFuzzTest"),

@@ -3,6 +3,7 @@ package dev.starling.arpndp.link;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Set;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The host's addresses and ARP settings. Reading needs no capability; changes need NET_ADMIN. */
@@ -54,6 +55,9 @@ public interface HostNetwork {
 
   /** Returns the values of {@code net.ipv4.conf.all}. */
   Arp arpOfAll() throws IOException;
+
+  /** Returns the indexes of the VRF devices. */
+  Set<Integer> vrfs() throws IOException;
 
   /** Whether {@code lo} takes IPv6 addresses. */
   boolean hasIpv6();

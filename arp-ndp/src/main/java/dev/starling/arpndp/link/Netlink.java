@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,14 @@ public final class Netlink implements HostNetwork {
   @Override
   public List<Address> addresses() throws IOException {
     return dump(NetlinkRequests.addresses()).addresses;
+  }
+
+  @Override
+  public Set<Integer> vrfs() throws IOException {
+    return dump(NetlinkRequests.links()).routing.cards.values().stream()
+        .filter(HostRouting.Card::isVrf)
+        .map(HostRouting.Card::index)
+        .collect(Collectors.toSet());
   }
 
   /** Netlink does not report the values of {@code all}. */
@@ -105,7 +115,7 @@ public final class Netlink implements HostNetwork {
     change(NetlinkRequests.remove(lease), NetlinkException.EADDRNOTAVAIL);
   }
 
-  private NetlinkReply dump(byte[] request) throws NetlinkException {
+  NetlinkReply dump(byte[] request) throws NetlinkException {
     NetlinkReply reply = change(request, 0);
     for (int attempt = 1; attempt < DUMP_ATTEMPTS && reply.interrupted; attempt++) {
       reply = change(request, 0);
@@ -125,7 +135,7 @@ public final class Netlink implements HostNetwork {
    * The kernel writes its reply during the system calls, so there is nothing to wait for. A socket
    * for each request cannot hold the rest of an earlier reply.
    */
-  private NetlinkReply exchange(byte[] request) throws NetlinkException {
+  NetlinkReply exchange(byte[] request) throws NetlinkException {
     NetlinkReply reply = new NetlinkReply();
     try (NetlinkSocket socket = new NetlinkSocket(0)) {
       socket.send(request);

@@ -30,15 +30,15 @@ final class NetlinkReply {
   private static final int HEADER_BYTES = 16;
   private static final int NLMSG_ERROR = 2;
   private static final int NLMSG_DONE = 3;
-  private static final int RTM_NEWLINK = 16;
-  private static final int RTM_NEWROUTE = 24;
+  static final int RTM_NEWLINK = 16;
+  static final int RTM_NEWROUTE = 24;
   private static final int NLM_F_DUMP_INTR = 0x10;
   private static final int NLA_TYPE_MASK = 0x3fff;
-  private static final int IFLA_IFNAME = 3;
+  static final int IFLA_IFNAME = 3;
   private static final int IFF_LOOPBACK_OR_NOARP = 0x8 | 0x80;
   private static final int IFA_F_DEPRECATED = 0x20;
   private static final int IFA_F_PERMANENT = 0x80;
-  private static final int RTN_LOCAL = 2;
+  static final int RTN_LOCAL = 2;
   private static final int RTA_OIF = 4;
   private static final long FOREVER = 0xffff_ffffL;
 
@@ -47,6 +47,7 @@ final class NetlinkReply {
 
   final List<Device> devices = new ArrayList<>();
   final List<Address> addresses = new ArrayList<>();
+  final RoutingMessages routing = new RoutingMessages();
   boolean localRoute;
 
   /** The index of the link by which the route leaves; 0 without a route. */
@@ -67,6 +68,7 @@ final class NetlinkReply {
       int length = slice(all, at, HEADER_BYTES).getInt(0);
       ByteBuffer body = slice(all, at + HEADER_BYTES, length - HEADER_BYTES);
       interrupted |= (all.getShort(at + 6) & NLM_F_DUMP_INTR) != 0;
+      routing.take(all.getShort(at + 4), body);
       switch (all.getShort(at + 4)) {
         case NLMSG_ERROR, NLMSG_DONE -> {
           errno = -slice(body, 0, 4).getInt(0);
@@ -141,7 +143,7 @@ final class NetlinkReply {
   }
 
   /** Returns the payload of an attribute, which is empty if there is none. */
-  private static ByteBuffer find(ByteBuffer attributes, int type) throws NetlinkException {
+  static ByteBuffer find(ByteBuffer attributes, int type) throws NetlinkException {
     for (int at = 0; at < attributes.limit(); ) {
       int length = slice(attributes, at, 4).getShort(0) & 0xffff;
       ByteBuffer payload = slice(attributes, at + 4, length - 4);
@@ -153,7 +155,7 @@ final class NetlinkReply {
     return slice(attributes, 0, 0);
   }
 
-  private static ByteBuffer slice(ByteBuffer bytes, int at, int length) throws NetlinkException {
+  static ByteBuffer slice(ByteBuffer bytes, int at, int length) throws NetlinkException {
     if (length < 0 || length > bytes.limit() - at) {
       throw new NetlinkException(0, "malformed netlink reply");
     }

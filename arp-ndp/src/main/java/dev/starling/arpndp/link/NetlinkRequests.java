@@ -32,6 +32,7 @@ final class NetlinkRequests {
   private static final int RTM_DELADDR = 21;
   private static final int RTM_GETADDR = 22;
   private static final int RTM_GETROUTE = 26;
+  private static final int RTM_GETRULE = 34;
   private static final int NLM_F_REQUEST = 0x1;
   private static final int NLM_F_ACK = 0x4;
   private static final int NLM_F_REPLACE = 0x100;
@@ -45,6 +46,7 @@ final class NetlinkRequests {
   private static final int IFA_F_NODAD = 0x2;
   private static final int RTA_DST = 1;
   private static final int RTA_SRC = 2;
+  private static final int RTA_OIF = 4;
 
   private NetlinkRequests() {}
 
@@ -58,11 +60,24 @@ final class NetlinkRequests {
     return end(begin(RTM_GETADDR, NLM_F_DUMP).put(new byte[8]));
   }
 
+  static byte[] ipv6Addresses() {
+    return end(begin(RTM_GETADDR, NLM_F_DUMP).put((byte) AF_INET6).put(new byte[7]));
+  }
+
+  static byte[] rules(boolean ipv6) {
+    byte family = (byte) (ipv6 ? AF_INET6 : AF_INET);
+    return end(begin(RTM_GETRULE, NLM_F_DUMP).put(family).put(new byte[11]));
+  }
+
   static byte[] route(InetAddress ip) {
     return route(ip, null);
   }
 
   static byte[] route(InetAddress ip, @Nullable InetAddress source) {
+    return route(ip, source, 0);
+  }
+
+  static byte[] route(InetAddress ip, @Nullable InetAddress source, int vrf) {
     byte[] bytes = ip.getAddress();
     ByteBuffer out = begin(RTM_GETROUTE, NLM_F_ACK);
     out.put(family(ip)).put((byte) (8 * bytes.length));
@@ -70,6 +85,9 @@ final class NetlinkRequests {
     attribute(out, RTA_DST, bytes.length).put(bytes);
     if (source != null) {
       attribute(out, RTA_SRC, bytes.length).put(source.getAddress());
+    }
+    if (vrf != 0) {
+      attribute(out, RTA_OIF, 4).putInt(vrf);
     }
     return end(out);
   }

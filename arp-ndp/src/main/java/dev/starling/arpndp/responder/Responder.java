@@ -10,6 +10,7 @@ import dev.starling.arpndp.wire.NeighborAdvertisement;
 import dev.starling.arpndp.wire.NeighborSolicitation;
 import dev.starling.arpndp.wire.Octets;
 import java.net.InetAddress;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -44,6 +45,7 @@ public final class Responder {
   private final ProbeReplies replies;
   private volatile AnswerTable published = AnswerTable.EMPTY;
   private volatile Deferral deferral = Deferral.NONE;
+  private volatile long[] bondPorts = {};
 
   /**
    * A responder that answers nothing until a table is published.
@@ -104,6 +106,21 @@ public final class Responder {
     deferral = next;
   }
 
+  /** Counts these MAC addresses as the link's own: balance-alb writes them into its ARP replies. */
+  @Internal
+  public void bondPorts(Set<MacAddress> macs) {
+    bondPorts = macs.stream().mapToLong(MacAddress::value).toArray();
+  }
+
+  private boolean isOwn(AnswerTable table, long mac) {
+    for (long port : bondPorts) {
+      if (port == mac) {
+        return true;
+      }
+    }
+    return mac == table.macValue();
+  }
+
   /** What was published last. */
   public AnswerTable published() {
     return published;
@@ -133,7 +150,7 @@ public final class Responder {
     if (fault != null) {
       return DropReason.of(fault).verdict();
     }
-    if (Octets.u48(frame, Ethernet.SOURCE) == table.macValue()) {
+    if (isOwn(table, Octets.u48(frame, Ethernet.SOURCE))) {
       return DropReason.OWN_FRAME.verdict();
     }
     int at = Ethernet.payloadOffset(frame);
@@ -164,7 +181,7 @@ public final class Responder {
     }
     int at = Ethernet.payloadOffset(frame);
     long senderMac = Octets.u48(frame, at + ArpPacket.SENDER_MAC);
-    if (senderMac == table.macValue()) {
+    if (isOwn(table, senderMac)) {
       return DropReason.OWN_FRAME.verdict();
     }
     int senderIp = Octets.i32(frame, at + ArpPacket.SENDER_IP);
@@ -201,7 +218,7 @@ public final class Responder {
     return ReplyFrames.arpReply(frame, at, table.macValue(), table.macOf(target), out);
   }
 
-  private static @Nullable DropReason arpSenderFault(
+  private @Nullable DropReason arpSenderFault(
       AnswerTable table, byte[] frame, long senderMac, int senderIp) {
     if (isForAnother(table, frame)) {
       return DropReason.OTHER_HOST;
@@ -284,8 +301,8 @@ public final class Responder {
     return (claim ? DropReason.FOREIGN_CLAIM : DropReason.NOT_A_QUESTION).verdict();
   }
 
-  private static Statement statement(AnswerTable table, byte[] frame, boolean answers) {
-    boolean toUs = answers && Octets.u48(frame, Ethernet.DESTINATION) == table.macValue();
+  private Statement statement(AnswerTable table, byte[] frame, boolean answers) {
+    boolean toUs = answers && isOwn(table, Octets.u48(frame, Ethernet.DESTINATION));
     return toUs ? Statement.TO_US : Statement.PUBLIC;
   }
 
@@ -341,9 +358,9 @@ public final class Responder {
   /**
    * Switches flood frames to a MAC that they have not learnt; the kernel hands them to captures.
    */
-  private static boolean isForAnother(AnswerTable table, byte[] frame) {
+  private boolean isForAnother(AnswerTable table, byte[] frame) {
     long destination = Octets.u48(frame, 0);
-    return destination != table.macValue() && !MacAddress.isGroup(destination);
+    return !isOwn(table, destination) && !MacAddress.isGroup(destination);
   }
 
   /** Whether an IPv4 address can be one host's: not 0/8, 127/8, 224/4 or broadcast (RFC 1122). */

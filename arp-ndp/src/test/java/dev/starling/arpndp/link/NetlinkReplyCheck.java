@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What holds for any datagram: it is refused as malformed, or every result comes from it. */
@@ -31,6 +32,9 @@ final class NetlinkReplyCheck {
                   || ((address.device() == 1 || hasMetric) && address.validSeconds() <= 300))
           .isTrue();
     }
+    assertThat(reply.routing.cards.keySet())
+        .isEqualTo(
+            reply.devices.stream().map(HostNetwork.Device::index).collect(Collectors.toSet()));
     assertThat(reply.complete || reply.errno == 0).isTrue();
     return reply;
   }

@@ -58,6 +58,20 @@ class LinkProbeTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  void aPortOfTheBondCountsAsTheLinkItself(boolean ipv6) {
+    MacAddress port = ReferenceTable.STRANGER;
+    responder.bondPorts(Set.of(port));
+
+    for (byte[] frame : Announcements.frames(targetOf(ipv6), port)) {
+      assertThat(responder.respond(frame, frame.length, new byte[Responder.LONGEST_ANSWER]))
+          .isEqualTo(DropReason.OWN_FRAME.verdict());
+    }
+    var refresh = WitnessProbe.unicastFrame(targetOf(ipv6), port, PEER, List.of(sourceOf(ipv6)));
+    assertThat(respond(refresh.orElseThrow())).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void aUnicastProbeIsAnsweredByItsTargetOnly(boolean ipv6) {
     List<InetAddress> own = List.of(sourceOf(ipv6));
 

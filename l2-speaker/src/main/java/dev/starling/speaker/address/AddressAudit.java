@@ -44,6 +44,7 @@ public final class AddressAudit {
       throws IOException {
     AddressAudit audit = new AddressAudit(host, config);
     audit.gateways(gateways);
+    audit.vrfDevices();
     for (Service service : services(config, false)) {
       audit.unmanaged(service);
     }
@@ -92,6 +93,22 @@ public final class AddressAudit {
         .flatMap(service -> service.ips().stream())
         .filter(gateways::contains)
         .forEach(ip -> findings.add(AddressFindings.GATEWAY, ip));
+  }
+
+  /** IPv6 answers for the addresses of a VRF device on all links of that VRF. */
+  private void vrfDevices() throws IOException {
+    List<ServiceIp> ips =
+        config.base().services().stream()
+            .filter(service -> config.of(service).announce().l2())
+            .flatMap(service -> service.ips().stream())
+            .filter(ip -> ip.isIpv6() && !now.foreign(ip).isEmpty())
+            .toList();
+    Set<Integer> vrfs = ips.isEmpty() ? Set.of() : host.vrfs();
+    for (ServiceIp ip : ips) {
+      now.foreign(ip).stream()
+          .filter(device -> vrfs.contains(device.index()))
+          .forEach(device -> findings.add(AddressFindings.onVrf(device.name()), ip));
+    }
   }
 
   private void unmanaged(Service service) throws IOException {

@@ -95,6 +95,14 @@ final class AddressFindings {
         "Stop the program that adds it, such as keepalived, or remove it from " + link + ".");
   }
 
+  static Kind onVrf(String vrf) {
+    return new Kind(
+        "address_on_vrf",
+        "The VRF device " + vrf + " has ",
+        ", so the kernel answers for it even while another node owns it.",
+        "Move the address to a dummy interface in that VRF.");
+  }
+
   static Kind answered(String setting) {
     return new Kind(
         "address_answered",

@@ -36,12 +36,9 @@ import dev.starling.speaker.http.Route;
 import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.WarmUps;
 import dev.starling.speaker.link.EchoProbers;
-import dev.starling.speaker.link.Gateways;
-import dev.starling.speaker.link.HostInterfaces;
 import dev.starling.speaker.link.HostSubnets;
 import dev.starling.speaker.link.LinkWorker;
 import dev.starling.speaker.link.MulticastGroups;
-import dev.starling.speaker.link.PcapOpener;
 import dev.starling.speaker.link.PeerSeeker;
 import dev.starling.speaker.link.Port;
 import dev.starling.speaker.link.PortTable;
@@ -175,9 +172,7 @@ final class RunningSpeaker {
     plans.start();
     applications = new Applications(extended, health, queue::post, permit, this::stallGraceNanos);
     groups = new MulticastGroups(fatalErrors);
-    var host =
-        new Ports.Host(
-            System::nanoTime, new PcapOpener(), groups, Gateways::read, new HostInterfaces());
+    Ports.Host host = Ports.Host.real(groups, queue);
     links = new LinkWorker(thread -> new Ports(ports, queue, host, permit, thread), fatalErrors);
     addresses = new AddressWorker(extended, queue::post, this::isSettled);
     // Without its port this may be a second speaker, and the host belongs to the first.

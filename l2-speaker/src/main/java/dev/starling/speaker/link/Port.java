@@ -350,6 +350,14 @@ public final class Port {
         .toList();
   }
 
+  /** Returns those of them that give the host a subnet whichever node owns the service IPs. */
+  List<LinkAddress> subnetAddresses() {
+    return linkAddresses().stream()
+        .filter(
+            own -> !own.isLinkLocal() && !own.isHostRoute() && !addresses.ips().contains(own.ip()))
+        .toList();
+  }
+
   /** Asks the segment once for {@code peer}, in the name of the card's address {@code from}. */
   void seek(InetAddress peer, InetAddress from) {
     Link open = link;

@@ -6,6 +6,7 @@ import dev.starling.arpndp.link.Link;
 import dev.starling.arpndp.link.LinkEnd;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.link.LinkWatcher;
+import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.arpndp.responder.Responder;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
@@ -18,6 +19,7 @@ import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.loop.EventQueue;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -62,6 +64,8 @@ public final class Ports {
   private long interfacesNanos;
   private boolean fresh = true;
   private boolean interfacesChanged;
+  private boolean changedSinceInspection;
+  private boolean inspectsSoon;
 
   /** Whether gateways or own addresses may be others than some port was configured with. */
   private boolean neighboursChanged;
@@ -74,13 +78,32 @@ public final class Ports {
    * @param groups joins multicast groups, on a thread of its own
    * @param routes reads the default gateways of each interface
    * @param interfaces looks up the network interfaces
+   * @param inspector follows the routes and bonds behind the ports
    */
   public record Host(
       LongSupplier clock,
       LinkOpener opener,
       GroupKeeper groups,
       Gateways.Source routes,
-      LinkPlan.Interfaces interfaces) {}
+      LinkPlan.Interfaces interfaces,
+      Inspector inspector) {
+    /** Returns the host that this process runs on. */
+    public static Host real(GroupKeeper groups, EventQueue queue) {
+      return new Host(
+          System::nanoTime,
+          new PcapOpener(),
+          groups,
+          Gateways::read,
+          new HostInterfaces(),
+          new RoutingWatch(new NetlinkRouting(), queue::post));
+    }
+  }
+
+  /** Follows what the kernel does with the traffic of the ports. */
+  public interface Inspector {
+    /** Posts what has changed, and returns whether it wants another look soon. */
+    boolean inspect(Collection<Port> ports, boolean linksChanged, long nowNanos);
+  }
 
   /** Joins the multicast groups that a link needs. */
   public interface GroupKeeper {
@@ -297,6 +320,10 @@ public final class Ports {
     updateReserved();
     configure(port);
     host.groups.keep(info, solicited.of(port), back);
+    if (info.usable() && !port.subnetAddresses().isEmpty()) {
+      // Before the link's state, so that the core claims nothing where the host cannot reply yet.
+      inspect(true, now);
+    }
     if (posted.isEmpty()) {
       // Failures first, and nothing before all were seen: a start must not take an IP for one card
       // that works, while the one with its subnet is down.
@@ -306,6 +333,11 @@ public final class Ports {
     } else {
       postState(port);
     }
+  }
+
+  private void inspect(boolean linksChanged, long now) {
+    inspectsSoon = host.inspector.inspect(table.all(), linksChanged, now);
+    changedSinceInspection = false;
   }
 
   private void linkEnded(Link link, LinkEnd end, String detail) {
@@ -322,12 +354,14 @@ public final class Ports {
   /** Some interface or address of the host may have changed, so a tick lists them again. */
   void interfacesChanged() {
     interfacesChanged = true;
+    changedSinceInspection = true;
   }
 
-  /** Whether a tick has interfaces to list or a capture to open. */
+  /** Whether a tick has interfaces to list, a route to watch or a capture to open. */
   boolean hasPendingWork() {
     return plan != null
         && (interfacesChanged
+            || inspectsSoon
             || table.all().stream().anyMatch(it -> it.link() == null && it.info().canBeOpened()));
   }
 
@@ -348,6 +382,7 @@ public final class Ports {
       logWithheld();
       neighboursChanged = false;
     }
+    inspect(changedSinceInspection, now);
     for (Port port : table.all()) {
       readForwarding(port);
       port.open(now);

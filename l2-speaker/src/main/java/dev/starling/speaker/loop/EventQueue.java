@@ -149,6 +149,8 @@ public final class EventQueue {
       case Event.PermitChanged _ -> "PermitChanged";
       case Event.LinkSeen _ -> "LinkSeen";
       case Event.LinkAddressed _ -> "LinkAddressed";
+      case Event.ReplyPathsChanged _ -> "ReplyPathsChanged";
+      case Event.BondPortsChanged _ -> "BondPortsChanged";
       case Event.ProbeAnswered _ -> "ProbeAnswered";
       case Event.WitnessHeard _ -> "WitnessHeard";
       case Event.ForeignClaim _ -> "ForeignClaim";

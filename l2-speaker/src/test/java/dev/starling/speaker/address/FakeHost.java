@@ -93,6 +93,11 @@ final class FakeHost implements HostNetwork {
   }
 
   @Override
+  public Set<Integer> vrfs() {
+    return Set.of();
+  }
+
+  @Override
   public boolean hasIpv6() {
     return ipv6;
   }

@@ -50,7 +50,8 @@ class LinkWorkerIT {
             new FakeOpener(),
             (_, _, _) -> {},
             TreeMap::new,
-            new FakeInterfaces());
+            new FakeInterfaces(),
+            (_, _, _) -> false);
     return new Ports(table, queue, host, () -> Long.MAX_VALUE, thread);
   }
 }

@@ -39,7 +39,8 @@ abstract class PortsCase {
               opener,
               (link, ips, anew) -> kept.add(link.name() + " " + ips.size() + (anew ? " anew" : "")),
               () -> routes,
-              interfaces),
+              interfaces,
+              (_, _, _) -> false),
           () -> Long.MAX_VALUE,
           Runnable::run);
 

@@ -87,7 +87,12 @@ class LoopTest {
           table,
           queue,
           new Ports.Host(
-              this::now, opener, (link, ips, anew) -> {}, () -> routes, new FakeInterfaces()),
+              this::now,
+              opener,
+              (link, ips, anew) -> {},
+              () -> routes,
+              new FakeInterfaces(),
+              (_, _, _) -> false),
           permit,
           Runnable::run);
 

@@ -62,7 +62,12 @@ class StatusProviderTest {
           table,
           queue,
           new Ports.Host(
-              this::now, opener, (link, ips, anew) -> {}, TreeMap::new, new FakeInterfaces()),
+              this::now,
+              opener,
+              (link, ips, anew) -> {},
+              TreeMap::new,
+              new FakeInterfaces(),
+              (_, _, _) -> false),
           permit,
           Runnable::run);
   private List<String> overruns = List.of();

@@ -383,7 +383,8 @@ public final class JGroupsMembership implements Membership {
             "",
             "This speaker " + failure + ".",
             "Check that `bind` is an address of this host and that no other program has the port"
-                + " (`ss -ulpn`). The speaker tries again every second."));
+                + " (`ss -ulpn`). For an address in a VRF, run the speaker under `ip vrf exec`."
+                + " The speaker tries again every second."));
   }
 
   @Override

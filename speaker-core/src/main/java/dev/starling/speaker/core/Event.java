@@ -8,6 +8,7 @@ import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.linkcheck.ReplyPath;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.restart.RestartState;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +84,14 @@ public sealed interface Event {
     /** A plan from a source that all nodes share. */
     public PlanChanged(Plan plan, LinkPolicy linkPolicy, boolean asked) {
       this(plan, linkPolicy, asked, false);
+    }
+
+    /** Returns the services whose IPs the speaker puts on {@code lo}. */
+    public Set<String> onLoopback() {
+      return addresses.entrySet().stream()
+          .filter(it -> it.getValue() == AddressMode.OWNER || it.getValue() == AddressMode.HEALTHY)
+          .map(Map.Entry::getKey)
+          .collect(Collectors.toSet());
     }
   }
 
@@ -185,6 +195,14 @@ public sealed interface Event {
       witnesses = List.copyOf(witnesses);
     }
   }
+
+  /** The paths that are not {@link ReplyPath#DIRECT}, by link; replaces the last set. */
+  @Internal
+  record ReplyPathsChanged(Map<String, ReplyPath> paths) implements Event {}
+
+  /** The MAC addresses that the ports of this host's bonds have; replaces the last set. */
+  @Internal
+  record BondPortsChanged(Set<MacAddress> macs) implements Event {}
 
   /** The target of an {@link Effect.ProbeLink} has replied from {@code mac}. */
   @Internal

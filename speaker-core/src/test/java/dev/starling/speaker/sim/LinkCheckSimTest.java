@@ -226,6 +226,28 @@ class LinkCheckSimTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  void theIpsLeaveAHostWithoutARouteUnlessNoHostHasOne(boolean separate) {
+    histories(
+        separate,
+        world -> {
+          world.start(false);
+          int victim = world.anyOwner();
+          world.network.route(victim, false);
+          world.run(MOVE_MILLIS);
+          world.expectServedFor(1_000);
+          assertThat(world.causes(victim)).containsExactly("link_no_route");
+
+          world.inOneView = false;
+          world.each(index -> world.network.route(index, false));
+          world.run(3_000);
+          new Invariants(world.cluster).checkOneOwner();
+          world.each(index -> world.network.route(index, true));
+          world.expectPeace();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void oneNodeStillAnswersWhenAllHaveLostTheirAddress(boolean separate) {
     histories(
         separate,

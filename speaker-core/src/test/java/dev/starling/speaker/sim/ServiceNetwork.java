@@ -2,12 +2,16 @@ package dev.starling.speaker.sim;
 
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.linkcheck.ReplyPath;
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /** The hosts' addresses on the service link, its router, and the faults that keep the carrier. */
@@ -47,6 +51,7 @@ final class ServiceNetwork {
   private final int prefix;
   private final boolean[] addressless;
   private final boolean[] misnumbered;
+  private final BitSet unrouted = new BitSet();
 
   ServiceNetwork(Cluster cluster, int size, long seed) {
     this.cluster = cluster;
@@ -83,6 +88,21 @@ final class ServiceNetwork {
         () -> cluster.whenAwake(node, () -> cluster.step(node, addressed(index))));
   }
 
+  /** Removes or restores the routes of a node. On a shared network that cuts its datagrams. */
+  void route(int index, boolean present) {
+    cluster.say("route of " + SimNode.nameOf(index) + (present ? " back" : " lost"));
+    unrouted.set(index, !present);
+    if (!separate) {
+      cluster.faults.part(index, present ? 0 : index + 1);
+    }
+    var none = new ReplyPath.NoRoute();
+    var lost =
+        new ReplyPath(Map.of(new Subnet(ROUTER, prefix), none, Subnet.ALL_IPV6, none), false, null);
+    var event = new Event.ReplyPathsChanged(present ? Map.of() : Map.of(SimNode.LINK, lost));
+    SimNode node = cluster.nodes.get(index);
+    cluster.whenAwake(node, () -> cluster.step(node, event));
+  }
+
   /** A node starts with an address of another VLAN. */
   void misnumber(int index) {
     misnumbered[index] = true;
@@ -91,7 +111,10 @@ final class ServiceNetwork {
 
   /** Whether a client is served if this node answers it. */
   boolean serves(int index) {
-    return paths[index] == Path.WHOLE && !addressless[index] && cluster.nodes.get(index).linkUp;
+    return paths[index] == Path.WHOLE
+        && !addressless[index]
+        && !unrouted.get(index)
+        && cluster.nodes.get(index).linkUp;
   }
 
   boolean passes(int from, int to) {

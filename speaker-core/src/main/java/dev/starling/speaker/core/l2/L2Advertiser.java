@@ -116,6 +116,7 @@ public final class L2Advertiser implements Advertiser {
       case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos);
       case Event.PermitChanged(boolean held) -> permitChanged(held, nowNanos);
       case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos, out);
+      case Event.BondPortsChanged changed -> links.bondPorts(changed.macs());
       case Event.ForeignClaim claim -> foreignClaim(claim, nowNanos, out);
       default -> {}
     }

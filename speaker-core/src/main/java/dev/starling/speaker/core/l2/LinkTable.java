@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +36,7 @@ public final class LinkTable {
   private SortedSet<String> doubted = Collections.emptySortedSet();
   private Demotion demotion = Demotion.NONE;
   private IpCards cards = IpCards.NONE;
+  private SortedSet<MacAddress> bondPorts = Collections.emptySortedSet();
   private boolean routedIsNamed;
   private boolean reachesRouter;
 
@@ -185,6 +187,10 @@ public final class LinkTable {
         : all();
   }
 
+  void bondPorts(Set<MacAddress> macs) {
+    bondPorts = new TreeSet<>(macs);
+  }
+
   /** Whether one of them has this address. */
   public boolean hasMac(String mac) {
     return states.values().stream().anyMatch(link -> mac.equals(link.mac()));
@@ -197,6 +203,12 @@ public final class LinkTable {
       boolean meant = !link.general() || link.addressed() || isNamed(link.name());
       if (link.usable() && meant && link.mac() != null && macs.size() < PeerMessage.LINKS_MAX) {
         MacAddress.parse(link.mac()).ifPresent(mac -> macs.add(mac));
+      }
+    }
+    for (MacAddress port : bondPorts) {
+      // The capabilities share the list, and must find room.
+      if (macs.size() < PeerMessage.LINKS_MAX / 2) {
+        macs.add(port);
       }
     }
     return macs;

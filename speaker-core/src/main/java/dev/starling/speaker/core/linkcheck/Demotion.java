@@ -2,6 +2,7 @@ package dev.starling.speaker.core.linkcheck;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.membership.Problem;
 import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import java.util.Collection;
@@ -19,22 +20,25 @@ import java.util.TreeSet;
  *
  * @param subnets prefixes that cover those IPs and no other IP that this node may own. They travel
  *     as lost subnets, which every release elects by
- * @param unanswerable those of the IPs for which the host has no address to reply from
+ * @param unanswerable those of the IPs for which the host has no address or route to reply by
  * @param addressless the links that lack an address for one of these, with the subnets
  * @param deadLinks the links that have a carrier and do not reach their segment
+ * @param misrouted the first fault of each kind in the routing of replies
  */
 public record Demotion(
     SortedSet<Subnet> subnets,
     SortedSet<ServiceIp> unanswerable,
     SortedMap<String, SortedSet<Subnet>> addressless,
-    SortedSet<String> deadLinks) {
+    SortedSet<String> deadLinks,
+    List<Problem> misrouted) {
   /** Demotes for no IP. */
   public static final Demotion NONE =
       new Demotion(
           Collections.emptySortedSet(),
           Collections.emptySortedSet(),
           Collections.emptySortedMap(),
-          Collections.emptySortedSet());
+          Collections.emptySortedSet(),
+          List.of());
 
   /**
    * Finds the IPs all of whose links fail. If some of a service's links are in the subnet of an IP,
@@ -47,7 +51,9 @@ public record Demotion(
       SortedMap<ServiceIp, OwnerTable.Wanted> wanted,
       Collection<ServiceLink> links,
       Set<String> silent,
-      SortedSet<String> deadLinks) {
+      SortedSet<String> deadLinks,
+      ReplyCheck replies) {
+    SortedMap<String, Problem> misrouted = new TreeMap<>();
     PrefixCover cover = new PrefixCover(PeerMessage.SUBNETS_MAX);
     SortedSet<ServiceIp> unanswerable = new TreeSet<>();
     SortedMap<String, SortedSet<Subnet>> addressless = new TreeMap<>();
@@ -71,12 +77,23 @@ public record Demotion(
                     .computeIfAbsent(link.name, _ -> new TreeSet<>())
                     .addAll(link.addressing.missingFor(ip)));
       }
+      Problem fault = replies.fault(used, want);
+      if (fault != null) {
+        unanswerable.add(ip);
+        misrouted.putIfAbsent(fault.cause(), fault);
+      }
       cover.add(
           ip,
-          used.stream()
-              .allMatch(link -> silent.contains(link.name) || lacksAddress(link, ip, links)));
+          fault != null
+              || used.stream()
+                  .allMatch(
+                      link ->
+                          silent.contains(link.name)
+                              || replies.waits(link.name, ip)
+                              || lacksAddress(link, ip, links)));
     }
-    return new Demotion(cover.prefixes(), unanswerable, addressless, deadLinks);
+    return new Demotion(
+        cover.prefixes(), unanswerable, addressless, deadLinks, List.copyOf(misrouted.values()));
   }
 
   private static List<ServiceLink> usedFor(ServiceIp ip, List<ServiceLink> serving) {

@@ -40,6 +40,7 @@ public final class LinkChecks {
   private final MemberTable members;
   private final OwnerTable owners;
   private final PeerLinks peers;
+  private final ReplyCheck replies = new ReplyCheck();
   private final SortedMap<String, ServiceLink> links = new TreeMap<>();
   private final SortedMap<String, LinkState> states = new TreeMap<>();
   private List<ServiceLink> checked = List.of();
@@ -71,6 +72,7 @@ public final class LinkChecks {
     switch (event) {
       case Event.PlanChanged changed -> {
         policy = changed.linkPolicy();
+        replies.onLoopback(changed.onLoopback());
         named = changed.plan().links();
         expected = changed.plan().expected();
         fileServices = changed.fromFile() ? changed.plan().services() : List.of();
@@ -80,6 +82,10 @@ public final class LinkChecks {
         links
             .computeIfAbsent(addressed.link(), _ -> new ServiceLink(addressed))
             .configure(addressed);
+        stale = true;
+      }
+      case Event.ReplyPathsChanged changed -> {
+        replies.paths(changed.paths());
         stale = true;
       }
       case Event.LinkSeen(LinkState state) -> seen(state);
@@ -129,13 +135,25 @@ public final class LinkChecks {
       reports = nowReports;
       field = LinkReport.encode(reports);
     }
+    changed |= replies.unanswered(replies.isDirect() ? Set.of() : unanswered(nowSilent));
     if (changed || !nowSilent.equals(silent) || !nowEvidence.equals(evidence)) {
       silent = nowSilent;
       evidence = Collections.unmodifiableSortedMap(nowEvidence);
       demotion = demote();
       problems =
-          Stream.concat(absent.stream(), LinkProblems.of(evidence, demotion).stream()).toList();
+          Stream.of(absent, LinkProblems.of(evidence, demotion), demotion.misrouted())
+              .flatMap(List::stream)
+              .toList();
     }
+  }
+
+  /* A speaker that is alone has no peer to prove a link dead. */
+  private Set<String> unanswered(Set<String> nowSilent) {
+    Set<String> names = new HashSet<>(nowSilent);
+    checked.stream()
+        .filter(link -> alone && link.path.isUnanswered())
+        .forEach(link -> names.add(link.name));
+    return names;
   }
 
   /** Derives the inputs of each link's checks, and returns whether the demotion may differ. */
@@ -177,15 +195,16 @@ public final class LinkChecks {
     absent = LinkProblems.absent(node, fileServices, states);
   }
 
-  /* The search goes through every IP, so it runs only while a link fails. */
+  /* The search goes through every IP, so it runs only while a link fails or routes by another. */
   private Demotion demote() {
     if (silent.isEmpty()
+        && replies.isDirect()
         && links.values().stream().allMatch(link -> link.addressing.missing().isEmpty())) {
       return Demotion.NONE;
     }
     SortedSet<String> dead = new TreeSet<>();
     checked.stream().filter(link -> link.path.isDead()).forEach(link -> dead.add(link.name));
-    return Demotion.of(node, owners.wanted(), links.values(), silent, dead);
+    return Demotion.of(node, owners.wanted(), links.values(), silent, dead, replies);
   }
 
   public Demotion demotion() {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Puts the failed link checks into words. */
 final class LinkProblems {
-  private static final String DEMOTED = " This node owns the IPs there only if no other node can.";
+  static final String DEMOTED = " This node owns the IPs there only if no other node can.";
 
   private LinkProblems() {}
 

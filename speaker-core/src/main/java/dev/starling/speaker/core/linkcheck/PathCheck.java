@@ -104,6 +104,15 @@ final class PathCheck {
         && (everAnswered || witnesses.hasTargets());
   }
 
+  /** Whether neighbours have answered before, and none does. */
+  boolean isUnanswered() {
+    return everAnswered
+        && !witnesses.answers()
+        && !peers.answers()
+        && witnesses.hasVerdict()
+        && peers.hasVerdict();
+  }
+
   List<ServiceIp> witnesses() {
     return witnesses.targets();
   }
