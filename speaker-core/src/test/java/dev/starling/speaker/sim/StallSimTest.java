@@ -60,6 +60,21 @@ class StallSimTest {
   }
 
   @Test
+  void thePortFailoverOfABondWithMiimon100MovesNothing() {
+    simulate(
+        2,
+        run -> {
+          for (int round = 0; round < 10; round++) {
+            run.cluster.faults.cut(run.random.nextBoolean() ? run.victim : run.peer);
+            run.expectUnmoved(110);
+            run.cluster.faults.heal();
+            run.expectUnmoved(run.random.nextLong(500, 600));
+            run.expectServed(20);
+          }
+        });
+  }
+
+  @Test
   void theIpsMoveWhenTheGraceHasPassed() {
     simulate(
         2,

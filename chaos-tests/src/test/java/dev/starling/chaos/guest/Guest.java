@@ -1,0 +1,113 @@
+package dev.starling.chaos.guest;
+
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Priority;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A User-Mode Linux kernel, which has the drivers that the host may lack. Its cards eth0 and eth1
+ * are ports of the lab's two bridges. It shares the lab's folder, and ends with the lab.
+ */
+final class Guest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  /**
+   * The guest's memory is a file, for which /dev/shm may be too small or noexec. Each of its system
+   * calls switches between two host processes, which is fastest on one CPU.
+   */
+  private static final String BOOT =
+      """
+      mkdir memory
+      mount -t tmpfs memory memory
+      cpu=$(grep Cpus_allowed_list /proc/self/status | grep -o '[0-9]*$')
+      export TMPDIR=$PWD/memory
+      taskset -c $cpu tools/linux.uml mem=512M quiet uml_dir=$PWD con=null ssl=null \\
+        con0=fd:0,fd:1 eth0=tuntap,guest0 eth1=tuntap,guest1 root=/dev/root rootfstype=hostfs \\
+        rootflags=/ ro init=/bin/sh -- $PWD/init 2>&1 | cat >console
+      """;
+
+  private final Path folder;
+  private final Process kernel;
+  private int commands;
+
+  Guest(Network network, Path folder) throws IOException, InterruptedException {
+    this.folder = folder;
+    Path scripts = Needs.home().resolve("chaos-tests/guest");
+    Files.createSymbolicLink(folder.resolve("tools"), unpack(scripts.resolve("kernel")));
+    Files.copy(scripts.resolve("init"), folder.resolve("init"));
+    network.onSwitch(
+        """
+        tuntap add guest0 mode tap
+        tuntap add guest1 mode tap
+        link set guest0 master br0 up
+        link set guest1 master back0 up
+        """);
+    List<String> words = new ArrayList<>(Priority.newSession());
+    words.addAll(network.switchNamespace().command(List.of("sh", "-ec", BOOT)));
+    kernel =
+        new ProcessBuilder(words)
+            .directory(folder.toFile())
+            .redirectError(folder.resolve("console").toFile())
+            .start();
+    awaitCode("boot");
+  }
+
+  /* The script limits its own time. */
+  private Path unpack(Path script) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(script.toString())
+            .redirectError(folder.resolve("unpack").toFile())
+            .start();
+    Needs.need(process.waitFor() == 0, "no guest kernel: " + read("unpack"));
+    return Path.of(process.inputReader().readLine());
+  }
+
+  /** Runs a shell script in the lab's folder, and returns its output; throws if it fails. */
+  String sh(String script) {
+    String name = "command" + commands++;
+    try {
+      Files.writeString(folder.resolve(name + ".sh"), script);
+      kernel.outputWriter().append(name).append('\n').flush();
+    } catch (IOException e) {
+      throw new LabException("the guest has ended:\n" + read("console"), e);
+    }
+    if (!awaitCode(name).equals("0")) {
+      throw new LabException("in the guest:\n" + script + "\n" + read(name + ".out"));
+    }
+    return read(name + ".out").strip();
+  }
+
+  /** Runs lines of {@code ip -batch}. */
+  void ip(String lines) {
+    sh("ip -batch - <<END\n" + lines + "\nEND");
+  }
+
+  private String awaitCode(String name) {
+    Patience.within(LIMIT, () -> !read(name + ".code").isEmpty() || !kernel.isAlive());
+    String code = read(name + ".code").strip();
+    if (code.isEmpty()) {
+      throw new LabException("the guest did not finish " + name + ":\n" + read("console"));
+    }
+    return code;
+  }
+
+  /** Returns a file of the lab's folder, or nothing if it is missing. */
+  String read(String name) {
+    try {
+      Path file = folder.resolve(name);
+      return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
