@@ -14,11 +14,18 @@ final class History {
   /** Two undone writes within this time stop the allocator for as long. */
   static final Duration CONTEST = Duration.ofMinutes(10);
 
+  /** So many removals of the pool annotation, each soon after the last, are a program's work. */
+  private static final int REMOVALS_MAX = 10;
+
+  private static final long REMOVAL_GAP_NANOS = Duration.ofSeconds(10).toNanos();
+
   private int attempts;
   private @Nullable Long waitingSinceNanos;
   private Decision.@Nullable Write written;
   private int undone;
   private long undoneNanos;
+  private int removals;
+  private long removedNanos;
 
   /** Returns the pause before the next decision; it grows until the Service needs no write. */
   long attempted() {
@@ -72,9 +79,21 @@ final class History {
     if (last != null
         && !(last.ips().equals(service.ips()) && last.pool().equals(service.recordedPool()))) {
       written = null;
-      undone++;
-      undoneNanos = nowNanos;
+      if (!isReplaced(last, service, nowNanos)) {
+        undone++;
+        undoneNanos = nowNanos;
+      }
     }
     return undone < 2 ? null : undoneNanos + CONTEST.toNanos();
+  }
+
+  /** {@code kubectl replace} keeps the IPs and removes the annotation, which is no contest. */
+  private boolean isReplaced(Decision.Write last, Service service, long nowNanos) {
+    if (!last.ips().equals(service.ips()) || !service.recordedPool().isEmpty()) {
+      return false;
+    }
+    removals = nowNanos - removedNanos < REMOVAL_GAP_NANOS ? removals + 1 : 1;
+    removedNanos = nowNanos;
+    return removals < REMOVALS_MAX;
   }
 }

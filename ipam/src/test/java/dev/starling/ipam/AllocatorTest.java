@@ -191,6 +191,22 @@ class AllocatorTest {
   }
 
   @Test
+  void replacingAServiceIsNoContestButAProgramThatStripsItsAnnotationIs() {
+    Draft web = create(service("web"));
+    for (int i = 0; i < 30; i++) {
+      run(i % 3 == 0 ? 60_000 : 1_000);
+      assertThat(web.build().recordedPool()).isEqualTo("lan");
+      assertThat(causes()).isEmpty();
+      server.touch(web.with(s -> s.annotations.clear()));
+    }
+    for (int i = 0; i < 12; i++) {
+      run(1_000);
+      server.touch(web.with(s -> s.annotations.clear()));
+    }
+    assertThat(causes()).containsExactly(Finding.Cause.CONTESTED);
+  }
+
+  @Test
   void twoUndoneWritesStopTheAllocatorUntilTheServiceIsEdited() {
     Draft web = create(service("web"));
     for (int i = 0; i < 2; i++) {
