@@ -32,6 +32,7 @@ final class MembershipReport {
     fields.put("capabilities", capabilities.stream().map(MembershipReport::capability).toList());
     fields.put("hostProbe", hostProbe(hostProbe));
     fields.put("stallGraceMillis", stalls.graceNanos() / 1_000_000);
+    fields.put("stallGraceObstacle", stalls.obstacle());
     fields.put("stalls", stalls.latest().stream().map(each -> stall(each, nowNanos)).toList());
     fields.put("counts", counts(status.counts()));
     fields.put("drops", drops(status));

@@ -203,6 +203,17 @@ class StatusTableTest {
   }
 
   @Test
+  void aLoneSpeakerWithoutAServiceOrAGraceBlamesNothing() throws IOException {
+    String json =
+        """
+        {"expected":2,"view":{"members":[{"node":"n1"}]},
+        "membership":{"stallGraceMillis":0,"stallGraceObstacle":"an older release runs on n2"}}
+        """;
+    assertThat(table(json.getBytes(UTF_8)))
+        .contains("1 member of 2", "witness    not asked", "no grace: an older release runs on n2");
+  }
+
+  @Test
   void aStallIsShownWithItsLength() throws IOException {
     String json =
         """

@@ -13,6 +13,7 @@ import dev.starling.speaker.core.cluster.QuorumStatus;
  * @param elsewhere how many IPs are not claimed because somebody outside of the group answers
  * @param hailing whether it is alone and gives whoever is missing the time to answer
  * @param doubts whether it is alone, and silent on the links that have a witness
+ * @param idle whether it has no IP to own, and so no link on which to ask a witness
  */
 record Situation(
     QuorumStatus quorum,
@@ -23,6 +24,7 @@ record Situation(
     boolean permitHeld,
     boolean hailing,
     boolean doubts,
+    boolean idle,
     boolean replaced,
     int elsewhere) {
   SpeakerState state() {
@@ -38,7 +40,9 @@ record Situation(
     if (quorum.yields()) {
       return SpeakerState.YIELDING;
     }
-    return quorum.isAlone() && !quorum.witnessed() ? SpeakerState.ISOLATED : SpeakerState.ACTIVE;
+    return quorum.isAlone() && !quorum.witnessed() && !idle
+        ? SpeakerState.ISOLATED
+        : SpeakerState.ACTIVE;
   }
 
   String why() {
@@ -49,7 +53,10 @@ record Situation(
               : hailing
                   ? "alone; hailing whoever is missing"
                   : confirming
-                      ? "waiting for " + unconfirmed + " members to confirm"
+                      ? "waiting for "
+                          + unconfirmed
+                          + (unconfirmed == 1 ? " member" : " members")
+                          + " to confirm"
                       : "waiting for the other expected speakers";
       case ACTIVE -> quorum.majority() ? "majority" : whyWithoutMajority();
       case YIELDING -> "a larger group was heard and is being joined";

@@ -593,6 +593,7 @@ public final class Speaker {
         isolation.permitHeld(),
         isolation.isHailing(),
         isolation.doubtsWitnessedLinks(),
+        ownership.table().wanted().isEmpty() && links.all().isEmpty(),
         memberTable.isReplaced(),
         l2.answeredElsewhere());
   }

@@ -50,7 +50,7 @@ class SpeakerTest {
     assertThat(hand.status().why()).isEqualTo("waiting for the other expected speakers");
     hand.runMillis(1);
     assertThat(hand.answered()).as("b has yet to confirm").isEmpty();
-    assertThat(hand.status().why()).isEqualTo("waiting for 1 members to confirm");
+    assertThat(hand.status().why()).isEqualTo("waiting for 1 member to confirm");
     hand.receive(member("b"), new PeerMessage.Applied(hand.told()));
     assertThat(hand.answered()).containsExactly(OURS);
     assertThat(hand.speaker.isSettled()).isTrue();

@@ -83,6 +83,8 @@ class StallSimTest {
           run.expectUnmoved(GRACE_MILLIS - 100);
           run.expectMovedAfter(250);
           assertThat(run.lastStallSeenBy(run.peer).outcome()).isEqualTo("expired");
+          run.cluster.runMillis(6_000);
+          assertThat(run.stallsSeenBy(run.victim).latest()).as("of its healthy peers").isEmpty();
         });
   }
 
@@ -169,6 +171,9 @@ class StallSimTest {
             assertThat(run.cluster.nodes)
                 .extracting(node -> node.speaker.diagnosis().stalls().graceNanos())
                 .containsOnly(Math.min(nanos, run.cluster.stallNanos));
+            assertThat(run.stallsSeenBy(run.victim).obstacle())
+                .isEqualTo(
+                    nanos > 0 ? "" : "detection.stallGrace is off on " + SimNode.nameOf(run.peer));
           }
         });
   }
@@ -198,6 +203,8 @@ class StallSimTest {
           run.cluster.runMillis(3_000);
           assertThat(run.cluster.nodes.get(run.victim).speaker.diagnosis().stalls().graceNanos())
               .isZero();
+          assertThat(run.stallsSeenBy(run.victim).obstacle())
+              .isEqualTo("an older release runs on " + SimNode.nameOf(run.peer));
         });
   }
 
@@ -269,8 +276,12 @@ class StallSimTest {
       return Integer.parseInt(node.substring(1)) - 1;
     }
 
+    StallStatus stallsSeenBy(int node) {
+      return cluster.nodes.get(node).speaker.diagnosis().stalls();
+    }
+
     StallStatus.Entry lastStallSeenBy(int node) {
-      return cluster.nodes.get(node).speaker.diagnosis().stalls().latest().getFirst();
+      return stallsSeenBy(node).latest().getFirst();
     }
 
     void expectUnmoved(long millis) {

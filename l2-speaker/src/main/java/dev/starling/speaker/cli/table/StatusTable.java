@@ -129,7 +129,7 @@ public final class StatusTable {
                 + age(view.number("ageMillis"))
                 + ", "
                 + view.objects("members").size()
-                + " members of "
+                + (view.objects("members").size() == 1 ? " member of " : " members of ")
                 + status.text("expected")
                 + " expected, "
                 + (status.flag("majority") ? "a majority" : "no majority"));
@@ -177,6 +177,9 @@ public final class StatusTable {
   }
 
   private static String witness(JsonTree status) {
+    if (status.objects("links").isEmpty()) {
+      return "not asked: no service needs a link";
+    }
     String unasked =
         status.objects("links").stream()
             .filter(link -> link.flag("usable") && !link.flag("witness"))
@@ -229,7 +232,9 @@ public final class StatusTable {
     hostProbe(membership.object("hostProbe"));
     if (membership.has("stallGraceMillis")) {
       long graceMillis = membership.whole("stallGraceMillis");
-      line("stalls", graceMillis == 0 ? "no grace" : "grace of " + graceMillis + " ms");
+      String obstacle = membership.text("stallGraceObstacle");
+      String none = obstacle.isEmpty() ? "no grace" : "no grace: " + obstacle;
+      line("stalls", graceMillis == 0 ? none : "grace of " + graceMillis + " ms");
     }
     membership.objects("stalls").stream().limit(STALLS_MAX).forEach(this::stall);
     JsonTree drops = membership.object("drops");

@@ -28,6 +28,9 @@ final class SilentPeer {
 
   boolean revoked;
 
+  /** Whether it runs, and is silent only because it has evicted this speaker. */
+  boolean inOtherView;
+
   /** When its grace ends because an IP needs a running speaker. */
   long neededNanos = Instants.NEVER;
 

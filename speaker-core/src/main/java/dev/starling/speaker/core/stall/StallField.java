@@ -5,6 +5,7 @@ import dev.starling.speaker.core.FieldCodec;
 import dev.starling.speaker.core.cluster.MemberTable;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,23 @@ final class StallField {
     return members.field(FieldCodec.LINK_REPORTS).keySet().stream()
         .mapToLong(node -> nanosOf(graces.getOrDefault(node, List.of())))
         .reduce(ownNanos, Math::min);
+  }
+
+  /** Returns why {@link #shortestNanos} is 0. */
+  static String obstacle(long ownNanos, MemberTable members) {
+    String off = "detection.stallGrace is off on ";
+    if (ownNanos == 0) {
+      return off + "this node";
+    }
+    var older = members.nodesKnownToLack(Capability.STALL_GRACE);
+    if (!older.isEmpty()) {
+      return "an older release runs on " + String.join(" ", older);
+    }
+    Map<String, List<Byte>> graces = members.field(FieldCodec.STALL);
+    return members.field(FieldCodec.LINK_REPORTS).keySet().stream()
+        .filter(node -> nanosOf(graces.getOrDefault(node, List.of())) == 0)
+        .sorted()
+        .collect(Collectors.joining(" ", off, ""));
   }
 
   private static long nanosOf(List<Byte> field) {

@@ -73,6 +73,7 @@ public final class StallGrace implements Advertiser {
   private boolean sealedLease = true;
   private long membersRevision = -1;
   private StallPolicy policy = StallPolicy.OFF;
+  private String policyObstacle = "";
 
   /** Their one route needs the owner's lease, so the owner gets no grace. */
   private Set<ServiceIp> uniqueRoutes = Set.of();
@@ -167,7 +168,7 @@ public final class StallGrace implements Advertiser {
     } else {
       peer = silent.remove(stall.member());
     }
-    if (peer != null && peer.stalled) {
+    if (peer != null && peer.stalled && !peer.inOtherView) {
       var entry = new StallStatus.Entry(peer.node, stall.phase(), sinceNanos, stall.silentNanos());
       status = status.with(entry);
       input = null;
@@ -241,6 +242,7 @@ public final class StallGrace implements Advertiser {
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
       long graceNanos = StallField.shortestNanos(configuredNanos, members);
+      policyObstacle = graceNanos > 0 ? "" : StallField.obstacle(configuredNanos, members);
       StallPolicy next =
           graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease) : StallPolicy.OFF;
       if (!next.equals(policy)) {
@@ -250,8 +252,12 @@ public final class StallGrace implements Advertiser {
     }
     long grantedNanos =
         Collections.disjoint(assignment.owned().keySet(), uniqueRoutes) ? policy.graceNanos() : 0;
-    if (grantedNanos != status.graceNanos()) {
-      status = new StallStatus(grantedNanos, status.latest());
+    String obstacle =
+        grantedNanos < policy.graceNanos()
+            ? "this node owns a unique IP with an ownerOnly route"
+            : policyObstacle;
+    if (grantedNanos != status.graceNanos() || !obstacle.equals(status.obstacle())) {
+      status = new StallStatus(grantedNanos, obstacle, status.latest());
     }
   }
 
@@ -282,6 +288,8 @@ public final class StallGrace implements Advertiser {
               || Instants.hasCome(peer.neededNanos, nowNanos)
               || peer.hasSilentLink(misses, listeningNanos))) {
         peer.revoked = true;
+        peer.inOtherView = evicted;
+        status = evicted ? status.without(peer.node) : status;
         peer.neededNanos = Instants.NEVER;
         peer.monitors.clear();
         input = null;

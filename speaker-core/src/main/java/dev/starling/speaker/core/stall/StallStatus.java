@@ -8,11 +8,12 @@ import java.util.stream.Stream;
  * The stalls that this speaker has observed. Immutable.
  *
  * @param graceNanos how long the peers wait for this speaker; 0 for no longer than the timeout
+ * @param obstacle why there is no grace; empty if there is one
  * @param latest the running and the latest stalls, newest first
  */
-public record StallStatus(long graceNanos, List<Entry> latest) {
+public record StallStatus(long graceNanos, String obstacle, List<Entry> latest) {
   /** The state before the first step. */
-  public static final StallStatus NONE = new StallStatus(0, List.of());
+  public static final StallStatus NONE = new StallStatus(0, "", List.of());
 
   private static final int LATEST_MAX = 32;
 
@@ -41,10 +42,18 @@ public record StallStatus(long graceNanos, List<Entry> latest) {
 
   /** Returns this status with {@code entry} in place of its node's running stall. */
   StallStatus with(Entry entry) {
-    Stream<Entry> others =
-        latest.stream()
-            .filter(it -> it.phase != Stall.Phase.STALLED || !it.node.equals(entry.node));
+    Stream<Entry> others = without(entry.node).latest.stream();
     return new StallStatus(
-        graceNanos, Stream.concat(Stream.of(entry), others).limit(LATEST_MAX).toList());
+        graceNanos, obstacle, Stream.concat(Stream.of(entry), others).limit(LATEST_MAX).toList());
+  }
+
+  /** Returns this status without the running stall of {@code node}. */
+  StallStatus without(String node) {
+    return new StallStatus(
+        graceNanos,
+        obstacle,
+        latest.stream()
+            .filter(it -> it.phase != Stall.Phase.STALLED || !it.node.equals(node))
+            .toList());
   }
 }
