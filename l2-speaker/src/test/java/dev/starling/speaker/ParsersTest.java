@@ -157,6 +157,8 @@ class ParsersTest {
           Map.entry(SPEAKER + "cli.client.SpeakerOption", "the JDK parses the caller's address"),
           Map.entry(SPEAKER + "overview.Simulation", "splits a list of names"),
           Map.entry(SPEAKER + "cli.drain.NodeState", "splits a speaker's list of reasons"),
+          Map.entry(SPEAKER + "why.NodeAnswer", "splits this speaker's list of reasons"),
+          Map.entry(SPEAKER + "why.Suspects", "splits the names that the planner has joined"),
           Map.entry(SPEAKER + "cli.kubectl.PortForward", "one port number that kubectl prints"),
           Map.entry(SPEAKER + "control.Lines", "looks for a line feed; the line is compared whole"),
           Map.entry(SPEAKER + "cli.status.UnknownNames", "splits a name that a speaker has sent"),

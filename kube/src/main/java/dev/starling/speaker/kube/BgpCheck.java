@@ -43,9 +43,9 @@ public final class BgpCheck implements AutoCloseable {
 
   /**
    * Returns whether the server's last answer showed no BGPAdvertisement. Since one may have been
-   * created, such an answer is renewed in the background, at most every 30 s. For one thread.
+   * created, such an answer is renewed in the background, at most every 30 s.
    */
-  public boolean findsNone(long nowNanos) {
+  public synchronized boolean findsNone(long nowNanos) {
     boolean answer = none;
     if (answer && !closed && nowNanos - nextCheckNanos >= 0 && !thread.isAlive()) {
       nextCheckNanos = nowNanos + RECHECK_NANOS;

@@ -200,7 +200,7 @@ public final class SecretWatch implements AutoCloseable {
 
     private void empty(String version, KeyGenerator filler) {
       if (known) {
-        LOG.warn("{} was emptied; the speakers move to a new key", label);
+        LOG.info("{} was emptied; the speakers move to a new key", label);
       }
       known = false;
       filler.empty(version);

@@ -25,6 +25,7 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Speaker;
+import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.cluster.KeyConvergence;
 import dev.starling.speaker.core.restart.RestartState;
 import dev.starling.speaker.file.FileSource;
@@ -68,6 +69,8 @@ import dev.starling.speaker.status.StatusProvider;
 import dev.starling.speaker.systemd.StatusLine;
 import dev.starling.speaker.systemd.SystemdNotifier;
 import dev.starling.speaker.why.LocalState;
+import dev.starling.speaker.why.ServiceWarnings;
+import dev.starling.speaker.why.Suspects;
 import dev.starling.speaker.why.WhyRoute;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,6 +103,7 @@ final class RunningSpeaker {
 
   private final CountDownLatch left = new CountDownLatch(1);
   private final PeerExchange peers = new PeerExchange();
+  private final ServiceWarnings warnings = new ServiceWarnings();
   private final FatalErrorHandler fatalErrors;
   private final EventQueue queue;
   private final Membership membership;
@@ -353,6 +357,13 @@ final class RunningSpeaker {
     WhyRoute why = new WhyRoute(this::localState, subject -> peers.ask(WhyRoute.KIND, subject));
     peers.register(WhyRoute.KIND, why::answerPeer);
     overview.start(membership);
+    var kubernetes = inForce.base().kubernetes();
+    if (kubernetes != null && kubernetes.events()) {
+      Supplier<SpeakerStatus> status = () -> loop.status(Duration.ofMillis(500));
+      var suspects =
+          new Suspects(plans::withheldServices, status, bgp::report, overview::unannounced);
+      warnings.start(suspects, why, plans::warn);
+    }
     Map<String, Route> routes = new HashMap<>(overview.routes());
     routes.put("/api/why", why);
     return routes;
@@ -432,6 +443,7 @@ final class RunningSpeaker {
   private void ownersChanged(Owners owners) {
     services = owners.wanted().services();
     plans.ownersChanged(owners);
+    warnings.ownersChanged(owners);
     applications.ownersChanged(owners, loop.knowsOwners());
   }
 
@@ -504,6 +516,7 @@ final class RunningSpeaker {
   void end(boolean restart) throws InterruptedException {
     long beganNanos = System.nanoTime();
     problems.close();
+    warnings.close();
     control.close();
     deadNodes.close();
     applications.beginStop();
@@ -552,22 +565,5 @@ final class RunningSpeaker {
     LOG.info(
         "ended{}",
         keeping ? " for a restart, and kept its IPs" : drained ? "" : ", not drained in time");
-  }
-
-  /** Counts refused configurations, from when there are metrics. */
-  private static final class Refusals implements Runnable {
-    private volatile @Nullable SpeakerMetrics metrics;
-
-    private void count(SpeakerMetrics made) {
-      metrics = made;
-    }
-
-    @Override
-    public void run() {
-      SpeakerMetrics counting = metrics;
-      if (counting != null) {
-        counting.configRefused();
-      }
-    }
   }
 }

@@ -112,6 +112,10 @@ public final class MemberCheck {
   }
 
   private Finding drained() {
+    if (view.self().flag("excluded")) {
+      return Topic.SPEAKER.pass(
+          view.node() + " owns no IP, as its label exclude-from-external-load-balancers asks.");
+    }
     String why = view.report().text("why").split(";", 2)[0];
     return Topic.SPEAKER.warning(
         view.node() + " is drained" + (why.isEmpty() ? "." : " (" + why + ")."),
@@ -125,12 +129,12 @@ public final class MemberCheck {
       return;
     }
     for (JsonTree finding : view.cluster().object("verdict").objects("findings")) {
-      if (finding.text("cause").equals("ip_unannounced")) {
+      if (Set.of("ip_unannounced", "nodes_excluded").contains(finding.text("cause"))) {
         String message = finding.text("message");
         String remedy = finding.text("remedy").replace('`', '\'');
         // Unless this node is drained, the cause may be an application or another host.
         results.add(
-            view.self().text("state").equals("DRAINING")
+            view.self().text("state").equals("DRAINING") && !view.self().flag("excluded")
                 ? Topic.SPEAKER.failure(message, remedy)
                 : Topic.SPEAKER.warning(message, remedy));
       }

@@ -50,6 +50,7 @@ final class ClusterJson {
         .with("member", member != null)
         .with("state", node.state())
         .with("draining", member != null && member.draining())
+        .with("excluded", node.isExcluded())
         .with("lastHeardMillis", heard == MembershipStatus.NEVER ? null : heard)
         .with("key", node.key())
         .with("owned", state.ips().ownedBy(node.name()))

@@ -5,6 +5,7 @@ import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.json.JsonObject;
+import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.overview.peers.PeerReport;
 import java.time.Instant;
 import java.util.List;
@@ -55,6 +56,13 @@ record ClusterState(
         return reported;
       }
       return member.settled() ? "ACTIVE" : "SETTLING";
+    }
+
+    /** Whether only the label that kubeadm gives each control-plane node drains it. */
+    boolean isExcluded() {
+      return member != null
+          && report != null
+          && report.fields().text("why").startsWith(NodeExclusion.EXCLUDE_LABEL + ";");
     }
 
     boolean isOnKubernetes() {

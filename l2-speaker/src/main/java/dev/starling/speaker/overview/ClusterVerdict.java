@@ -5,6 +5,7 @@ import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.json.JsonObject;
 import dev.starling.speaker.json.JsonTree;
+import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.overview.peers.PeerReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,6 +32,7 @@ final class ClusterVerdict {
   private final Map<Finding, List<String>> findings = new LinkedHashMap<>();
 
   private long waitingServices;
+  private long withheldServices;
   private int unannounced;
 
   private ClusterVerdict(ClusterState state) {
@@ -47,6 +49,7 @@ final class ClusterVerdict {
       verdict.judgeView();
       verdict.judgeMembers();
       verdict.judgeStates();
+      verdict.judgeExclusions();
     }
     for (ClusterState.Node node : state.nodes()) {
       PeerReport report = node.report();
@@ -68,6 +71,14 @@ final class ClusterVerdict {
           List.of(self),
           self + " is starting, and cannot tell yet which nodes announce the IPs.",
           "Wait a few seconds, or ask a speaker on another node.");
+    } else if (lacksQuorum()
+        && 2 * (state.members() + inGrace(/* planned= */ true).size()) > expected) {
+      add(
+          WARNING,
+          "no_quorum",
+          List.of(),
+          self + " has no quorum until the restarting speakers are back.",
+          "Wait for them. IPs with the policy `unique` need a quorum.");
     } else if (lacksQuorum()) {
       add(
           WARNING,
@@ -183,7 +194,7 @@ final class ClusterVerdict {
         "Wait a few seconds; then run `starling status` there.");
     warn(
         "node_draining",
-        inState("DRAINING"),
+        named(node -> node.state().equals("DRAINING") && !node.isExcluded()),
         "is drained.",
         "are drained.",
         "After the maintenance, run `starling undrain` there, or end the reason that its status gives.");
@@ -208,6 +219,18 @@ final class ClusterVerdict {
         "is short of CPU time, so its speaker may stall.",
         "are short of CPU time, so their speakers may stall.",
         "Run `starling doctor` there. Lower the node's load or lift a CPU limit, or set `realtime: true`.");
+  }
+
+  private void judgeExclusions() {
+    if (state.nodes().stream().allMatch(ClusterState.Node::isExcluded)) {
+      add(
+          WARNING,
+          "nodes_excluded",
+          List.of(),
+          "No node may announce an IP: each has the label"
+              + " node.kubernetes.io/exclude-from-external-load-balancers.",
+          "Remove the label from a Node, or set `kubernetes.ignoreExcludeLabel: true`.");
+    }
   }
 
   private static boolean hasUnusableLink(ClusterState.Node node) {
@@ -274,13 +297,17 @@ final class ClusterVerdict {
       waitingServices += count;
       return;
     }
+    boolean services = Unplanned.isService(group.text("first"));
+    withheldServices += services ? count : 0;
     String objects = group.text("first") + (count > 1 ? " and " + (count - 1) + " more" : "");
     add(
         WARNING,
         "not_announced",
         List.of(),
         "Starling cannot use " + objects + " as asked: " + group.text("reason") + ".",
-        "`starling status` lists the objects, and `starling why` explains a Service.");
+        services
+            ? "Run `starling why " + group.text("first") + "` for the cause and the remedy."
+            : "`starling status` lists the objects, and `starling why` explains a Service.");
   }
 
   private List<String> inState(String name) {
@@ -357,6 +384,7 @@ final class ClusterVerdict {
         + "; "
         + nodes
         + (lacksQuorum() ? " up, as seen from " + self + " without a quorum." : " up.")
+        + withheld()
         + waiting();
   }
 
@@ -376,7 +404,9 @@ final class ClusterVerdict {
     }
     if (total <= 1) {
       return total == 0
-          ? "There is no service IP"
+          ? (withheldServices + waitingServices == 0
+              ? "There is no service IP"
+              : "No IP is announced")
           : "The service IP is " + (unannounced == 0 ? "" : "not ") + "announced";
     }
     return unannounced == 0
@@ -387,6 +417,14 @@ final class ClusterVerdict {
             + " IPs "
             + (unannounced == 1 ? "is" : "are")
             + " not announced";
+  }
+
+  private String withheld() {
+    if (withheldServices == 0) {
+      return "";
+    }
+    return (withheldServices == 1 ? " 1 Service is" : " " + withheldServices + " Services are")
+        + " not announced.";
   }
 
   private String waiting() {

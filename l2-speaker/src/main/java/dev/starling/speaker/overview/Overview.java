@@ -1,5 +1,6 @@
 package dev.starling.speaker.overview;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
@@ -12,8 +13,10 @@ import dev.starling.speaker.overview.peers.PeerReport;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +71,17 @@ public final class Overview {
         "/api/cluster", _ -> answer(Cached::cluster),
         "/api/ips", query -> answer(now -> Reply.json(IpPage.of(now.state(), query))),
         "/api/simulate", query -> answer(now -> simulate(now.state(), query)));
+  }
+
+  /** Asks the members, and returns the IPs that none of them announces. */
+  public Set<ServiceIp> unannounced() {
+    Cached now = current();
+    return now == null
+        ? Set.of()
+        : now.state().ips().rows().stream()
+            .filter(IpTable.Row::problem)
+            .map(IpTable.Row::ip)
+            .collect(Collectors.toSet());
   }
 
   /* One at a time: the lists of 5,000 IPs take megabytes until they are written. */

@@ -85,6 +85,7 @@ final class ClusterPlanner {
   private final AtomicReference<@Nullable Owners> elected = new AtomicReference<>();
   private @Nullable Owners owners;
   private @Nullable Ownership recorded;
+  private Map<String, String> warnings = Map.of();
   private boolean begun;
   private boolean doubting;
   private final UnplannedLog log;
@@ -185,6 +186,15 @@ final class ClusterPlanner {
         });
   }
 
+  /** Sets the Warnings that this speaker posts, by Service. */
+  void warn(Map<String, String> texts) {
+    thread.execute(
+        () -> {
+          warnings = texts;
+          record();
+        });
+  }
+
   /** A stranger claims {@code ip}. */
   void conflict(String ip, Conflict heard) {
     thread.execute(
@@ -224,8 +234,10 @@ final class ClusterPlanner {
     SortedMap<ObjectName, String> uids = new TreeMap<>();
     known.services().forEach((name, service) -> uids.put(name, service.uid()));
     uids.values().removeIf(String::isEmpty);
-    uids.keySet().removeAll(withoutLayer2);
-    Ownership next = OwnershipRecord.of(planned.verdicts(), uids, now, recorded);
+    SortedMap<ObjectName, String> onLayer2 = new TreeMap<>(uids);
+    onLayer2.keySet().removeAll(withoutLayer2);
+    Ownership plain = OwnershipRecord.of(planned.verdicts(), onLayer2, now, recorded);
+    Ownership next = OwnershipRecord.warned(plain, uids, warnings);
     recorded = next;
     records.owners(new Members(now.nodes(), now.leader()), next);
   }

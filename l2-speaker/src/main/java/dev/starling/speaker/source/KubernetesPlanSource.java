@@ -25,7 +25,9 @@ import dev.starling.speaker.kube.writes.Ownership;
 import dev.starling.speaker.link.HostInterfaces;
 import dev.starling.speaker.loop.GuardedExecutor;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -188,6 +190,26 @@ public final class KubernetesPlanSource implements PlanSource {
             .toList();
     ClusterConnection open = connection;
     return services.isEmpty() || open == null || open.mayLeaveBgpToMetalLb() ? List.of() : services;
+  }
+
+  @Internal
+  @Override
+  public Map<String, String> withheldServices() {
+    Map<String, String> reasons = new HashMap<>();
+    planner.unplanned().stream()
+        .filter(each -> Unplanned.isService(each.what()))
+        .forEach(each -> reasons.putIfAbsent(each.what(), each.reason()));
+    if (unadvertisedServices().isEmpty()) {
+      // MetalLB's speaker may announce them by BGP.
+      reasons.values().removeIf(WithheldReason.NO_MATCHING_ADVERTISEMENT.word()::equals);
+    }
+    return reasons;
+  }
+
+  @Internal
+  @Override
+  public void warn(Map<String, String> texts) {
+    planner.warn(texts);
   }
 
   @Internal

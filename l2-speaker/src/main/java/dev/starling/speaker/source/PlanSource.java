@@ -12,6 +12,7 @@ import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.deadnode.DeadNodes;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -96,6 +97,16 @@ public interface PlanSource extends AutoCloseable {
   default List<String> unadvertisedServices() {
     return List.of();
   }
+
+  /** Returns why the plan leaves out a Service that nothing else announces, by name. */
+  @Internal
+  default Map<String, String> withheldServices() {
+    return Map.of();
+  }
+
+  /** Sets the Warnings that this speaker posts, by Service. It must not block. */
+  @Internal
+  default void warn(Map<String, String> texts) {}
 
   /** Returns all Services of a Kubernetes cluster. It must not block. */
   @Internal

@@ -13,9 +13,13 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Turns the members' answers into the body of {@code /api/why}. A pure function. */
 final class Explanation {
+  /** An Event is cut at 1,024 characters, and long node names must not push the remedies out. */
+  private static final int WARNING_MAX = 900;
+
   private final Subject subject;
   private final Viewpoint viewpoint;
   private final String self;
@@ -27,6 +31,12 @@ final class Explanation {
   private final List<IpExplanation> ips = new ArrayList<>();
   private String summary = "";
   private boolean tooEarly;
+
+  /** Whether the Service gets no traffic, even if its IP is announced for another one. */
+  private boolean unserved;
+
+  /** Whether the Service has no IP for a reason that the allocator reports. */
+  private boolean refused;
 
   private Explanation(Subject subject, Viewpoint viewpoint, SortedMap<String, JsonTree> answers) {
     this.subject = subject;
@@ -40,6 +50,42 @@ final class Explanation {
   /** {@code answers} has each {@link NodeAnswer} by node, the asked speaker's included. */
   static JsonObject of(Subject subject, Viewpoint viewpoint, SortedMap<String, JsonTree> answers) {
     return new Explanation(subject, viewpoint, answers).json();
+  }
+
+  /** Returns the causes and remedies as one text; empty unless the Service needs a Warning. */
+  static String warning(Subject service, Viewpoint viewpoint, SortedMap<String, JsonTree> answers) {
+    return new Explanation(service, viewpoint, answers).warning();
+  }
+
+  private String warning() {
+    if (!answer(self).has("services")) {
+      return "";
+    }
+    explain(new TreeSet<>(List.of(subject.text())));
+    if (isAnnounced() || isUnconfirmed() || tooEarly || refused) {
+      return "";
+    }
+    SequencedSet<String> parts = new LinkedHashSet<>(List.of(summary));
+    parts.addAll(sentences);
+    for (IpExplanation ip : ips) {
+      if (!unserved && ip.isPlanned() && !ip.isAnnounced()) {
+        parts.addAll(ip.sentences());
+        remedies.addAll(ip.remedies());
+        if (!viewpoint.quorum()) {
+          parts.addFirst(cutOff());
+        }
+      }
+    }
+    String causes =
+        parts.stream().map(it -> it.endsWith(".") ? it : it + ".").collect(Collectors.joining(" "));
+    String advice = String.join(" ", remedies);
+    int room = Math.max(WARNING_MAX / 2, WARNING_MAX - advice.length());
+    String head = causes.length() <= room ? causes : causes.substring(0, room) + "...";
+    return advice.isEmpty() ? "" : head + " " + advice;
+  }
+
+  private String cutOff() {
+    return self + " has no quorum, so this is only the view of a node that is cut off.";
   }
 
   private JsonObject json() {
@@ -73,12 +119,13 @@ final class Explanation {
   }
 
   private boolean isAnnounced() {
-    return !ips.isEmpty() && ips.stream().allMatch(IpExplanation::isAnnounced);
+    return !unserved && !ips.isEmpty() && ips.stream().allMatch(IpExplanation::isAnnounced);
   }
 
   /** One IP that is known to be unannounced settles the question. */
   private boolean isUnconfirmed() {
-    return ips.stream().anyMatch(IpExplanation::isUnconfirmed)
+    return !unserved
+        && ips.stream().anyMatch(IpExplanation::isUnconfirmed)
         && ips.stream().allMatch(ip -> ip.isAnnounced() || ip.isUnconfirmed());
   }
 
@@ -90,7 +137,7 @@ final class Explanation {
     if (ips.stream().noneMatch(ip -> ip.sentences().contains(summary))) {
       sentences.addFirst(summary);
     }
-    summary = self + " has no quorum, so this is only the view of a node that is cut off.";
+    summary = cutOff();
     remedies.addFirst("Ask on another node too, and read the problems in starling status.");
   }
 
@@ -165,7 +212,7 @@ final class Explanation {
   }
 
   private String summarize(SortedSet<String> names) {
-    if (ips.stream().noneMatch(IpExplanation::isPlanned)) {
+    if (unserved || ips.stream().noneMatch(IpExplanation::isPlanned)) {
       if (sentences.isEmpty() && viewpoint.starting()) {
         return stillStarting();
       }
@@ -190,6 +237,7 @@ final class Explanation {
                 .forEach(it -> known.put(node, it)));
     for (JsonTree service : known.values()) {
       if (service.has("finding")) {
+        refused = ips.isEmpty();
         Reason reason = KubernetesReasons.finding(service.text("finding"));
         sentences.add("The allocator reports on " + name + " that " + reason.clause() + ".");
         sentences.add(service.text("message"));
@@ -214,8 +262,13 @@ final class Explanation {
     }
     Reason reason = KubernetesReasons.service(code);
     String detail = Prose.aside(service.text("detail"));
+    unserved =
+        subject.ip() == null && (code.equals("ipTaken") || code.equals("noServableEndpoint"));
     sentences.add(name + " is not announced because " + reason.clause() + detail + ".");
     remedies.add(reason.remedy());
+    if (routed && !isAnnounced()) {
+      return; // The exclusions are those of layer 2. The routes have their own.
+    }
     Map<Reason, List<String>> groups = new LinkedHashMap<>();
     JsonTree excluded = service.object("excluded");
     for (String node : code.equals("noCandidate") ? excluded.names() : List.<String>of()) {

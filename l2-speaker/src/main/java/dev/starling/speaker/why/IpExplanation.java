@@ -183,7 +183,10 @@ final class IpExplanation {
 
   private void group(List<String> names, String singular, String plural, Reason reason) {
     details.add(Prose.subject(names, singular, plural) + " because " + reason.clause() + ".");
-    remedy(Prose.list(names), reason);
+    boolean needsNode = !announced && view.texts("candidates").isEmpty();
+    if (needsNode || !KubernetesReasons.isLayout(reason)) {
+      remedy(Prose.list(names), reason);
+    }
   }
 
   private void remedy(String who, Reason reason) {

@@ -1,8 +1,17 @@
 package dev.starling.speaker.why;
 
+import java.util.stream.Stream;
+
 /** The reasons why a Service has no IP or is not announced, and why a Node is no candidate. */
 final class KubernetesReasons {
   private KubernetesReasons() {}
+
+  /** Whether healthy clusters have such nodes, so that an announced IP needs no remedy. */
+  static boolean isLayout(Reason reason) {
+    return Stream.of("EXCLUDE_LABEL", "NO_MATCHING_ADVERTISEMENT", "NO_LOCAL_ENDPOINT")
+        .map(KubernetesReasons::node)
+        .anyMatch(reason::equals);
+  }
 
   /** Explains a state of a Node, as the election or a route spells it. */
   static Reason node(String code) {
@@ -17,8 +26,8 @@ final class KubernetesReasons {
               "Check the network plug-in on that node.");
       case "EXCLUDE_LABEL", "nodeExcludeLabel" ->
           new Reason(
-              "the Node has the label exclude-from-external-load-balancers",
-              "Remove the label, or set ignoreExcludeLabel.");
+              "the Node has the label node.kubernetes.io/exclude-from-external-load-balancers",
+              "Remove the label, or set kubernetes.ignoreExcludeLabel: true.");
       case "NOT_READY", "nodeNotReady" ->
           new Reason("the Node is not Ready", "Check the kubelet on that node.");
       case "OUT_OF_SERVICE", "nodeOutOfService" ->
@@ -46,7 +55,7 @@ final class KubernetesReasons {
       case "noOwnPod" ->
           new Reason(
               "the API server lists no speaker Pod on the node",
-              "Check podSelector, the namespace and the Pod's labels.");
+              "Check the DaemonSet's tolerations and nodeSelector, and the setting podSelector.");
       case "tooManySpeakers" ->
           new Reason(
               "the cluster has more than 1,025 speakers", "Run the speakers on fewer nodes.");

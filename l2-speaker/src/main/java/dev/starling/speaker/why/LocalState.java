@@ -22,4 +22,10 @@ public record LocalState(
     List<LinkState> links,
     Findings findings,
     List<ClusterService> cluster,
-    OwnerTable.@Nullable Outcome election) {}
+    OwnerTable.@Nullable Outcome election) {
+  /** Returns the state without the cluster's other Services. */
+  LocalState about(String service) {
+    List<ClusterService> one = cluster.stream().filter(it -> it.name().equals(service)).toList();
+    return new LocalState(status, services, links, findings, one, election);
+  }
+}

@@ -1,5 +1,6 @@
 package dev.starling.speaker.why;
 
+import dev.starling.election.Eligibility;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +99,7 @@ final class NodeAnswer {
                 service
                     .with("withheld", it.reason())
                     .with("detail", cut(it.detail()))
-                    .with("excluded", whole ? it.excluded() : null));
+                    .with("excluded", whole ? withOwnCause(it.excluded()) : null));
     findings().stream()
         .filter(it -> it.service().toString().equals(name))
         .forEach(it -> service.with("finding", it.cause().word()).with("message", cut(it.text())));
@@ -144,6 +146,14 @@ final class NodeAnswer {
     Optional<ServicePlan> plan =
         state.services().stream().filter(it -> it.ips().contains(ip)).findFirst();
     ServiceIp key = plan.map(it -> it.keyOf(ip)).orElse(ip);
+    Map<String, String> excluded = withOwnCause(status.excluded());
+    if (status.candidates().isEmpty()
+        && !state.cluster().isEmpty()
+        && plan.isPresent()
+        && plan.get().eligibility() instanceof Eligibility.Listed(var nodes)) {
+      // The election knows only the Nodes that have a speaker's Pod.
+      nodes.keySet().forEach(node -> excluded.putIfAbsent(node, "noOwnPod"));
+    }
     var election = state.election();
     boolean preferred = election != null && election.isPreferred(ip, status.candidates());
     facts
@@ -156,11 +166,11 @@ final class NodeAnswer {
         .with("sinceMillis", status.sinceMillis())
         .with("links", status.answering() ? links(status) : null)
         .with("rank", status.candidates().indexOf(self) + 1)
-        .with("reason", status.excluded().get(self))
+        .with("reason", excluded.get(self))
         .with("candidateCount", status.candidates().size())
         .with("byHash", !preferred && Rendezvous.order(key, status.candidates()).indexOf(self) == 0)
         .with("candidates", whole ? status.candidates() : null)
-        .with("excluded", whole ? status.excluded() : null);
+        .with("excluded", whole ? excluded : null);
     for (Grace grace : state.findings().graces()) {
       if (grace.holders().containsKey(ip)) {
         facts
@@ -168,6 +178,19 @@ final class NodeAnswer {
             .with("proxying", grace.answered().contains(ip) && state.status().permit().held());
       }
     }
+  }
+
+  private Map<String, String> withOwnCause(Map<String, ?> excluded) {
+    Map<String, String> words = new TreeMap<>();
+    excluded.forEach((node, code) -> words.put(node, code.toString()));
+    words.computeIfPresent(state.status().node(), (_, code) -> ownCause(code));
+    return words;
+  }
+
+  /** A speaker whose own Node is excluded drains, and has the cause only in its state. */
+  private String ownCause(String otherwise) {
+    String cause = state.status().why().split("[,;]", 2)[0];
+    return KubernetesReasons.node(cause).equals(Reason.unknown(cause)) ? otherwise : cause;
   }
 
   private List<String> links(IpStatus status) {
@@ -183,7 +206,9 @@ final class NodeAnswer {
     Recipients recipients = new Recipients(state.findings().bgp());
     List<Neighbor> peers = recipients.of(route);
     return new JsonObject()
-        .with("withheld", route.withheld())
+        .with(
+            "withheld",
+            route.withheld().equals("draining") ? ownCause("draining") : route.withheld())
         .with("delivered", recipients.isDelivered(route))
         .with(
             "static",

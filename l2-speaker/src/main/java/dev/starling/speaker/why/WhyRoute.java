@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /api/why}: asks every member about an IP or a service, and explains the answers. */
 public final class WhyRoute implements Route {
@@ -47,12 +49,38 @@ public final class WhyRoute implements Route {
 
   JsonObject explain(Subject subject) {
     LocalState state = local.get();
+    return Explanation.of(
+        subject,
+        Viewpoint.of(state.status()),
+        answers(subject, state, peers.apply(subject.text())));
+  }
+
+  /** Returns the source of one round's Warnings. It reads the local state once at most. */
+  BiFunction<String, Suspect, String> examiner() {
+    return new BiFunction<>() {
+      private @Nullable LocalState state;
+
+      @Override
+      public String apply(String service, Suspect suspect) {
+        if (state == null) {
+          state = local.get();
+        }
+        Subject subject = new Subject(service, null);
+        Map<String, String> others = suspect.needsPeers() ? peers.apply(service) : Map.of();
+        return Explanation.warning(
+            subject, Viewpoint.of(state.status()), answers(subject, state.about(service), others));
+      }
+    };
+  }
+
+  private static SortedMap<String, JsonTree> answers(
+      Subject subject, LocalState state, Map<String, String> others) {
     String self = state.status().node();
-    SortedMap<String, String> texts = new TreeMap<>(peers.apply(subject.text()));
+    SortedMap<String, String> texts = new TreeMap<>(others);
     texts.put(self, NodeAnswer.of(subject, state, /* whole= */ true).text());
     SortedMap<String, JsonTree> answers = new TreeMap<>();
     texts.forEach((node, text) -> read(text).ifPresent(answer -> answers.put(node, answer)));
-    return Explanation.of(subject, Viewpoint.of(state.status()), answers);
+    return answers;
   }
 
   /** A malformed answer counts as none. */

@@ -3,6 +3,7 @@ package dev.starling.speaker.overview;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.json.JsonObject;
 import dev.starling.speaker.json.JsonTree;
@@ -157,6 +158,26 @@ class OverviewTest {
         .filteredOn(finding -> finding.text("cause").equals("not_announced"))
         .extracting(finding -> finding.text("message"))
         .containsExactly("Starling cannot use shop/web as asked: ipNotAllowed.");
+  }
+
+  @Test
+  void theExcludeLabelIsAFindingOnlyIfEveryNodeHasIt() {
+    LargeCluster small = new LargeCluster(2, 0);
+    JsonObject excluded = new JsonObject().with("why", "EXCLUDE_LABEL; drained");
+    small.report("n1", excluded);
+    assertThat(small.cluster().object("verdict").toString()).doesNotContain("nodes_excluded");
+    small.report("n2", excluded);
+    assertThat(small.cluster().object("verdict").toString())
+        .contains("nodes_excluded", "ignoreExcludeLabel");
+  }
+
+  @Test
+  void aKnownRestartWithoutAServiceSuggestsNoPartitionAndNoBrokenCable() {
+    LargeCluster pair = new LargeCluster(1, 2, 0);
+    assertThat(pair.state().status().state()).isEqualTo(SpeakerState.ACTIVE);
+    assertThat(pair.cluster().toString()).contains("partition");
+    pair.graces = List.of(new Grace("n2", true, 0, new TreeMap<>(), Set.of()));
+    assertThat(pair.cluster().toString()).contains("no_quorum").doesNotContain("partition");
   }
 
   @Test

@@ -231,6 +231,10 @@ class ClusterPlannerTest {
     planner.elected(
         new Owners(new TreeMap<>(), new TreeSet<>(), change.plan(), new TreeSet<>(), true));
     assertThat(written.getLast().services()).isEmpty();
+    planner.warn(Map.of("default/web", "No session."));
+    assertThat(written.getLast().services().values())
+        .extracting(OwnedService::owner)
+        .containsExactly(new Owner.Nobody("No session.", true));
 
     planner.configure(config(routed.replace("[bgp]", "[l2, bgp], bgp: {nodeSelector: rack}")));
     assertThat(changes.getLast().plan().services()).hasSize(1);

@@ -201,9 +201,11 @@ class MetalLbServiceRowsIT extends SpeakersCase {
     lab.speaker(owner).startAgain();
     awaitStatuses("web", List.of(owner + " eth0"), LIMIT);
     awaitAssigned(old, List.of(heir, owner));
+    // The text names the dead node, so its return may bring another.
     assertThat(events("far", FAILED))
-        .hasSize(1)
-        .allMatch(each -> each.contains(FAR_IP) && each.contains("usable interface"));
+        .map(each -> each.split(" ", 3)[2])
+        .doesNotHaveDuplicates()
+        .allMatch(each -> each.contains(FAR_IP) && each.contains("no interface of the service"));
     assertThat(cluster.statuses("far")).isEmpty();
     assertThat(answers(FAR_IP, killed)).isEmpty();
   }

@@ -8,8 +8,10 @@ import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +42,38 @@ class OwnPoolsIT extends SpeakersCase {
     undo.add(() -> cluster.condition(owner, "Ready", "True"));
     cluster.condition(owner, "Ready", "False");
     awaitOwnerAmong(without(owner));
+  }
+
+  @Test
+  void oneControlPlaneNodeIsHealthyAndOnlySuchNodesGiveAWarning() {
+    String label = "node.kubernetes.io/exclude-from-external-load-balancers";
+    undo.add(() -> cluster.label("node", "--all", label + "-"));
+    cluster.label("node", owner, label + "=");
+    awaitOwnerAmong(without(owner));
+    Supplier<String> overview = () -> Ledger.page(lab, heir, "/api/cluster");
+    Patience.await(
+        "the node is excluded",
+        LIMIT,
+        () -> overview.get().contains("\"excluded\":true"),
+        overview);
+    assertThat(overview.get()).doesNotContain("node_draining", "nodes_excluded");
+    assertThat(Ledger.page(lab, owner, "/api/why?q=web"))
+        .contains(label)
+        .doesNotContain("drain", "Remove the label");
+
+    cluster.label("node", "--all", label + "=");
+    String cause = "n1, n2 and n3 are passed over because the Node has the label " + label;
+    Supplier<String> events = () -> cluster.events("web").toString();
+    Patience.await("a Warning", LIMIT.multipliedBy(3), () -> events.get().contains(cause), events);
+    assertThat(cluster.events("web"))
+        .filteredOn(it -> it.contains(cause))
+        .singleElement()
+        .asString()
+        .startsWith("announceFailed")
+        .contains("ignoreExcludeLabel");
+    assertThat(Ledger.page(lab, owner, "/api/why?q=web"))
+        .contains(cause, "ignoreExcludeLabel")
+        .doesNotContain("drain");
   }
 
   @Test

@@ -11,9 +11,11 @@ import dev.starling.speaker.kube.writes.Ownership;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Puts who owns which IP into the terms of what is written to the API server. */
@@ -43,6 +45,36 @@ public final class OwnershipRecord {
             case Verdict.Announced announced ->
                 services.put(name, owned(uid, announced, owners, lastOwner(before, name)));
             case Verdict.Withheld withheld -> services.put(name, withheld(uid, withheld));
+          }
+        });
+    return new Ownership(services);
+  }
+
+  /**
+   * Returns the record in which exactly the Services of {@code warnings} have failed, unless they
+   * have an owner.
+   *
+   * @param uids also of the Services that only routers reach, which {@code plain} lacks
+   * @param warnings the cause and the remedy, by {@code namespace/name}
+   */
+  @Internal
+  public static Ownership warned(
+      Ownership plain, Map<ObjectName, String> uids, Map<String, String> warnings) {
+    SortedMap<ObjectName, OwnedService> services = new TreeMap<>(plain.services());
+    SortedSet<String> none = Collections.emptySortedSet();
+    uids.forEach(
+        (name, uid) -> {
+          OwnedService service = services.get(name);
+          if (service != null && service.owner() instanceof Owner.Node) {
+            return;
+          }
+          String text = warnings.get(name.toString());
+          if (text != null) {
+            List<String> ips = service == null ? List.of() : service.ips();
+            services.put(name, new OwnedService(uid, ips, none, new Owner.Nobody(text, true)));
+          } else if (service != null && service.owner() instanceof Owner.Nobody(String why, _)) {
+            services.put(
+                name, new OwnedService(uid, service.ips(), none, new Owner.Nobody(why, false)));
           }
         });
     return new Ownership(services);

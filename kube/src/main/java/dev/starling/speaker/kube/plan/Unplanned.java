@@ -1,5 +1,7 @@
 package dev.starling.speaker.kube.plan;
 
+import org.jetbrains.annotations.ApiStatus.Internal;
+
 /**
  * Something that Kubernetes has, and that is not announced as it asks.
  *
@@ -13,6 +15,12 @@ public record Unplanned(String what, String reason, String detail, boolean fault
   /** One by what the object itself says. */
   public Unplanned(String what, String reason, String detail) {
     this(what, reason, detail, false);
+  }
+
+  /** Whether {@code what} is a whole Service. Any other object comes after its kind. */
+  @Internal
+  public static boolean isService(String what) {
+    return what.contains("/") && !what.contains(" ");
   }
 
   @Override

@@ -59,6 +59,26 @@ class RegistrarEventsTest extends RegistrarCase {
   }
 
   @Test
+  void aFailureThatOnlyThisSpeakerKnowsIsPostedOnceForEachText() {
+    begin();
+    registrar.members(World.members(false, "n1", "n2"), nowNanos);
+    owners("web", World.unowned("no node may announce it now"));
+    owners("web", World.owned(new Owner.Nobody("it is the gateway", true)));
+    assertThat(eventsWithinMinutes(120)).singleElement().asString().endsWith("the gateway");
+    owners("web", World.owned(new Owner.Nobody("it still is", true)));
+    assertThat(eventsWithinMinutes(120)).singleElement().asString().endsWith("it still is");
+  }
+
+  private List<String> eventsWithinMinutes(int minutes) {
+    List<String> posted = new ArrayList<>();
+    for (int i = 0; i < minutes; i++) {
+      pass(60_000);
+      posted.addAll(events(written()));
+    }
+    return posted;
+  }
+
+  @Test
   void theLastOwnerTellsThatThereIsNone() {
     begin();
     owners("web", World.owned("n1"), "dns", World.owned("n2"));

@@ -29,7 +29,7 @@
  *
  * @typedef {{name: string, self: boolean, member: boolean, state: string, key: string,
  *   lastHeardMillis: number | null, owned: number, usableLinks: string[],
- *   reports: boolean, report: Report | null}} ClusterNode
+ *   excluded?: boolean, reports: boolean, report: Report | null}} ClusterNode
  * @typedef {{name: string, millis: number}} Phase
  * @typedef {{id: string, cause: string, from: string | null, to: string | null, ips: string[],
  *   ipCount: number, agoMillis: number, totalMillis: number | null, phases: Phase[]}} Failover

@@ -66,11 +66,11 @@ export function nodesView(cluster, open) {
  * @param {Set<string>} named the nodes that the verdict names
  * @returns {Level}
  */
-function levelOf({ name, member, state, report }, named) {
+function levelOf({ name, member, state, excluded, report }, named) {
   if (state === "RESTARTING") return "warning";
   if (!member || state === "ISOLATED" || state === "LOCAL_STALL") return "critical";
   const troubled =
-    state !== "ACTIVE" ||
+    (state !== "ACTIVE" && !excluded) ||
     named.has(name) ||
     !report ||
     report.strained ||
@@ -85,7 +85,8 @@ function levelOf({ name, member, state, report }, named) {
  * @param {ClusterNode} node
  * @param {Level} level
  */
-function stateOf({ state, report }, level) {
+function stateOf({ state, excluded, report }, level) {
+  if (excluded) return "Excluded by its label";
   if (state === "ACTIVE" && !report) return "Active, no report";
   return state === "ACTIVE" && level !== "healthy" ? "Active, with a warning" : words(state);
 }

@@ -31,7 +31,10 @@ final class EventText {
   }
 
   static String failed(OwnedService service, String why) {
-    return "no node can announce" + named(service) + " with protocol \"layer2\": " + why;
+    // Without IPs the text stands alone: it may be about BGP.
+    return service.ips().isEmpty()
+        ? why
+        : "no node can announce" + named(service) + " with protocol \"layer2\": " + why;
   }
 
   static String conflict(String ip, String link, String mac) {

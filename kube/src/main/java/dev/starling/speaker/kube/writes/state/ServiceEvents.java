@@ -161,6 +161,9 @@ public final class ServiceEvents {
         story.told = story.told == null ? null : "";
         outbox.cancel(ownerKey(name), DropReason.REVERTED);
       }
+      case Owner.Nobody nobody when nobody.failure() && before instanceof Owner.Nobody ->
+          // A later diagnosis is made by one speaker: the leader, or a winner that refuses the IP.
+          unowned(name, story, nobody, self, nowNanos);
       case Owner.Nobody nobody -> {
         String last = before instanceof Owner.Node node ? node.name() : "";
         unowned(name, story, nobody, last, nowNanos);
