@@ -331,7 +331,7 @@ public final class OwnerTable {
     }
     lastBefore.putAll(owners);
     // A restart of its last owner must not revive an IP that has none on purpose.
-    vacant.forEach(lastBefore::remove);
+    vacant.forEach(ip -> lastBefore.remove(ip));
     vacant.forEach(remembered::remove);
     lastBefore.keySet().retainAll(wanted.keySet());
     owners = same ? owners : next;
