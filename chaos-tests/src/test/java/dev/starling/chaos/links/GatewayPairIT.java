@@ -127,12 +127,23 @@ class GatewayPairIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGatewayThatLosesOneCardYieldsEveryIp(boolean inner) {
+    failPort(inner, "down", "up");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("long")
+  void soDoesOneWhosePortKeepsItsCarrier(boolean inner) {
+    failPort(inner, "nomaster", inner ? "master br0" : "master back0");
+  }
+
+  private void failPort(boolean inner, String fault, String repair) {
     String port = inner ? "n1" : Network.backPort("n1");
-    lab.network().onSwitch("link set " + port + " down\n");
+    lab.network().onSwitch("link set " + port + " " + fault + "\n");
     try {
       awaitGateway("n2");
     } finally {
-      lab.network().onSwitch("link set " + port + " up\n");
+      lab.network().onSwitch("link set " + port + " " + repair + "\n");
     }
     awaitSteady();
   }
@@ -167,6 +178,19 @@ class GatewayPairIT {
     } finally {
       lab.speaker("n1").startAgain();
     }
+  }
+
+  @Test
+  @Tag("long")
+  void theLossOfTheStandbyLeavesTheAddressesInPlace() {
+    lab.network().onSwitch("link set n2 down\n");
+    try {
+      assertThat(Patience.within(Duration.ofSeconds(3), () -> leases("n1").size() < 4)).isFalse();
+      awaitGateway("n1");
+    } finally {
+      lab.network().onSwitch("link set n2 up\n");
+    }
+    awaitSteady();
   }
 
   @Test
