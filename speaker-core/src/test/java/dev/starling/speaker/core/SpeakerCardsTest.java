@@ -107,6 +107,27 @@ class SpeakerCardsTest {
     assertThat(onCards).containsOnly(INNER, OUTER);
   }
 
+  @Test
+  void anAbsentCardOfOneIpIsReported() {
+    step(
+        new Event.LinkSeen(
+            new LinkState(
+                "eth1", false, false, false, false, null, 0, false, 0, false, List.of())));
+    assertThat(hand.speaker.diagnosis().problems())
+        .anyMatch(problem -> problem.message().contains("no interface eth1"));
+  }
+
+  @Test
+  void theCardOfAnotherIpDoesNotMakeUpForAFailedCheck() {
+    step(new Event.LinkAddressed("eth0", List.of(), List.of()));
+    step(
+        new Event.LinkAddressed(
+            "eth1", List.of(new LinkAddress(ServiceIp.of("203.0.113.1"), 24)), List.of()));
+    assertThat(hand.status().ips()).allMatch(ip -> "a".equals(ip.owner()));
+    step(new Event.LinkAddressed("eth1", List.of(), List.of()));
+    assertThat(hand.status().ips()).allMatch(ip -> "b".equals(ip.owner()));
+  }
+
   private void run(int millis) {
     for (int passed = 0; passed < millis; passed += 10) {
       hand.nowNanos += 10 * Cast.MILLI_NANOS;

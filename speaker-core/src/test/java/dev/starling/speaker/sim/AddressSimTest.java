@@ -19,6 +19,38 @@ class AddressSimTest {
       Map.of("web", AddressMode.OWNER, "lock", AddressMode.OWNER);
 
   @Test
+  void anAddressOnACardEndsOnTheOwnerAloneAlthoughKernelsAnswer() {
+    simulate(
+        Map.of("web", AddressMode.LINK, "lock", AddressMode.OWNER),
+        placed -> {
+          Cluster cluster = placed.cluster;
+          cluster.addresses.strict = true;
+          cluster.addresses.kernelsAnswer = true;
+          placed.startAll();
+          for (int faults = 0; faults < 3; faults++) {
+            int victim = placed.random.nextInt(placed.size);
+            switch (placed.random.nextInt(4)) {
+              case 0 -> cluster.kill(victim);
+              case 1 -> cluster.faults.cut(victim);
+              case 2 -> cluster.pause(victim, placed.random.nextLong(100, 3_500));
+              default -> placed.setHealth(victim, ServiceHealth.DEMOTED);
+            }
+            cluster.runMillis(7_000);
+            assertThat(placed.answering(cluster.ips.getFirst())).isNotEmpty();
+            expectOnAnsweringNodes(placed);
+            cluster.faults.heal();
+            placed.health[victim] = ServiceHealth.HEALTHY;
+            if (!cluster.nodes.get(victim).alive) {
+              placed.start(victim);
+            }
+            placed.setHealth(victim, ServiceHealth.HEALTHY);
+            cluster.runMillis(6_000);
+            expectOnAnsweringNodes(placed);
+          }
+        });
+  }
+
+  @Test
   void aDrainLeavesNoMomentWithoutAnAnswerAndAnAddress() {
     simulate(
         OWNER,

@@ -48,6 +48,10 @@ final class Segment {
   void ask(SimNode asker, List<ServiceIp> ips) {
     for (SimNode other : cluster.nodes) {
       for (ServiceIp ip : ips) {
+        if (cluster.addresses.isOnCard(other.index, ip)
+            && cluster.faults.reaches(asker.index, other.index)) {
+          frame(other, asker, () -> radar(asker, ip, other));
+        }
         frame(
             asker,
             other,

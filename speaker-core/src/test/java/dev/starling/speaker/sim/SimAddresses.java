@@ -21,6 +21,8 @@ final class SimAddresses {
   private final Map<SimNode, Effect.HoldAddresses> latest = new HashMap<>();
   private final Map<SimNode, Set<ServiceIp>> added = new HashMap<>();
 
+  private final Set<ServiceIp> onCards = new HashSet<>();
+
   /** The nodes whose netlink hangs. */
   final Set<Integer> hanging = new HashSet<>();
 
@@ -30,6 +32,9 @@ final class SimAddresses {
   /** Whether an announcement without the address fails the history. */
   boolean strict;
 
+  /** Whether kernels answer probes for the addresses on their cards, which delays a claim. */
+  boolean kernelsAnswer;
+
   SimAddresses(Cluster cluster, long seed) {
     this.cluster = cluster;
     random = new SplittableRandom(seed + 2);
@@ -37,6 +42,7 @@ final class SimAddresses {
 
   void hold(SimNode node, Effect.HoldAddresses request) {
     latest.put(node, request);
+    onCards.addAll(request.cards().keySet());
     cluster.timeline.in(
         1 + random.nextLong(5_000_000), () -> cluster.whenAwake(node, () -> apply(node)));
   }
@@ -76,6 +82,11 @@ final class SimAddresses {
   boolean has(int node, ServiceIp ip) {
     Long expiry = expiryNanos.getOrDefault(node, Map.of()).get(ip);
     return expiry != null && expiry - cluster.nowNanos() > 0;
+  }
+
+  /** Whether the kernel answers for the IP, with or without its speaker. */
+  boolean isOnCard(int node, ServiceIp ip) {
+    return kernelsAnswer && onCards.contains(ip) && has(node, ip);
   }
 
   void requireHeld(SimNode node, List<ServiceIp> announced) {

@@ -96,7 +96,9 @@ public record Demotion(
         cover.prefixes(), unanswerable, addressless, deadLinks, List.copyOf(misrouted.values()));
   }
 
-  private static List<ServiceLink> usedFor(ServiceIp ip, List<ServiceLink> serving) {
+  private static List<ServiceLink> usedFor(ServiceIp ip, List<ServiceLink> ofService) {
+    List<ServiceLink> own = ofService.stream().filter(link -> link.isCardOf(ip)).toList();
+    List<ServiceLink> serving = own.isEmpty() ? ofService : own;
     List<ServiceLink> home = serving.stream().filter(link -> link.addressing.isHomeOf(ip)).toList();
     return home.isEmpty() ? serving : home;
   }

@@ -192,7 +192,7 @@ public final class LinkChecks {
             .limit(LinkReport.LINKS_MAX)
             .toList();
     before.stream().filter(link -> !checked.contains(link)).forEach(link -> link.path.down());
-    absent = LinkProblems.absent(node, fileServices, states);
+    absent = LinkProblems.absent(node, fileServices, current.ipLinks(), states);
   }
 
   /* The search goes through every IP, so it runs only while a link fails or routes by another. */

@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.linkcheck;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.ServicePlan;
@@ -20,22 +21,27 @@ final class LinkProblems {
   private LinkProblems() {}
 
   /**
-   * Reports a service none of whose interfaces exists on this node. A file may name the interfaces
-   * of other hosts too, so one that is absent is no fault.
+   * Reports a service with an IP none of whose interfaces exists on this node. A file may name the
+   * interfaces of other hosts too, so one that is absent is no fault.
    */
   static List<Problem> absent(
-      String node, List<ServicePlan> services, Map<String, LinkState> links) {
+      String node,
+      List<ServicePlan> services,
+      Map<ServiceIp, SortedSet<String>> ipLinks,
+      Map<String, LinkState> links) {
     for (ServicePlan service : services) {
-      SortedSet<String> names = service.linksOf(node);
-      if (!names.isEmpty()
-          && names.stream().map(links::get).allMatch(link -> link != null && !link.present())) {
-        return List.of(
-            new Problem(
-                "interface_missing",
-                "",
-                "This host has no interface %s, which the service %s names, so it cannot own that service's IPs."
-                    .formatted(join(names, " or "), service.name()),
-                "Correct `interfaces` in the settings file (`ip link` lists the names), or leave this host out with `nodes`."));
+      for (ServiceIp ip : service.ips()) {
+        SortedSet<String> names = service.linksOf(node, ip, ipLinks);
+        if (!names.isEmpty()
+            && names.stream().map(links::get).allMatch(link -> link != null && !link.present())) {
+          return List.of(
+              new Problem(
+                  "interface_missing",
+                  "",
+                  "This host has no interface %s, which the service %s names, so it cannot own that service's IPs."
+                      .formatted(join(names, " or "), service.name()),
+                  "Correct `interfaces` in the settings file (`ip link` lists the names), or leave this host out with `nodes`."));
+        }
       }
     }
     return List.of();

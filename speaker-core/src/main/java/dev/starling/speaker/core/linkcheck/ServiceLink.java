@@ -12,6 +12,7 @@ import dev.starling.speaker.core.StepEffects;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -32,6 +33,7 @@ final class ServiceLink {
   /** The peers whose heartbeats arrive by this link. */
   private List<ServiceIp> speakers = List.of();
 
+  private Map<ServiceIp, SortedSet<String>> ipLinks = Map.of();
   private boolean named;
   private boolean bound;
   private boolean witnessIsFallback;
@@ -57,6 +59,12 @@ final class ServiceLink {
   /** Whether the link is up and is one of {@code names}. */
   boolean serves(SortedSet<String> names) {
     return usable && (names.contains(name) || (general && names.contains(ServicePlan.ANY_LINK)));
+  }
+
+  /** Whether {@code ip} has cards of its own, and this is one of them. */
+  boolean isCardOf(ServiceIp ip) {
+    SortedSet<String> names = ipLinks.get(ip);
+    return names != null && serves(names);
   }
 
   /** Whether the link has the address that the speakers use among themselves. */
@@ -86,6 +94,7 @@ final class ServiceLink {
   void refresh(
       LinkState state, boolean named, LinkPolicy policy, SortedMap<ServiceIp, ?> serviceIps) {
     this.named = named;
+    ipLinks = policy.ipLinks();
     usable = state.usable();
     general = state.general();
     addresses =
