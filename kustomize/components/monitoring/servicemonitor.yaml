@@ -13,6 +13,8 @@ spec:
     - port: metrics
       path: /metrics
       interval: 15s
+      # The operator's target label `service` would otherwise replace the metrics' own.
+      honorLabels: true
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_node_name]
           targetLabel: node

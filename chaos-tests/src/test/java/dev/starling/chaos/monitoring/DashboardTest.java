@@ -26,6 +26,14 @@ final class DashboardTest {
     dashboard = new Dashboard();
   }
 
+  /** The operator gives each target a label of that name. ChartIT compares the chart's monitor. */
+  @Test
+  void theServiceMonitorKeepsTheLabelServiceOfTheMetrics() {
+    assertThat(Needs.home().resolve("kustomize/components/monitoring/servicemonitor.yaml"))
+        .content()
+        .contains("\n      honorLabels: true\n");
+  }
+
   @Test
   void everyMetricAndLabelExists() throws IOException {
     dashboard.queries().forEach(query -> assertKnown(query.text()));
