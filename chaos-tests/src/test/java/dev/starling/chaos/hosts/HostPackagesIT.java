@@ -137,6 +137,7 @@ class HostPackagesIT {
     assertThat(deb.run(complete, "ke")).isEqualTo("keygen");
     assertThat(deb.run(complete, "speaker", "--log-f")).isEqualTo("--log-format");
     assertThat(deb.run("cat /usr/share/doc/starling/copyright")).contains("org.jgroups:jgroups");
+    deb.run("test -s /etc/apparmor.d/abstractions/frr.d/starling");
     deb.run("test -s /usr/lib/starling/runtime/legal/java.base/LICENSE");
     archive.run("test -s /opt/starling/share/doc/starling/licenses/slf4j-api-*/LICENSE.txt");
   }
@@ -258,11 +259,13 @@ class HostPackagesIT {
 
     archive.run(
         """
+        mkdir -p /usr/libexec/frr; mv /usr/lib/frr/bgpd /usr/libexec/frr/ # as on Red Hat
         echo "bgp: {localAs: 65001, peers: [{address: $1, as: 65000}]}" >>/etc/starling/starling.yaml
         systemctl reload starling
         """,
         Plan.CLIENT_IPV4);
     archive.await("starling status -o json | jq -e '.bgp.converged and .bgp.daemons[0].connected'");
+    assertThat(archive.run("starling check")).doesNotContain("install FRR");
     assertThat(archive.run("ps -o user= -p $(cat /run/starling/frr/bgpd.pid)"))
         .isEqualTo("starling");
   }
@@ -311,6 +314,32 @@ class HostPackagesIT {
 
   @Test
   @Order(10)
+  void aSpeakerRunsItsCommandsAfterDpkgHasReplacedEveryFile() {
+    assertThat(deb.run("ls /usr/lib/starling/snapshots")).as("one, and its link").hasLineCount(2);
+    String pid = deb.unit("MainPID");
+    assertThat(deb.run("cat /proc/$1/maps", pid)).contains("starling.aot");
+    String output =
+        deb.run(
+            """
+        dpkg-deb --raw-extract /tmp/next.deb /tmp/other
+        find /tmp/other/usr/lib/starling/{lib,native,runtime/{conf,lib}} -type f \\
+          -exec truncate --size=0 {} +
+        dpkg-deb -Znone --build /tmp/other /tmp/other.deb; rm -r /tmp/other
+        dpkg --install /tmp/other.deb
+        """);
+    assertThat(output).contains("old speaker keeps running");
+
+    deb.run("echo 'drain: true' >>/etc/starling/starling.yaml; kill -HUP $1", pid);
+    awaitServedBy(plan.nextOwner());
+    deb.await("test $(systemctl show -P ActiveState app) = inactive");
+    deb.run("sed -i /^drain/d /etc/starling/starling.yaml; kill -HUP $1", pid);
+    awaitServedBy(plan.firstOwner());
+    deb.await("systemctl is-active app");
+    assertThat(deb.unit("MainPID")).isEqualTo(pid);
+  }
+
+  @Test
+  @Order(11)
   void removalAndPurgeHandOverAndKeepTheFiles() {
     String files = deb.run(FILES);
     deb.run("dpkg --remove starling");
@@ -319,13 +348,13 @@ class HostPackagesIT {
     awaitServedBy(plan.nextOwner());
     assertThat(deb.run("dpkg --purge starling")).contains("kept the settings and the key");
     assertThat(deb.run(FILES)).isEqualTo(files);
-    assertThat(deb.run("find /etc/systemd /usr/{bin,lib,share} -maxdepth 4 -name 'starling*'"))
+    assertThat(deb.run("find /etc/{a*,systemd} /usr/{bin,lib,share} -maxdepth 4 -name 'starling*'"))
         .isEmpty();
   }
 
   @Test
   @Tag("long")
-  @Order(11)
+  @Order(12)
   void thePackageLeavesAManualInstallationRunning() {
     String pid = archive.unit("MainPID");
     assertThat(archive.run("dpkg --install /mnt/*.deb")).contains("still runs /opt/starling");
@@ -336,7 +365,7 @@ class HostPackagesIT {
 
   @Test
   @Tag("long")
-  @Order(12)
+  @Order(13)
   void theManualsStepsReplaceAManualInstallation() throws IOException {
     String page = Files.readString(Needs.home().resolve("docs/upgrading.md"));
     String steps =

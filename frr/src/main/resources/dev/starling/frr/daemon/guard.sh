@@ -74,6 +74,10 @@ find_obstacle() {
   obstacle=''
   find_needs "$1"
   for name in "${needs[@]}"; do capable "$name" || lacking+=" ${name^^}"; done
+  # Red Hat's folder. FRR may be installed while the guard runs.
+  if [[ $programs == /usr/lib/frr && ! -x $programs/$1 && -x /usr/libexec/frr/$1 ]]; then
+    programs=/usr/libexec/frr
+  fi
   if [[ ! -x $programs/$1 ]]; then
     obstacle="missing $programs/$1"
   elif ! command -v "$vtysh" >/dev/null; then

@@ -34,10 +34,11 @@ public record RoutingHost(
     List<String> warnings = new ArrayList<>();
     SpeakerConfig base = config.base();
     Router router = config.router();
+    List<String> folders = config.frr().programFolders();
     List<String> missing =
         Needs.of(router, "").stream()
             .map(Daemon::word)
-            .filter(name -> !isProgram.test(config.frr().programs() + "/" + name))
+            .filter(name -> folders.stream().noneMatch(each -> isProgram.test(each + "/" + name)))
             .toList();
     if (!missing.isEmpty() && !config.frr().external()) {
       warnings.add(
@@ -45,7 +46,8 @@ public record RoutingHost(
               + config.frr().programs()
               + " has no "
               + String.join(" and no ", missing)
-              + "; install FRR ('apt install frr'), or name the folder of its daemons");
+              + "; install FRR ('apt install frr' or 'dnf install frr'),"
+              + " or name the folder of its daemons");
     }
     // A file for another host has its own warning.
     if (addresses.contains(base.bind())) {

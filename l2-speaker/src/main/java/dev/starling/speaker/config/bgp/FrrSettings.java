@@ -26,6 +26,13 @@ public record FrrSettings(
   /** How long the routes outlive a frozen speaker that has no stall grace. */
   public static final Duration GUARD_TIMEOUT = Duration.ofMillis(500);
 
+  /** Returns the folders in which the guard looks for a daemon. */
+  public List<String> programFolders() {
+    return programs.equals(DEFAULT.programs)
+        ? List.of(programs, "/usr/libexec/frr")
+        : List.of(programs);
+  }
+
   /** Returns the keys whose values differ in {@code next}. */
   public List<String> restartNeeded(FrrSettings next) {
     return Stream.of(
