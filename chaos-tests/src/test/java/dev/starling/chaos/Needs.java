@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,6 +29,17 @@ public final class Needs {
   public static Path routers() {
     need(Router.isInstalled(), "bird2 or frr is missing; bin/setup --bgp installs them");
     return lab();
+  }
+
+  /** FRR 10's programs. The first call downloads them, for longer than a {@link Command} may. */
+  public static Path frr10() throws IOException, InterruptedException {
+    Process script =
+        new ProcessBuilder(home().resolve("bin/lib/frr-programs").toString())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    boolean made = script.waitFor(Duration.ofMinutes(5)) && script.exitValue() == 0;
+    need(made, "bin/lib/frr-programs could not fetch FRR 10");
+    return Path.of(script.inputReader().readLine());
   }
 
   /** The project's folder. */

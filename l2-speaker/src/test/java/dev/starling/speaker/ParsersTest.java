@@ -168,6 +168,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "config.ConfigReader", "reads the defaults of the settings"),
           Map.entry(SPEAKER + "doctor.probe.KernelFiles", "the kernel's numbers, by patterns"),
           Map.entry(SPEAKER + "doctor.probe.ProcessProbe", "the kernel's numbers, by patterns"),
+          Map.entry("dev.starling.frr.driver.KernelTopology", "the kernel's table of routes"),
           Map.entry(SPEAKER + "exec.Account", "splits the lines of /etc/passwd"),
           Map.entry(SPEAKER + "exec.Descendants", "the kernel's numbers of processes"),
           Map.entry(SPEAKER + "exec.Output", "only shows the text"),

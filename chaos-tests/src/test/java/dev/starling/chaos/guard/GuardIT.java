@@ -98,7 +98,7 @@ class GuardIT {
   void routesEndWithTheLeaseInSpiteOfGracefulRestart(String version)
       throws IOException, InterruptedException {
     if (version.equals("10")) {
-      programs = frr10();
+      programs = Needs.frr10();
     }
     Router router = router();
     Process guard = externalGuard();
@@ -209,17 +209,6 @@ class GuardIT {
     folder = Files.createDirectory(folder.resolveSibling("shared"));
     Command.run(List.of("chmod", "777", folder.toString()));
     awaitObstacle(start(false, BGPD), BGPD, "others may write to it");
-  }
-
-  /** The first call downloads packages, which takes longer than a {@link Command} may. */
-  private static Path frr10() throws IOException, InterruptedException {
-    Process script =
-        new ProcessBuilder(Needs.home().resolve("bin/lib/frr-programs").toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    boolean made = script.waitFor(Duration.ofMinutes(5)) && script.exitValue() == 0;
-    Needs.need(made, "bin/lib/frr-programs could not fetch FRR 10");
-    return Path.of(script.inputReader().readLine());
   }
 
   private Router router() {

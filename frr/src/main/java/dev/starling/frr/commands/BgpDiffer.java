@@ -99,6 +99,7 @@ public final class BgpDiffer implements Differ {
     if (last == null || last.routes() != desired.routes()) {
       classes.want(desired.routes());
     }
+    classes.setNextHops(desired.nextHops());
     last = desired;
     if (as == 0) {
       return start(desired.router()).stream().filter(allowed).toList();

@@ -36,7 +36,7 @@ final class NeighborCommands {
     if (neighbor.source() != null) {
       commands.add(start + "update-source " + neighbor.source().text());
     }
-    if (neighbor.multihop()) {
+    if (neighbor.multihop() && !neighbor.isInternal()) {
       commands.add(start + "ebgp-multihop 255");
     }
     if (neighbor.password() != null) {

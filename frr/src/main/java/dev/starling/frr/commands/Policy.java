@@ -1,5 +1,6 @@
 package dev.starling.frr.commands;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Community;
 import dev.starling.frr.model.Export;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one neighbor gets of one class: an entry of its outbound route map.
@@ -38,6 +40,16 @@ record Policy(boolean permit, List<String> sets) {
         .max(Long::compare)
         .ifPresent(highest -> sets.add("set local-preference " + highest));
     return new Policy(!reaching.isEmpty(), List.copyOf(sets));
+  }
+
+  /** Adds an IPv4 next hop. bgpd ignores it for a router with extended next hops. */
+  Policy via(@Nullable ServiceIp nextHop) {
+    if (nextHop == null || !permit) {
+      return this;
+    }
+    List<String> all = new ArrayList<>(sets);
+    all.add("set ip next-hop " + nextHop.text());
+    return new Policy(true, List.copyOf(all));
   }
 
   /** Whether the communities of all exports together are within the limit. */

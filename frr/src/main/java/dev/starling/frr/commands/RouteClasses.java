@@ -1,5 +1,6 @@
 package dev.starling.frr.commands;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.model.Export;
 import dev.starling.frr.model.Neighbor;
@@ -29,6 +30,8 @@ final class RouteClasses {
   /** Unused classes that stay, so that a service that recovers needs only one command. */
   static final int SPARE_MAX = 16;
 
+  static final String OVER_LIMIT = " and the prefixes like it are not announced: more than ";
+
   private static final int SEQUENCE_MAX = 65_535;
 
   /** Always present, so that no outbound map is ever empty. */
@@ -39,6 +42,7 @@ final class RouteClasses {
   private final Set<PeerAddress> maps = new LinkedHashSet<>();
   private Set<Set<Export>> wanted = Set.of();
   private List<String> omissions = List.of();
+  private Map<PeerAddress, ServiceIp> nextHops = Map.of();
 
   static String outboundMap(PeerAddress neighbor) {
     return "TO-" + neighbor.text();
@@ -60,7 +64,7 @@ final class RouteClasses {
           if (chosen.contains(exports)) {
             return;
           }
-          String what = prefix + " and the prefixes like it are not announced: more than ";
+          String what = prefix + OVER_LIMIT;
           if (!Policy.fits(exports)) {
             omitted.add(what + Policy.COMMUNITIES_MAX + " communities of one kind");
           } else if (chosen.size() >= CLASSES_MAX) {
@@ -71,6 +75,10 @@ final class RouteClasses {
         });
     wanted = chosen;
     omissions = omitted;
+  }
+
+  void setNextHops(Map<PeerAddress, ServiceIp> value) {
+    nextHops = value;
   }
 
   boolean isWanted(Set<Export> exports) {
@@ -120,7 +128,11 @@ final class RouteClasses {
 
   private boolean isOutdated(RouteClass each, Neighbor neighbor) {
     Policy entry = each.entries.get(neighbor.address());
-    return entry == null ? isUnused(each) : !entry.equals(Policy.of(each.exports, neighbor.name()));
+    return entry == null ? isUnused(each) : !entry.equals(policy(each, neighbor));
+  }
+
+  private Policy policy(RouteClass each, Neighbor neighbor) {
+    return Policy.of(each.exports, neighbor.name()).via(nextHops.get(neighbor.address()));
   }
 
   private void retire(RouteClass each) {
@@ -150,7 +162,7 @@ final class RouteClasses {
   }
 
   private Step addEntry(RouteClass each, Neighbor neighbor, boolean configured) {
-    Policy policy = Policy.of(each.exports, neighbor.name());
+    Policy policy = policy(each, neighbor);
     String entry = entry(each, neighbor.address(), policy);
     List<String> commands = new ArrayList<>(List.of("match tag " + each.number));
     commands.addAll(policy.sets());

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class Obstacles {
   private static final int NOTE_LENGTH_MAX = 900;
   private static final String WITHOUT_ZEBRA =
-      "; use peers that need no zebra: an address in place of an interface, and no dualStack";
+      "; use peers that need no zebra: an address in place of an interface, no dualStack,"
+          + " and no BFD echo";
 
   private Obstacles() {}
 
@@ -35,10 +36,12 @@ final class Obstacles {
     String detail = note.substring(space + 1);
     return switch (note.substring(0, space)) {
       case "missing" ->
-          "FRR is not installed: "
-              + detail
-              + " is missing; run `apt install frr`, or set"
-              + " bgp.frr.programs";
+          detail.equals("ip")
+              ? "zebra's guard needs the program ip; install iproute2"
+              : "FRR is not installed: "
+                  + detail
+                  + " is missing; run `apt install frr` or `dnf install frr`, or set"
+                  + " bgp.frr.programs";
       case "capability" ->
           name
               + " lacks the capabilities "
@@ -70,6 +73,9 @@ final class Obstacles {
         output.contains("usable addresses") || output.contains("Program cannot continue")
             ? "; another program may listen on bgp.listenPort, so change or remove that setting"
             : "; the guard starts it again";
+    if (output.contains("Permission denied")) {
+      remedy = "; AppArmor or SELinux may deny it the folder of the sockets; see docs/frr.md";
+    }
     return name
         + " ended with status "
         + status

@@ -3,11 +3,13 @@ package dev.starling.frr.driver;
 import dev.starling.frr.commands.BfdDiffer;
 import dev.starling.frr.commands.BgpDiffer;
 import dev.starling.frr.commands.Needs;
+import dev.starling.frr.commands.Topology;
 import dev.starling.frr.commands.ZebraDiffer;
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.Routing;
+import dev.starling.frr.state.Adaptation;
 import dev.starling.frr.state.BfdRetention;
 import dev.starling.frr.state.FrrState;
 import dev.starling.frr.state.FrrState.BfdState;
@@ -58,6 +60,7 @@ public final class FrrDriver {
   private final List<DaemonLink> links;
   private final Liveness liveness = new Liveness();
   private final BfdRetention retention = new BfdRetention();
+  private final Adaptation adaptation;
   private Set<Daemon> required = Set.of();
   private int listenPort;
   private Map<String, SessionState> sessions = Map.of();
@@ -73,15 +76,14 @@ public final class FrrDriver {
    *
    * @param desired returns the same object until the state changes; call {@link #wake} then
    */
-  public FrrDriver(
-      Daemons daemons, BfdDiffer.Sources sources, Supplier<Routing> desired, Listener listener)
+  public FrrDriver(Daemons daemons, Topology topology, Supplier<Routing> desired, Listener listener)
       throws IOException {
-    this(daemons, sources, desired, listener, PATIENCE);
+    this(daemons, topology, desired, listener, PATIENCE);
   }
 
   FrrDriver(
       Daemons daemons,
-      BfdDiffer.Sources sources,
+      Topology topology,
       Supplier<Routing> desired,
       Listener listener,
       Duration patience)
@@ -89,11 +91,12 @@ public final class FrrDriver {
     this.daemons = daemons;
     this.desired = desired;
     this.listener = listener;
+    adaptation = new Adaptation(topology);
     selector = Selector.open();
     // A withdrawal may have to wait for the other daemons, so they get less time.
     Duration shorter = patience.dividedBy(2);
     bgpd = new DaemonLink(Daemon.BGPD, daemons, patience, _ -> new BgpDiffer(restartSeconds));
-    bfdd = new DaemonLink(Daemon.BFDD, daemons, shorter, _ -> new BfdDiffer(sources));
+    bfdd = new DaemonLink(Daemon.BFDD, daemons, shorter, _ -> new BfdDiffer(topology));
     zebra = new DaemonLink(Daemon.ZEBRA, daemons, shorter, ZebraDiffer::new);
     links = List.of(bgpd, bfdd, zebra);
   }
@@ -133,8 +136,9 @@ public final class FrrDriver {
   /** Sends at most one batch to each daemon, and returns whether more may be due. */
   @SuppressWarnings("ReferenceEquality") // The state is the same object until it changes.
   private boolean turn(Routing requested) {
-    Routing routing = retention.apply(requested, sessions, bfd);
-    require(routing);
+    Routing retained = retention.apply(requested, sessions, bfd);
+    Routing routing = adapt(retained);
+    require(retained.router(), routing);
     boolean busy = false;
     for (DaemonLink link : links) {
       link.connect(selector);
@@ -148,17 +152,21 @@ public final class FrrDriver {
     if (pollNanos - now <= 0) {
       busy |= poll(routing.router());
     }
-    require(routing);
+    require(retained.router(), routing);
     // The loss of a retained BFD session resets nothing.
     busy |= judge(requested.router());
-    busy |= retention.apply(requested, sessions, bfd) != routing;
-    listener.report(requested, state(routing), working);
+    busy |= adapt(retention.apply(requested, sessions, bfd)) != routing;
+    listener.report(requested, state(retained.router(), routing), working);
     return busy;
   }
 
+  private Routing adapt(Routing routing) {
+    return adaptation.apply(routing, zebra.connection() != null, sessions, bfd);
+  }
+
   /** A daemon that is no longer needed first closes its sessions in order. */
-  private void require(Routing routing) {
-    Set<Daemon> needed = Needs.of(routing.router(), bgpd.version());
+  private void require(Router asked, Routing routing) {
+    Set<Daemon> needed = Needs.of(asked, bgpd.version());
     Set<Daemon> running = EnumSet.noneOf(Daemon.class);
     for (DaemonLink link : links) {
       Connection connection = link.connection();
@@ -256,8 +264,8 @@ public final class FrrDriver {
     return false;
   }
 
-  private FrrState state(Routing routing) {
-    Set<Daemon> needed = Needs.of(routing.router(), bgpd.version());
+  private FrrState state(Router asked, Routing routing) {
+    Set<Daemon> needed = Needs.of(asked, bgpd.version());
     List<FrrState.DaemonState> states = new ArrayList<>();
     List<String> refused = new ArrayList<>();
     boolean converged = true;

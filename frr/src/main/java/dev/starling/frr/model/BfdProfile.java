@@ -30,4 +30,9 @@ public record BfdProfile(
       Ranges.check("the minimum TTL", minimumTtl, 1, 254);
     }
   }
+
+  public BfdProfile withoutEcho() {
+    return new BfdProfile(
+        receiveMillis, transmitMillis, multiplier, false, echoMillis, passive, minimumTtl);
+  }
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name what an {@link Export} and the status call it; it never reaches FRR
  * @param localAs the AS that this peer sees; it may differ from that of the {@link Router}
+ * @param multihop for iBGP, which crosses routers anyway, it affects only BFD
  * @param dualStack whether the session carries both address families, and not only its own
  */
 public record Neighbor(
@@ -29,9 +30,7 @@ public record Neighbor(
   public Neighbor {
     Ranges.check("the peer's port", port, 1, Ranges.UNSIGNED_16_MAX);
     Ranges.checkAs("the local AS", localAs);
-    if (multihop && remoteAs.isInternalTo(localAs)) {
-      throw new IllegalArgumentException("multihop is for eBGP, and this peer is in the local AS");
-    }
+
     if (source != null
         && address instanceof PeerAddress.Ip(ServiceIp ip)
         && ip.isIpv6() != source.isIpv6()) {
@@ -59,6 +58,11 @@ public record Neighbor(
 
   /** Returns the same session with this BFD profile, or without BFD. */
   public Neighbor withBfd(@Nullable BfdProfile profile) {
+    return withBfd(profile, multihop);
+  }
+
+  /** The same, with another value of {@code multihop}. */
+  public Neighbor withBfd(@Nullable BfdProfile profile, boolean far) {
     return new Neighbor(
         name,
         address,
@@ -68,10 +72,15 @@ public record Neighbor(
         source,
         timers,
         password,
-        multihop,
+        far,
         gracefulRestart,
         dualStack,
         profile);
+  }
+
+  /** Whether the session is iBGP. */
+  public boolean isInternal() {
+    return remoteAs.isInternalTo(localAs);
   }
 
   /** Whether the session carries prefixes of this family. An unnumbered one carries both. */

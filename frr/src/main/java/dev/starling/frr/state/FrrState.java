@@ -67,6 +67,7 @@ public record FrrState(
    *
    * @param state {@code up}, {@code down}, {@code init} or {@code shutdown}
    * @param diagnostic why it last went down; empty if it never did
+   * @param echoesLost whether the session has failed, and none of its echoes has ever returned
    */
   public record BfdState(
       String state,
@@ -75,7 +76,9 @@ public record FrrState(
       long upEvents,
       long downEvents,
       long packetsSent,
-      long packetsReceived) {
+      long packetsReceived,
+      boolean multihop,
+      boolean echoesLost) {
     /** The diagnostic of a session that the router has switched off. */
     public static final String SHUT_DOWN_BY_PEER = "shut down by the peer";
 

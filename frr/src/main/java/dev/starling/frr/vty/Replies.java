@@ -148,7 +148,11 @@ public final class Replies {
         counts.number("session-up"),
         counts.number("session-down"),
         counts.number("control-packet-output"),
-        counts.number("control-packet-input"));
+        counts.number("control-packet-input"),
+        fields.text("multihop").equals("true"),
+        counts.number("session-down") > 0
+            && counts.number("echo-packet-output") > 0
+            && counts.number("echo-packet-input") == 0);
   }
 
   private static String identity(Fields fields) {

@@ -56,7 +56,9 @@ class FrrDriverTest {
           state = routing.equals(desired) ? reported : reported.behind();
           working = names;
         };
-    driver = new FrrDriver(new Guard(), _ -> null, () -> desired, listener, Duration.ofSeconds(1));
+    driver =
+        new FrrDriver(
+            new Guard(), new KernelTopology(), () -> desired, listener, Duration.ofSeconds(1));
     running =
         new FutureTask<>(
             () -> {

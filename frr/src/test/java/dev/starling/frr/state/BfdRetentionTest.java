@@ -39,6 +39,6 @@ class BfdRetentionTest {
     return retention.apply(
         routing,
         Map.of(IP, new FrrState.SessionState(bgp, 0, 0, 0, 0, "", Map.of(), Map.of())),
-        Map.of(IP, new FrrState.BfdState(bfd, 0, "", 0, 0, 0, 0)));
+        Map.of(IP, new FrrState.BfdState(bfd, 0, "", 0, 0, 0, 0, false, false)));
   }
 }

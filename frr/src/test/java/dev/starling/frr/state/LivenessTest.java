@@ -50,6 +50,6 @@ class LivenessTest {
     return liveness.judge(
         List.of(NEIGHBOR),
         Map.of(PEER, new SessionState(bgp, 0, 0, 0, drops, "", Map.of(), Map.of())),
-        Map.of(PEER, new BfdState(bfd, 0, diagnostic, 0, 0, 0, 0)));
+        Map.of(PEER, new BfdState(bfd, 0, diagnostic, 0, 0, 0, 0, false, false)));
   }
 }

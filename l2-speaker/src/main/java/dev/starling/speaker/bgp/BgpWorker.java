@@ -2,7 +2,7 @@ package dev.starling.speaker.bgp;
 
 import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.driver.FrrDriver;
-import dev.starling.frr.driver.KernelSources;
+import dev.starling.frr.driver.KernelTopology;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.FrrState;
@@ -140,7 +140,7 @@ public final class BgpWorker {
       awaitRoutes();
       Daemons started = daemonSource.get();
       daemons = started;
-      FrrDriver made = new FrrDriver(started, new KernelSources(), this::take, this::publish);
+      FrrDriver made = new FrrDriver(started, new KernelTopology(), this::take, this::publish);
       driver = made;
       made.setRestartSeconds(restartSeconds());
       made.run();

@@ -27,6 +27,7 @@ public final class MemberCheck {
           "placement_waiting",
           "fast_withdrawal_waiting",
           "bgp_hold_time_pending",
+          "bfd_echo_lost",
           "bgp_route_unsent",
           "bgp_no_service");
 

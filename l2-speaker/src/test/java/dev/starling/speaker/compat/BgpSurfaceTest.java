@@ -30,7 +30,7 @@ class BgpSurfaceTest {
   void eventsKeepTheirNamesLevelsAndFields() throws IOException {
     BgpReport full = BgpSamples.full();
     var lost = new FrrState.DaemonState(Daemon.BGPD, false, "", "closed", 1);
-    var down = new FrrState.BfdState("down", 0, "timeout", 1, 1, 1, 1);
+    var down = new FrrState.BfdState("down", 0, "timeout", 1, 1, 1, 1, false, false);
     var frr = new FrrState(List.of(lost), Map.of(), Map.of("192.0.2.1", down), List.of(), false, 1);
     List<NoteLine> events = new ArrayList<>(BgpEvents.between(BgpReport.NONE, full));
     events.addAll(BgpEvents.between(full, new BgpReport(BgpStatus.NONE, full.routing(), frr)));

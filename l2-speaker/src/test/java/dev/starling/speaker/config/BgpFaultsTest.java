@@ -54,7 +54,6 @@ class BgpFaultsTest {
           {AT, as: 1, holdTime: 2s} | give at least 3s
           {AT, as: 1, holdTime: 3.5s} | give whole seconds
           {AT, as: 1, holdTime: 9s, keepaliveTime: 9s} | is not shorter than holdTime
-          {AT, as: 65001, multihop: true} | is for eBGP
           {AT, as: 1, multihop: 5} | is no boolean
           {AT, as: 1, bfd: fats} | did you mean fast?
           {AT, as: 1, bfd: {multiplier: 3}} | an entry of bgp.bfdProfiles

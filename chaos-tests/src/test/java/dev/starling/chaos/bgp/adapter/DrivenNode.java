@@ -7,7 +7,7 @@ import dev.starling.chaos.netns.Posix;
 import dev.starling.frr.daemon.GuardOptions;
 import dev.starling.frr.daemon.GuardedDaemons;
 import dev.starling.frr.driver.FrrDriver;
-import dev.starling.frr.driver.KernelSources;
+import dev.starling.frr.driver.KernelTopology;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.FrrState;
@@ -43,7 +43,7 @@ final class DrivenNode implements AutoCloseable {
     driver =
         new FrrDriver(
             daemons,
-            new KernelSources(),
+            new KernelTopology(),
             () -> desired,
             (routing, state, working) -> report = new Report(routing, state, working));
     namespace.start("frr", this::run);

@@ -132,7 +132,8 @@ final class Peers {
   }
 
   private static StaticBfdPeer staticPeer(String address, boolean multihop) {
-    return new StaticBfdPeer(new PeerAddress.Ip(ServiceIp.of(address)), null, multihop, FAR_BFD);
+    return new StaticBfdPeer(
+        new PeerAddress.Ip(ServiceIp.of(address)), null, multihop, multihop ? FAR_BFD : BFD);
   }
 
   /** Builds a neighbor, or a changed copy of one. */

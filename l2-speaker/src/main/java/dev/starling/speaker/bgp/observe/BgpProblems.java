@@ -1,5 +1,8 @@
 package dev.starling.speaker.bgp.observe;
 
+import dev.starling.frr.commands.Needs;
+import dev.starling.frr.commands.Refusals;
+import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
@@ -27,8 +30,18 @@ final class BgpProblems {
 
   private static final int LISTED_MAX = 8;
 
+  /** This many resets, each within the gap of the one before, are a loop. */
+  private static final int LOOP_RESETS = 3;
+
+  private static final Duration LOOP_GAP = Duration.ofSeconds(15);
+
+  /** A session's count of drops before the present series and now, and when it last changed. */
+  private record Resets(long before, long drops, long changedNanos) {}
+
   /** When each peer was last in Connect. A host that is off makes it alternate with Active. */
   private final Map<PeerAddress, Long> connectingNanos = new HashMap<>();
+
+  private final Map<String, Resets> resets = new HashMap<>();
 
   private Map<List<String>, Long> sinceNanos = Map.of();
   private long checkedNanos;
@@ -40,6 +53,7 @@ final class BgpProblems {
     List<Problem> found = new ArrayList<>();
     daemons(report.frr(), found);
     connectingNanos.values().removeIf(seen -> nowNanos - seen > GRACE.toNanos());
+    resets.keySet().retainAll(report.frr().sessions().keySet());
     sessions(report, nowNanos, found);
     staticBfd(report, found);
     found.addAll(unsent(report));
@@ -79,17 +93,26 @@ final class BgpProblems {
                 "frr_daemon_missing",
                 name,
                 "FRR's " + name + " is not available: " + sentence(error),
-                "Check that FRR is installed and may start; on Kubernetes, read the log of the"
-                    + " Pod's FRR container."));
+                daemon.daemon() == Daemon.ZEBRA
+                    ? "Remove that cause. Until then the peers that need zebra have no session,"
+                        + " and BFD sends no IPv4 echo."
+                    : "Check that FRR is installed and may start; on Kubernetes, read the log"
+                        + " of the Pod's FRR container."));
       }
     }
     if (!frr.refused().isEmpty()) {
+      String first = frr.refused().getFirst();
+      boolean omitted = Refusals.isOmission(first);
       out.add(
           new Problem(
               "frr_command_refused",
               "",
-              "FRR refuses " + sentence(frr.refused().getFirst() + more(frr.refused().size() - 1)),
-              "Correct the setting that the command names, or use a supported version of FRR."));
+              (omitted ? "FRR lacks a part of the settings: " : "FRR refuses ")
+                  + sentence(first + more(frr.refused().size() - 1)),
+              omitted
+                  ? "Add the missing route, or keep within the limit that the message names."
+                  : "Correct the setting that the command names, or use a supported version"
+                      + " of FRR."));
     }
   }
 
@@ -101,8 +124,21 @@ final class BgpProblems {
     for (Neighbor peer : report.routing().router().neighbors()) {
       String address = peer.address().text();
       FrrState.SessionState session = report.frr().sessions().get(address);
-      if (!recipients.isEstablished(peer)) {
-        SessionDiagnosis diagnosis = diagnose(peer, session, nowNanos);
+      if (session != null && keepsResetting(address, session, nowNanos)) {
+        out.add(
+            new Problem(
+                "bgp_session_down",
+                address,
+                "The BGP session with %s is reset again and again (last error: %s)."
+                    .formatted(title(peer), session.lastError()),
+                lacksZebra(report, peer)
+                    ? SessionDiagnosis.NO_ZEBRA.remedy()
+                    : SessionDiagnosis.resetRemedy(peer, session)));
+      } else if (!recipients.isEstablished(peer)) {
+        SessionDiagnosis diagnosis =
+            lacksZebra(report, peer)
+                ? SessionDiagnosis.NO_ZEBRA
+                : diagnose(peer, session, nowNanos);
         out.add(
             new Problem(
                 "bgp_session_down",
@@ -123,10 +159,24 @@ final class BgpProblems {
             report,
             peer.address(),
             peer.multihop(),
+            peer.bfd(),
             "a failure takes the hold time to detect",
             out);
       }
     }
+  }
+
+  /* Such a session is never down for long enough to count as down. */
+  private boolean keepsResetting(String address, FrrState.SessionState session, long nowNanos) {
+    long drops = session.drops();
+    Resets seen = resets.get(address);
+    if (seen == null || drops < seen.drops || nowNanos - seen.changedNanos > LOOP_GAP.toNanos()) {
+      seen = new Resets(drops, drops, nowNanos);
+    } else if (drops > seen.drops) {
+      seen = new Resets(seen.before, drops, nowNanos);
+    }
+    resets.put(address, seen);
+    return drops - seen.before >= LOOP_RESETS;
   }
 
   /* A router can only lower the hold time. A reset on every node at once would be an outage. */
@@ -137,7 +187,9 @@ final class BgpProblems {
   private SessionDiagnosis diagnose(
       Neighbor peer, FrrState.@Nullable SessionState session, long nowNanos) {
     if (session == null) {
-      return new SessionDiagnosis("FRR does not have it", "Look for a command that FRR refuses.");
+      return new SessionDiagnosis(
+          "FRR does not have it",
+          "Look for a command that FRR refuses. Without one, FRR is still being configured.");
     }
     if (session.state().equals("Connect")) {
       connectingNanos.put(peer.address(), nowNanos);
@@ -150,22 +202,46 @@ final class BgpProblems {
   private static void staticBfd(BgpReport report, List<Problem> out) {
     if (report.routing().serving()) {
       for (StaticBfdPeer peer : report.routing().router().staticBfd()) {
-        bfd(report, peer.address(), peer.multihop(), "that router does not use this node", out);
+        bfd(
+            report,
+            peer.address(),
+            peer.multihop(),
+            peer.profile(),
+            "that router does not use this node",
+            out);
       }
     }
   }
 
   private static void bfd(
-      BgpReport report, PeerAddress peer, boolean multihop, String effect, List<Problem> out) {
-    if (!isMissing(report, Daemon.BFDD) && !new Recipients(report).isBfdUp(peer)) {
+      BgpReport report,
+      PeerAddress peer,
+      boolean multihop,
+      BfdProfile profile,
+      String effect,
+      List<Problem> out) {
+    if (isMissing(report, Daemon.BFDD)) {
+      return;
+    }
+    FrrState.BfdState state = report.frr().bfd().get(peer.text());
+    if (!new Recipients(report).isBfdUp(peer)) {
       out.add(
           new Problem(
               "bfd_down",
               peer.text(),
               "The BFD session with " + peer.text() + " is down, so " + effect + ".",
-              "Enable BFD for this node on the router, and allow UDP port "
-                  + (multihop ? "4784" : "3784")
-                  + " in both directions."));
+              SessionDiagnosis.bfdRemedy(
+                  profile, multihop || (state != null && state.multihop()))));
+    } else if (profile.echo() && state != null && state.echoesLost()) {
+      out.add(
+          new Problem(
+              "bfd_echo_lost",
+              peer.text(),
+              "No BFD echo has returned from "
+                  + peer.text()
+                  + ", so the session runs without echo mode.",
+              "Remove echo from the profile, or let the router return UDP port 3785 and restart"
+                  + " the speaker."));
     }
   }
 
@@ -224,6 +300,11 @@ final class BgpProblems {
                     each.what() + " is rejected: " + sentence(each.detail()),
                     "Correct it or remove it. The other peers and objects stay in force."))
         .forEach(out::add);
+  }
+
+  private static boolean lacksZebra(BgpReport report, Neighbor peer) {
+    return isMissing(report, Daemon.ZEBRA)
+        && report.frr().daemons().stream().anyMatch(each -> Needs.needsZebra(peer, each.version()));
   }
 
   private static boolean isMissing(BgpReport report, Daemon daemon) {

@@ -154,7 +154,9 @@ public final class BgpTable {
           PATH_MAX,
           "File with the TCP MD5 password: up to 80 ASCII characters without a space. A relative path starts at the folder of this file. Only the nodes with this session read it.");
   static final Setting MULTIHOP =
-      flag("peers[].multihop", "For an eBGP router that is more than one hop away.");
+      flag(
+          "peers[].multihop",
+          "For a router that is more than one hop away. With iBGP it only forces multihop BFD.");
   static final Setting BFD =
       row(
           "peers[].bfd",
@@ -187,7 +189,8 @@ public final class BgpTable {
           2,
           255,
           "Lost packets after which the router takes the node for dead.");
-  static final Setting ECHO = flag("bfdProfiles[].echo", "Uses echo mode. Not with `multihop`.");
+  static final Setting ECHO =
+      flag("bfdProfiles[].echo", "Uses echo mode. Not with `multihop`. Over IPv4 it needs zebra.");
   static final Setting ECHO_INTERVAL =
       interval("echoInterval", "`50ms`", "Shortest interval between two echo packets.");
   static final Setting PASSIVE =
@@ -199,7 +202,7 @@ public final class BgpTable {
           "`254`",
           1,
           254,
-          "With `multihop`: the lowest TTL of a packet that is accepted.");
+          "For multihop BFD: the lowest TTL of a packet that is accepted.");
 
   static final Setting STATIC_BFD =
       row(
@@ -232,7 +235,13 @@ public final class BgpTable {
           "The profile of the session. `true` takes the defaults of a profile.");
 
   static final Setting PROGRAMS =
-      fixed("frr.programs", Kind.TEXT, "`/usr/lib/frr`", 1, PATH_MAX, "Folder with FRR's daemons.");
+      fixed(
+          "frr.programs",
+          Kind.TEXT,
+          "`/usr/lib/frr`",
+          1,
+          PATH_MAX,
+          "Folder with FRR's daemons. The default also stands for `/usr/libexec/frr`.");
   static final Setting SOCKETS =
       fixed(
           "frr.sockets",

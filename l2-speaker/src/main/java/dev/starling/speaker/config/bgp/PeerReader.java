@@ -89,13 +89,6 @@ final class PeerReader {
     if (address == null || as == null || localAs == null) {
       return null;
     }
-    if (multihop && as.isInternalTo(localAs)) {
-      fields.fault(
-          BgpTable.MULTIHOP,
-          "is for eBGP, and this peer is in the local AS",
-          "remove it: iBGP crosses routers without it");
-      return null;
-    }
     return new Neighbor(
         name == null ? address.text() : name,
         address,

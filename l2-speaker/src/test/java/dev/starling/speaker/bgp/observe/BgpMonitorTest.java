@@ -114,6 +114,27 @@ class BgpMonitorTest {
   }
 
   @Test
+  void aSessionThatKeepsResettingIsAProblemUntilItLasts() {
+    bgp.bfd(TOR, "up", 0);
+    for (int drops = 0; drops <= 3; drops++) {
+      bgp.session(TOR, "Established", 0, drops, "Hold Timer Expired");
+      assertThat(monitor.poll()).isEmpty();
+    }
+    assertThat(lasting().getFirst().message()).contains("again and again", "Hold Timer Expired");
+    nanos += Duration.ofSeconds(15).toNanos();
+    assertThat(causes()).isEmpty();
+  }
+
+  @Test
+  void theRemedyFitsTheSessionThatBfddHas() {
+    bgp.session(TOR, "Established", 0, 0, "");
+    bgp.bfd.put(TOR, new FrrState.BfdState("down", 0, "", 0, 0, 9, 0, true, false));
+    assertThat(lasting().getFirst().remedy()).contains("4784", "minimumTtl").doesNotContain("3784");
+    bgp.refused.add("no multihop BFD with 192.0.2.1: this node has no route to it");
+    assertThat(lasting().getFirst().remedy()).contains("Add the missing route");
+  }
+
+  @Test
   void onlyTheFirstCauseInAChainIsReported() {
     bgp.bgpd = new FrrState.DaemonState(Daemon.BGPD, false, "", "no such program", 0);
     assertThat(causes()).containsExactly("frr_daemon_missing");

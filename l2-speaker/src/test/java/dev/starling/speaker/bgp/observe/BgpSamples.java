@@ -125,7 +125,8 @@ public final class BgpSamples {
 
   void bfd(String address, String state, long downs) {
     String diagnostic = downs == 0 ? "" : "control detection time expired";
-    bfd.put(address, new FrrState.BfdState(state, 5_000, diagnostic, 1, downs, 10, 9));
+    bfd.put(
+        address, new FrrState.BfdState(state, 5_000, diagnostic, 1, downs, 10, 9, false, false));
   }
 
   void addStaticBfd(String address) {
