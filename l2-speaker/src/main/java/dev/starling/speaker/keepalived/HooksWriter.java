@@ -38,6 +38,7 @@ final class HooksWriter {
     hook("onClaim", List.of("MASTER"), lines);
     hook("onRelease", RELEASED, lines);
     List<Notification> all = service.members().stream().flatMap(m -> of(m).stream()).toList();
+    all.forEach(this::reportTiming);
     Set<String> users = new HashSet<>();
     all.forEach(notification -> users.add(Objects.toString(notification.script().user(), "")));
     if (users.size() > 1) {
@@ -47,6 +48,23 @@ final class HooksWriter {
       lines.add("commandUser: " + Text.yaml(users.iterator().next()));
     }
     return lines;
+  }
+
+  /** Commands follow the IPs, while keepalived's scripts follow each change of the VRRP state. */
+  private void reportTiming(Notification notification) {
+    Place place = notification.directive().place();
+    report.add(
+        Kind.CHANGED,
+        place,
+        "the scripts of a service now run one at a time, and are killed after 30 s; raise"
+            + " commandTimeout if one takes longer");
+    if (!"MASTER".equals(notification.state())) {
+      report.add(
+          Kind.CHANGED,
+          place,
+          "a standby runs no script when it fails, recovers or stops, and a lost link gives"
+              + " BACKUP; make sure that FAULT and BACKUP each demote the application");
+    }
   }
 
   private void hook(String key, List<String> states, List<String> lines) {
@@ -86,14 +104,22 @@ final class HooksWriter {
 
   /** Starling's state is FAULT after any failed check, keepalived's BACKUP after a weighted one. */
   private boolean faultIsBackup(List<Notification> all) {
-    if (!demotes) {
+    if (!demotes && !excludes) {
       return false;
     }
     List<Notification> onFault = all.stream().filter(n -> "FAULT".equals(n.state())).toList();
     List<Notification> generic = all.stream().filter(n -> n.state() == null).toList();
     if (excludes && !(onFault.isEmpty() && generic.isEmpty())) {
-      note(Kind.CHANGED, all, "a failed weighted check now gives the state FAULT, not BACKUP");
+      if (demotes) {
+        note(Kind.CHANGED, all, "a failed weighted check now gives the state FAULT, not BACKUP");
+      }
       return false;
+    }
+    if (excludes) {
+      // No command follows a standby's recovery, so this is the only chance to demote.
+      List<Notification> onBackup = all.stream().filter(n -> "BACKUP".equals(n.state())).toList();
+      note(Kind.CHANGED, onBackup, "it now runs when the owner's check fails, not on recovery");
+      return !onBackup.isEmpty();
     }
     note(Kind.MISSING, onFault, "all checks have weights, so a failure runs notify_backup instead");
     return true;

@@ -39,6 +39,7 @@ final class InstanceReader {
     this.report = report;
     for (Directive global : root.all("global_defs")) {
       strict |= has(global, "vrrp_strict");
+      reportSlowAdverts(global);
       Directive user = global.last(report, "script_user");
       if (user != null) {
         defaultUser = Script.user(user.arguments(), user, report);
@@ -73,6 +74,7 @@ final class InstanceReader {
       tracked.addAll(trackers.read(group));
       notifications.addAll(notifications(group, "GROUP", 0));
     }
+    reportSlowAdverts(block);
     Directive source = block.single(report, "unicast_src_ip", "mcast_src_ip");
     Directive given = block.single(report, "interface");
     String link = given == null ? null : link(given, given.value());
@@ -118,6 +120,21 @@ final class InstanceReader {
               + " beside the host's file and import again");
     }
     return text;
+  }
+
+  /** An interval above the default is a choice to sit out short outages. */
+  private void reportSlowAdverts(Directive block) {
+    for (Directive line : block.children()) {
+      int usual = line.keyword().equals("advert_int") ? 1 : 3;
+      if (line.keyword().matches("advert_int|(vrrp_)?down_timer_adverts")
+          && line.value().matches("[0-9]+(\\.[0-9]*)?")
+          && Double.parseDouble(line.value()) > usual) {
+        report.changed(
+            line,
+            "the IPs now leave a silent host within a second; raise detection.timeout if they"
+                + " should sit out short outages");
+      }
+    }
   }
 
   private boolean isMaster(Directive block, int priority) {

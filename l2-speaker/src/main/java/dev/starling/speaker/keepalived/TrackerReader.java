@@ -22,6 +22,7 @@ final class TrackerReader {
   private final @Nullable String defaultUser;
   private final BiFunction<Directive, String, String> linkNames;
   private final Map<String, Directive> definitions = new HashMap<>();
+  private final Map<Directive, Integer> positions = new HashMap<>();
 
   TrackerReader(
       Directive root,
@@ -32,17 +33,18 @@ final class TrackerReader {
     this.report = report;
     this.defaultUser = defaultUser;
     root.children().forEach(d -> definitions.putIfAbsent(d.keyword() + " " + d.value(), d));
+    root.children().forEach(d -> positions.put(d, positions.size()));
   }
 
   /** The trackers of an instance or a sync group. */
   List<Tracker> read(Directive block) {
     List<Tracker> trackers = new ArrayList<>();
     for (Directive entry : block.entries("track_script")) {
-      Directive definition = definition("vrrp_script", entry);
+      Directive definition = definition("vrrp_script", entry, block);
       add(trackers, entry, definition, definition == null ? null : script(definition));
     }
     for (Directive entry : block.entries("track_process")) {
-      Directive definition = definition("vrrp_track_process", entry);
+      Directive definition = definition("vrrp_track_process", entry, block);
       add(trackers, entry, definition, definition == null ? null : process(definition));
     }
     for (Directive entry : block.entries("track_interface")) {
@@ -66,13 +68,19 @@ final class TrackerReader {
     return "link " + link.replace("<FILL-IN-", "<");
   }
 
-  private @Nullable Directive definition(String keyword, Directive entry) {
+  private @Nullable Directive definition(String keyword, Directive entry, Directive block) {
     Directive definition = definitions.get(keyword + " " + entry.keyword());
     if (definition == null) {
       report.missing(
           entry, "no " + keyword + " has this name, so keepalived ignores it; add the check");
     } else {
       definition.markRead();
+      if (positions.getOrDefault(definition, 0) > positions.getOrDefault(block, 0)) {
+        report.changed(
+            entry,
+            "keepalived ignores a check that is defined after its use; it now counts, so test it"
+                + " or remove it");
+      }
     }
     return definition;
   }
@@ -130,6 +138,11 @@ final class TrackerReader {
     timeout = within(definition, "timeout", timeout == 0 ? interval : timeout, 10, 600_000);
     int rise = definition.integer(report, "rise", 1, COUNT_MAX, 1);
     int fall = definition.integer(report, "fall", 1, COUNT_MAX, 1);
+    if (rise > 1) {
+      for (Directive line : definition.all("init_fail")) {
+        report.changed(line, "at the start one pass is now enough, whatever rise says");
+      }
+    }
     return script == null ? null : new Probe(script, interval, timeout, rise, fall);
   }
 

@@ -11,7 +11,10 @@ import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.keepalived.KeepalivedImport.Result;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -122,6 +125,51 @@ class MeaningTest {
     } else {
       assertThat(report(result)).contains(note);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "advert_int 4, raise detection.timeout, true",
+    "advert_int 1.0, raise detection.timeout, false",
+    "down_timer_adverts 9, raise detection.timeout, true",
+    "down_timer_adverts 3, raise detection.timeout, false",
+    "notify_master /bin/n, raise commandTimeout, true",
+    "notify_master /bin/n, a standby runs no script, false",
+    "notify_fault /bin/n, a standby runs no script, true",
+    "notify_stop /bin/n, a standby runs no script, true",
+    "notify /bin/n, a standby runs no script, true",
+    "track_script { s }, one pass is now enough, true"
+  })
+  void anotherTimingIsReported(String line, String note, boolean reported) {
+    String report =
+        report(ImportCheck.hosts(script("s", "/bin/s", "0\ninit_fail\nrise 3") + instance(line)));
+
+    assertThat(report.contains(note)).as(report).isEqualTo(reported);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"vrrp_script, script", "vrrp_track_process, process"})
+  void aCheckDefinedAfterItsUseIsReported(String block, String kind) {
+    String definition = block + " s {\n" + kind + " web\n}\n";
+    String use = instance("track_" + kind + " { s }");
+
+    assertThat(report(ImportCheck.hosts(use + definition))).contains("after its use");
+    assertThat(report(ImportCheck.hosts(definition + use))).doesNotContain("after its use");
+  }
+
+  @Test
+  void aFailedOwnerWithoutAFaultScriptIsDemoted() throws IOException, InterruptedException {
+    Result result =
+        ImportCheck.hosts(
+            script("s", "/bin/s", "0") + instance("track_script { s }; notify_backup \"exit 7\""));
+    var builder =
+        new ProcessBuilder(Objects.requireNonNull(options(result).hooks().onRelease()).argv());
+    builder.environment().put("STARLING_STATE", "FAULT");
+    Process process = builder.start();
+
+    assertThat(process.waitFor(Duration.ofSeconds(20))).isTrue();
+    assertThat(process.exitValue()).isEqualTo(7);
+    assertThat(report(result)).contains("notify_backup: it now runs when the owner's check fails");
   }
 
   @Test
