@@ -7,6 +7,11 @@ final class ElectionReasons {
           "this node has a stale plan, and does not know which node took over",
           "Ask a speaker on another node, and repair this node's path to the API server.");
 
+  private static final Reason OWNER_LACKS_IP =
+      new Reason(
+          "its service keeps its IPs together, and the owner's file lacks this one",
+          "Give the service the same IPs on all hosts.");
+
   private ElectionReasons() {}
 
   /** Explains why an IP has no owner, or why its owner does not answer. */
@@ -59,6 +64,7 @@ final class ElectionReasons {
               "Ask again in a few seconds. If this lasts, read the problems in starling"
                   + " status.");
       case "STALE_PLAN" -> OWNER_UNKNOWN;
+      case "OWNER_LACKS_IP" -> OWNER_LACKS_IP;
       case "IP_OF_GATEWAY" ->
           new Reason(
               "it is the address of the winning node's gateway",

@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.overview.Verdicts;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -111,6 +112,11 @@ final class MixedInvariants {
     List<MixedHost> addressed =
         where(host -> host.isAwake() && cluster.addresses.holdsAny(host.node(), cluster.ips));
     assertThat(addressed).as("hosts with the address").isEqualTo(serving(cluster.ips));
+    for (MixedHost host : where(MixedHost::isInService)) {
+      assertThat(host.report().election().status().ips())
+          .as("a silence without its cause on " + host)
+          .noneMatch(ip -> ip.silence() == Silence.SETTLING);
+    }
     stale.clear();
     where(host -> !host.isAwake()).forEach(host -> stale.put(host, host.promotions));
     primary = serving(cluster.ips).stream().findFirst().orElse(null);

@@ -38,5 +38,8 @@ public enum Silence {
   /** This node has no majority, and lacks the card of one of the IPs of the service. */
   CARD_LOST,
   /** This node has a stale plan, which lists no other candidate. A peer's plan may. */
-  STALE_PLAN
+  STALE_PLAN,
+
+  /** Its service has {@code together}, and the file of the service's owner lacks it. */
+  OWNER_LACKS_IP
 }

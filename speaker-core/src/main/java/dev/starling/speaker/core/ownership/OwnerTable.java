@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -111,6 +112,9 @@ public final class OwnerTable {
 
   /** The owners that the previous speaker knew. They only let a restart grace hold an IP. */
   private final Map<ServiceIp, String> remembered = new HashMap<>();
+
+  /** The IPs that have no owner because that would split their service. */
+  private final Set<ServiceIp> withheld = new HashSet<>();
 
   /** Takes over the services, to be owned by nodes of {@code known}. */
   void plan(Plan plan, Collection<String> known) {
@@ -251,6 +255,7 @@ public final class OwnerTable {
     ServicePlan service = serviceOf(ip);
     return out != null
         && service != null
+        && !withheld.contains(ip)
         && out.stream().anyMatch(node -> service.eligibility().of(node) != null);
   }
 
@@ -291,6 +296,7 @@ public final class OwnerTable {
     SortedMap<ServiceIp, String> next = new TreeMap<>();
     Rules rules = new Rules(quorum, patient, gate);
     Map<ServiceIp, String> held = new HashMap<>();
+    withheld.clear();
     List<ServiceIp> vacant = new ArrayList<>();
     SortedMap<ServiceIp, String> grouped = new TreeMap<>();
     wanted.forEach(
@@ -316,6 +322,7 @@ public final class OwnerTable {
         (ip, winner) -> {
           if (splitsService(ip, winner, grouped, held)) {
             vacant.add(ip);
+            withheld.add(ip);
           } else if (isOwner(ip, Objects.requireNonNull(wanted.get(ip)), winner, rules)) {
             next.put(ip, winner);
           }
@@ -350,6 +357,10 @@ public final class OwnerTable {
                 other ->
                     !winner.equals(held.getOrDefault(other, winner))
                         || refusing.contains(winners.getOrDefault(other, winner)));
+  }
+
+  Set<ServiceIp> withheld() {
+    return withheld;
   }
 
   /** Notes the IPs that the previous speaker knew as those of {@code node}. */

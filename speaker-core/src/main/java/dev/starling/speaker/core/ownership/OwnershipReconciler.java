@@ -403,6 +403,7 @@ public final class OwnershipReconciler {
         }
       }
     }
+    table.withheld().forEach(ip -> silences.put(ip, Silence.OWNER_LACKS_IP));
     return silences;
   }
 
