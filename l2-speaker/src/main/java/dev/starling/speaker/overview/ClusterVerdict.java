@@ -34,6 +34,7 @@ final class ClusterVerdict {
   private long waitingServices;
   private long withheldServices;
   private int unannounced;
+  private int idle;
 
   private ClusterVerdict(ClusterState state) {
     this.state = state;
@@ -116,10 +117,10 @@ final class ClusterVerdict {
     if (isStale()) {
       return;
     }
+    List<IpTable.Row> problems = state.ips().rows().subList(0, state.ips().problems());
+    idle = (int) problems.stream().filter(this::awaitsEndpoint).count();
     List<IpTable.Row> rows =
-        state.ips().rows().subList(0, state.ips().problems()).stream()
-            .filter(row -> !isAnsweredElsewhere(row))
-            .toList();
+        problems.stream().filter(row -> !isAnsweredElsewhere(row) && !awaitsEndpoint(row)).toList();
     unannounced = rows.size();
     if (!rows.isEmpty()) {
       List<String> names =
@@ -134,6 +135,11 @@ final class ClusterVerdict {
               + ".",
           "Run `starling why " + rows.getFirst().ip() + "` for the cause and the remedy.");
     }
+  }
+
+  private boolean awaitsEndpoint(IpTable.Row row) {
+    var routed = state.ips().routedService(row);
+    return row.wanted() == null && routed != null && routed.ineligible().equals("noEndpoints");
   }
 
   private static boolean isAnsweredElsewhere(IpTable.Row row) {
@@ -392,8 +398,8 @@ final class ClusterVerdict {
     if (isStale()) {
       return state.status().node() + " has a stale plan, so ask another node about the IPs";
     }
-    int total = state.ips().rows().size();
-    int elsewhere = state.ips().problems() - unannounced;
+    int total = state.ips().rows().size() - idle;
+    int elsewhere = state.ips().problems() - unannounced - idle;
     if (elsewhere > 0) {
       return "Hosts outside of this group answer for "
           + elsewhere
@@ -428,6 +434,8 @@ final class ClusterVerdict {
   }
 
   private String waiting() {
+    // The plan may list the same Services.
+    waitingServices = Math.max(waitingServices, idle);
     if (waitingServices == 0) {
       return "";
     }

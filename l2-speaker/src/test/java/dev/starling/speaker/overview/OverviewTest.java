@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.json.JsonObject;
 import dev.starling.speaker.json.JsonTree;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +112,17 @@ class OverviewTest {
     assertThat(result.whole("fewerRoutesCount")).isEqualTo(count - 1);
     assertThat(small.ips("service=far-1").objects("ips").getFirst().texts("routedBy"))
         .containsExactly("n2", "n3");
+  }
+
+  @Test
+  void aRoutedServiceWithoutEndpointsIsNoOutage() {
+    LargeCluster small = new LargeCluster(3, 0);
+    var ips = new TreeSet<>(List.of(LargeCluster.ip(0)));
+    var idle = new RoutedService("idle", ips, List.of(), false, false, false, "noEndpoints");
+    small.routes = new RouteTable(List.of(new BgpStatus.Route(idle, ips.first(), "noEndpoints")));
+    JsonTree verdict = small.cluster().object("verdict");
+    assertThat(verdict.text("level")).isNotEqualTo("critical");
+    assertThat(verdict.text("summary")).contains("1 Service waits");
   }
 
   @Test

@@ -63,7 +63,7 @@ final class MixedHistory {
   private void operate() {
     MixedHost primary = invariants.primary;
     MixedHost host = primary != null && random.nextInt(3) == 0 ? primary : any(hosts);
-    switch (random.nextInt(17)) {
+    switch (random.nextInt(18)) {
       case 0, 1, 2 -> begin("health", host, this::toggleHealth);
       case 3 -> begin("drain", host, this::toggleDrain);
       case 4, 5, 6 -> begin("edit", host, this::edit);
@@ -72,6 +72,7 @@ final class MixedHistory {
       case 11 -> begin("stall", host, this::stall);
       case 12 -> begin("partition", host, this::partition);
       case 13 -> begin("application dies", primary == null ? host : primary, this::crash);
+      case 14 -> begin("lost route", host, this::loseRoute);
       default -> begin("outage", host, this::outage);
     }
   }
@@ -155,6 +156,19 @@ final class MixedHistory {
     while (host.isBackingOff()) {
       pass(100);
     }
+  }
+
+  private void loseRoute(MixedHost host) {
+    if (hosts.stream().anyMatch(each -> each.sick || each.drained)) {
+      return;
+    }
+    changes(host, false);
+    cluster.network.route(host.index, false);
+    rest();
+    assertThat(invariants.primary).isNotNull().isNotEqualTo(host);
+    changes(host, true);
+    cluster.network.route(host.index, true);
+    pass(3_000);
   }
 
   private void stall(MixedHost host) {

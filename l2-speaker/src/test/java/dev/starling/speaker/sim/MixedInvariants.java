@@ -106,7 +106,13 @@ final class MixedInvariants {
   void checkAtRest() {
     assertThat(fault()).as("at rest").isEmpty();
     List<ServiceIp> ips = hosts.getFirst().ips;
-    if (hosts.stream().allMatch(host -> host.isInService() && !host.sick && host.ips.equals(ips))) {
+    if (hosts.stream()
+        .allMatch(
+            host ->
+                host.isInService()
+                    && !host.sick
+                    && host.ips.equals(ips)
+                    && cluster.network.serves(host.index))) {
       assertThat(verdicts()).as("a false alarm").containsOnly("healthy");
     }
     List<MixedHost> addressed =
