@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One random history of operations and failures. Sick hosts, drains and files that differ outlast
@@ -159,7 +160,9 @@ final class MixedHistory {
   }
 
   private void loseRoute(MixedHost host) {
-    if (hosts.stream().anyMatch(each -> each.sick || each.drained)) {
+    // On the link of the heartbeats this is a partition, whose sides cannot compare their files.
+    Predicate<MixedHost> differs = each -> !cluster.network.separate && !each.ips.equals(host.ips);
+    if (hosts.stream().anyMatch(differs.or(each -> each.sick || each.drained))) {
       return;
     }
     changes(host, false);

@@ -54,6 +54,17 @@ public final class ClaimDelays {
   }
 
   /**
+   * This node is alone, and cannot serve {@code impaired} properly. The same fault may have cut it
+   * from its peers, so they get a head start: two claims at once would promote both nodes.
+   */
+  void lostPeers(SortedSet<ServiceIp> impaired, long nowNanos) {
+    if (!impaired.isEmpty()) {
+      notHeld = impaired;
+      returnEndNanos = nowNanos + SETTLE_NANOS;
+    }
+  }
+
+  /**
    * Follows the isolation. The peer that served meanwhile may yield before the merge, which would
    * leave its IPs to the node that returns.
    *

@@ -202,6 +202,18 @@ final class LocalStanding {
     return ips;
   }
 
+  /** Returns the IPs of the file's placed services that have one in a lost subnet. */
+  SortedSet<ServiceIp> impaired() {
+    SortedSet<ServiceIp> ips = new TreeSet<>();
+    for (ServicePlan service : ownServices) {
+      if (last.lostSubnets().stream()
+          .anyMatch(subnet -> service.ips().stream().anyMatch(subnet::contains))) {
+        ips.addAll(service.ips());
+      }
+    }
+    return ips;
+  }
+
   /** Whether the last standing was too large for one message. */
   boolean isCutShort() {
     return cutShort;

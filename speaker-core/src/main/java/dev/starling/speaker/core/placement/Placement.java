@@ -89,6 +89,9 @@ public final class Placement {
         && (used || managesAddresses)) {
       delays.merged(nowNanos);
     }
+    if (event instanceof Event.ViewInstalled(View view) && view.members().size() == 1) {
+      delays.lostPeers(local.impaired(), nowNanos);
+    }
     if (event instanceof Event.PlanChanged changed) {
       local.plan(changed);
       managesAddresses = !changed.addresses().isEmpty();
