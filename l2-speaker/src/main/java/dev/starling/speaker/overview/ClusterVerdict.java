@@ -195,8 +195,8 @@ final class ClusterVerdict {
     warn(
         "node_settling",
         inState("SETTLING"),
-        "is starting, and owns no IP yet.",
-        "are starting, and own no IP yet.",
+        "is starting, and answers for no IP yet.",
+        "are starting, and answer for no IP yet.",
         "Wait a few seconds; then run `starling status` there.");
     warn(
         "node_draining",

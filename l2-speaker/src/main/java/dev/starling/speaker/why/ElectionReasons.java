@@ -43,7 +43,9 @@ final class ElectionReasons {
               "Ask again; the lease ends within the detection timeout, or within eight timeouts"
                   + " where there are more peers than observers.");
       case "CARD_LOST" ->
-          new Reason("the group has no quorum, and a card of the service fails", "Repair it.");
+          new Reason(
+              "the group has no quorum, and a card of the service fails",
+              "Repair the link that starling status names.");
       case "UNIQUE_NEEDS_OBSERVERS" ->
           new Reason(
               "its policy is unique, there are more peers than observers, and a speaker runs a"
@@ -102,7 +104,7 @@ final class ElectionReasons {
                   + " of its port.");
       case "SUBNET_LOST" ->
           new Reason(
-              "the link to the IP's subnet is down, has no address or fails its check",
+              "a link of the service is down, lacks an address or a route, or fails its check",
               "Repair the link that starling status names on that node.");
       case "STALE_PLAN" ->
           new Reason(
@@ -122,7 +124,7 @@ final class ElectionReasons {
               "Repair the application, or correct the check.");
       case "FAILBACK" ->
           new Reason(
-              "the failback time has not passed",
+              "failback keeps the IP with its present owner",
               "To move the IP now, or under failback: never, drain its owner.");
       default -> KubernetesReasons.node(code);
     };

@@ -98,7 +98,9 @@ final class IpExplanation {
       }
       Reason reason =
           code.isEmpty()
-              ? new Reason("its claim is not complete", "Ask again; a move takes up to 1.25 s.")
+              ? new Reason(
+                  "its claim is not complete, or the IP's own card is down",
+                  "Ask again; a move takes up to 1.25 s. Then see the links in starling status.")
               : ElectionReasons.silence(code);
       String who =
           owner.isEmpty() ? "No node owns " + ip : owner + " won " + ip + ", but is silent";

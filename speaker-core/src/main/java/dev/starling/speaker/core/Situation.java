@@ -47,23 +47,31 @@ record Situation(
 
   String why() {
     return switch (state()) {
-      case SETTLING ->
-          replaced
-              ? "replaced: another speaker runs under this node's name"
-              : hailing
-                  ? "alone; hailing whoever is missing"
-                  : confirming
-                      ? "waiting for "
-                          + unconfirmed
-                          + (unconfirmed == 1 ? " member" : " members")
-                          + " to confirm"
-                      : "waiting for the other expected speakers";
+      case SETTLING -> whySettling();
       case ACTIVE -> quorum.majority() ? "majority" : whyWithoutMajority();
       case YIELDING -> "a larger group was heard and is being joined";
       case ISOLATED -> "alone, and the witness does not answer";
       case LOCAL_STALL -> "not confirmed by enough observers lately";
       case DRAINING -> drainState.describe();
     };
+  }
+
+  private String whySettling() {
+    if (replaced) {
+      return "replaced: another speaker runs under this node's name";
+    }
+    if (hailing) {
+      return "alone; hailing whoever is missing";
+    }
+    if (!confirming) {
+      return "waiting for the other expected speakers";
+    }
+    return unconfirmed == 0
+        ? "waiting for its first checks, or for a peer that restarts"
+        : "waiting for "
+            + unconfirmed
+            + (unconfirmed == 1 ? " member" : " members")
+            + " to confirm";
   }
 
   private String whyWithoutMajority() {

@@ -96,7 +96,8 @@ final class Claims {
   }
 
   private boolean isHealthierThan(String node, ServiceIp ip, Standings standings) {
-    return standings.health(self, ip).compareTo(standings.health(node, ip)) < 0;
+    return standings.health(self, ip).compareTo(standings.health(node, ip)) < 0
+        || standings.weight(self, ip) < standings.weight(node, ip);
   }
 
   private static Note released(ServiceIp ip, OwnerTable ownership, @Nullable String newOwner) {

@@ -153,6 +153,14 @@ public final class Standings {
     return peers.getOrDefault(peer, Standing.NEUTRAL).held().contains(ip);
   }
 
+  /** Returns the weight of a node's failing checks for an IP; 0 if it is healthy. */
+  public int weight(String node, ServiceIp ip) {
+    Standing.Entry entry = versions(node).getLast().entries().get(ip);
+    return entry == null || entry.bid().health() == ServiceHealth.HEALTHY
+        ? 0
+        : entry.bid().weight();
+  }
+
   /** Returns the health of a node for an IP. */
   public ServiceHealth health(String node, ServiceIp ip) {
     ServiceHealth health = ServiceHealth.HEALTHY;
