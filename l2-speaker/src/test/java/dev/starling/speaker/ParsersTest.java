@@ -114,6 +114,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "keepalived.Directive", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Includes", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Instance", "KeepalivedFuzzTest"),
+          Map.entry(SPEAKER + "keepalived.InstanceReader", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Preprocessor", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Repetition", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Script", "KeepalivedFuzzTest"),
@@ -196,6 +197,7 @@ class ParsersTest {
   void everyParserHasAFuzzTestOrAReason() {
     JavaClasses classes =
         new ClassFileImporter()
+            .withImportOption(new ModuleRulesTest.WithoutTestJars())
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("dev.starling");
     SortedSet<String> parsers = new TreeSet<>();

@@ -8,6 +8,7 @@ import ch.qos.logback.core.Layout;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -51,10 +52,12 @@ public final class Logging {
     context.getLogger("dev.starling").setLevel(from);
     // JGroups warns of each late or foreign message; what matters of it comes as a note.
     context.getLogger("org.jgroups").setLevel(atLeast(Level.ERROR, from));
-    // JGroups' transport logs under the name of our subclass.
-    context
-        .getLogger("dev.starling.membership.jgroups.SealedTransport")
-        .setLevel(atLeast(Level.ERROR, from));
+    // A protocol of JGroups logs under the name of our subclass.
+    for (String protocol : List.of("SealedTransport", "peers.RelayingGms")) {
+      context
+          .getLogger("dev.starling.membership.jgroups." + protocol)
+          .setLevel(atLeast(Level.ERROR, from));
+    }
     appender = queue;
   }
 

@@ -12,6 +12,11 @@ final class ElectionReasons {
           "its service keeps its IPs together, and the owner's file lacks this one",
           "Give the service the same IPs on all hosts.");
 
+  private static final Reason CARD_LOST =
+      new Reason(
+          "the group has no quorum, and a card of the service fails",
+          "Repair the link that starling status names.");
+
   private ElectionReasons() {}
 
   /** Explains why an IP has no owner, or why its owner does not answer. */
@@ -42,10 +47,7 @@ final class ElectionReasons {
               "the previous owner might still hold its lease",
               "Ask again; the lease ends within the detection timeout, or within eight timeouts"
                   + " where there are more peers than observers.");
-      case "CARD_LOST" ->
-          new Reason(
-              "the group has no quorum, and a card of the service fails",
-              "Repair the link that starling status names.");
+      case "CARD_LOST" -> CARD_LOST;
       case "UNIQUE_NEEDS_OBSERVERS" ->
           new Reason(
               "its policy is unique, there are more peers than observers, and a speaker runs a"
