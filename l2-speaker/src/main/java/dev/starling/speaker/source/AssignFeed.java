@@ -119,11 +119,14 @@ final class AssignFeed implements AutoCloseable {
         : Role.NONE;
   }
 
-  /** Returns the node of the oldest member; empty if it is not known. */
+  /** Returns this node if it leads, or else that of the oldest member; empty if it is not known. */
   String leaderNode() {
     List<MemberId> view;
     Set<String> names;
     synchronized (this) {
+      if (leader) {
+        return node;
+      }
       view = members;
       names = nodes;
     }

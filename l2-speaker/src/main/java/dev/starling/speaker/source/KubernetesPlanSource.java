@@ -251,7 +251,8 @@ public final class KubernetesPlanSource implements PlanSource {
   /** Address conflicts become Events on the Service. */
   @Override
   public void onNote(Note note) {
-    if (note instanceof Note.ConflictHeard(String ip, String link, String mac, _)) {
+    if (note instanceof Note.ConflictHeard(String ip, String link, String mac, String member)
+        && member.isEmpty()) {
       planner.conflict(ip, new Conflict(ip, link, mac));
     }
   }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * @param linkless IPs without an owner for want of a usable link: see {@link Election#lacksLink}
  * @param wanted the services that the owners were elected for
  * @param nodes the nodes that have a member
- * @param leader whether this speaker has settled and is the oldest member of its view
+ * @param leader whether this speaker has settled and is the oldest member whose plan is not stale
  */
 public record Owners(
     SortedMap<ServiceIp, String> byIp,

@@ -16,6 +16,7 @@ import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -47,6 +48,10 @@ class StalePlanSimTest {
           run.publishAndRun(15_000);
           run.assertServedWithout(List.of(run.stale));
           assertThat(run.problems(run.stale)).containsExactly("plan_stale");
+          assertThat(run.cluster.nodes)
+              .filteredOn(node -> Objects.requireNonNull(node.speaker.owners()).leader())
+              .singleElement()
+              .matches(node -> node.index != run.stale);
 
           run.invariant = () -> run.requireOwner(ONLY_THERE, run.stale).requireNoOverlap();
           run.endpoints.remove(MOVED);

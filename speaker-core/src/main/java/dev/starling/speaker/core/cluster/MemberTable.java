@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -342,9 +343,14 @@ public final class MemberTable {
     return last != null && capability.isIn(last);
   }
 
-  /** Whether this speaker is the first of the view. */
-  public boolean isOldest() {
-    return view != null && view.members().getFirst().equals(self);
+  /** Whether this speaker is the first of the view, apart from the nodes {@code passedOver}. */
+  public boolean isOldest(Set<String> passedOver) {
+    for (MemberId member : members()) {
+      if (!passedOver.contains(nameOf(member))) {
+        return member.equals(self);
+      }
+    }
+    return false;
   }
 
   public boolean isSelf(MemberId member) {

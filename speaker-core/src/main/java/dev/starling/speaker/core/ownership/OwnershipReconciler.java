@@ -231,7 +231,7 @@ public final class OwnershipReconciler {
             linkless,
             plan,
             new TreeSet<>(members.names(members.members())),
-            settled && members.isOldest());
+            settled && members.isOldest(table.stale()));
     return before != null && before.equals(now) ? before : now;
   }
 
