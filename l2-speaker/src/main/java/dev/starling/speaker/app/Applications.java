@@ -60,8 +60,8 @@ final class Applications {
     }
   }
 
-  void ownersChanged(Owners owners, boolean settled) {
-    hooks.ownersChanged(owners, settled);
+  void ownersChanged(Owners owners, boolean settled, boolean standby) {
+    hooks.ownersChanged(owners, settled, standby);
   }
 
   ApplicationStatus status() {

@@ -444,7 +444,7 @@ final class RunningSpeaker {
     services = owners.wanted().services();
     plans.ownersChanged(owners);
     warnings.ownersChanged(owners);
-    applications.ownersChanged(owners, loop.knowsOwners());
+    applications.ownersChanged(owners, loop.knowsOwners(), loop.knowsOwners() && !isSettled());
   }
 
   private void warmUp() {

@@ -130,8 +130,8 @@ public final class HookRunner {
   }
 
   /** Takes the owners after a change, on the loop's thread. It never blocks. */
-  public void ownersChanged(Owners latest, boolean settled) {
-    election.updateAndGet(last -> last.next(latest, settled));
+  public void ownersChanged(Owners latest, boolean settled, boolean standby) {
+    election.updateAndGet(last -> last.next(latest, settled, standby));
     LockSupport.unpark(thread);
   }
 

@@ -209,7 +209,7 @@ class HookRunnerTest {
     var nodes = new TreeSet<>(List.of("n1", "n2"));
     var owners = new TreeMap<>(Map.of(ServiceIp.of("10.0.0.80"), node));
     Plan plan = new Plan(nodes, List.of(), "");
-    runner.ownersChanged(new Owners(owners, new TreeSet<>(), plan, nodes, false), settled);
+    runner.ownersChanged(new Owners(owners, new TreeSet<>(), plan, nodes, false), settled, false);
   }
 
   private @Nullable String next() throws InterruptedException {

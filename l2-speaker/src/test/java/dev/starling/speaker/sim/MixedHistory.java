@@ -170,6 +170,10 @@ final class MixedHistory {
     rest();
     assertThat(invariants.primary).isNotNull().isNotEqualTo(host);
     changes(host, true);
+    if (!cluster.network.separate && hosts.size() == 2) {
+      // When a partition of equal sides heals, either may keep the IPs.
+      invariants.primary = null;
+    }
     cluster.network.route(host.index, true);
     pass(3_000);
   }

@@ -193,7 +193,7 @@ final class MixedHost {
     Owners owners = node.speaker.owners();
     boolean settled = node.speaker.knowsOwners();
     if (owners != null && (!owners.equals(election.owners()) || settled != election.settled())) {
-      election = election.next(owners, settled);
+      election = election.next(owners, settled, settled && !node.speaker.isSettled());
       later(node, MS / 10, this::runCommands);
     }
     for (Effect effect : effects) {

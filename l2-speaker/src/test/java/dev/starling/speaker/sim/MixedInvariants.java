@@ -51,9 +51,15 @@ final class MixedInvariants {
           "moved without a cause from %s: %s promoted, %s serving"
               .formatted(fixed, promoted, serving));
     }
+    // Only its successor answers for the unique IP of a stalled speaker.
+    boolean lacksSuccessor =
+        settings.unique()
+            && settings.excludes()
+            && hosts.stream().noneMatch(host -> host.isInService() && !host.sick);
     tolerate(
         "no answer for the primary",
         fixed != null
+            && !lacksSuccessor
             && serving.isEmpty()
             && hosts.stream()
                 .anyMatch(host -> host.isInService() && host.node().speaker.isSettled()),
@@ -68,7 +74,8 @@ final class MixedInvariants {
     tolerate(
         "a sick host has the database",
         serving.stream().anyMatch(host -> host.sick && host.isChecking())
-            && hosts.stream().anyMatch(host -> !host.sick && host.isInService()),
+            && hosts.stream()
+                .anyMatch(host -> !host.sick && host.isInService() && !awaitsRestart(host)),
         MOVE_MILLIS);
     List<MixedHost> hops = nextHops();
     tolerate(
@@ -76,6 +83,17 @@ final class MixedInvariants {
         hops.stream().anyMatch(host -> host.sick && host.isInService() && hasSession(host))
             && hops.stream().anyMatch(host -> !host.sick && host.isConnected()),
         ROUTE_MILLIS);
+  }
+
+  /** A speaker that starts during another's grace waits for its end. */
+  private boolean awaitsRestart(MixedHost host) {
+    return !host.node().speaker.isSettled()
+        && hosts.stream()
+            .anyMatch(
+                each ->
+                    each.isAwake()
+                        && each.node().speaker.diagnosis().graces().stream()
+                            .anyMatch(grace -> !grace.node().equals(host.name)));
   }
 
   private boolean hasSession(MixedHost host) {

@@ -3,6 +3,8 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * All features of hosts in one simulation, from real settings files to the verdict. {@link
@@ -13,5 +15,12 @@ class MixedSimTest {
   void thereIsOnePrimaryWhateverTheOperatorDoes() {
     assertThat(Histories.firstFailure(Math.max(4, Histories.COUNT / 10), MixedHistory::run))
         .isEmpty();
+  }
+
+  /** A merge of files that differ, the restart of a holder, and a late return during a grace. */
+  @ParameterizedTest
+  @ValueSource(longs = {382, 598, 631})
+  void rareHistoriesKeepTheInvariants(long seed) {
+    MixedHistory.run(seed);
   }
 }

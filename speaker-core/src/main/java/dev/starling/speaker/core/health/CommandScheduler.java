@@ -63,13 +63,15 @@ public final class CommandScheduler<T> {
    * @param owners null before the first election
    * @param settled whether the owners are final
    * @param unsettled how often the owners were not, which reveals an eviction between two updates
+   * @param standby whether the speaker still starts, in a group that keeps no IP for it
    */
-  public record Election(@Nullable Owners owners, boolean settled, long unsettled) {
-    public static final Election NONE = new Election(null, false, 0);
+  public record Election(
+      @Nullable Owners owners, boolean settled, long unsettled, boolean standby) {
+    public static final Election NONE = new Election(null, false, 0, false);
 
     /** Returns the state after a step of the core. */
-    public Election next(Owners latest, boolean nowSettled) {
-      return new Election(latest, nowSettled, nowSettled ? unsettled : unsettled + 1);
+    public Election next(Owners latest, boolean nowSettled, boolean nowStandby) {
+      return new Election(latest, nowSettled, nowSettled ? unsettled : unsettled + 1, nowStandby);
     }
   }
 
@@ -213,7 +215,7 @@ public final class CommandScheduler<T> {
       Election election, boolean permitHeld, long stallGraceNanos, long nowNanos) {
     if (election.settled && quietUntilNanos != Instants.NEVER) {
       // A slow first check may have used up the wait for the first claim.
-      decidedNanos = nowNanos + FIRST_CLAIM.toNanos();
+      decidedNanos = nowNanos + (election.standby ? 0 : FIRST_CLAIM.toNanos());
       entries.values().forEach(entry -> entry.tracker.decideAt(decidedNanos));
     }
     if (stopped || election.settled || Instants.hasCome(quietUntilNanos, nowNanos)) {

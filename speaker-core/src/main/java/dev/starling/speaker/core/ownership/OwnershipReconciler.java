@@ -323,7 +323,7 @@ public final class OwnershipReconciler {
     if (!node.equals(previous)
         && (bootstrap.isForAnotherNode(want, input.expectedFacts())
             || input.delayed().covers(want.ip(), want.service())
-            || isForASettlingPeer(want, input.delayed().settling()))) {
+            || awaitsASettlingPeer(want, input.delayed().settling()))) {
       return false;
     }
     var request =
@@ -334,6 +334,16 @@ public final class OwnershipReconciler {
       admitted &= advertiser.admits(request, nowNanos);
     }
     return admitted;
+  }
+
+  /* The peer's file may lack this IP of a together service, and have the others. */
+  private boolean awaitsASettlingPeer(OwnerTable.Wanted want, SortedSet<String> settling) {
+    return !settling.isEmpty()
+        && (isForASettlingPeer(want, settling)
+            || (table.isRefused(want.ip())
+                && table.standings().together(want.ip()).stream()
+                    .map(ip -> table.wanted().get(ip))
+                    .anyMatch(other -> other != null && isForASettlingPeer(other, settling))));
   }
 
   /* The last owner resumes at once, unless the peer has served the IP meanwhile. */

@@ -115,8 +115,14 @@ public final class RestartGrace {
       case Event.PlanChanged changed -> mayAwait &= changed.fromFile();
       case Event.PortClosed(MemberId member) -> absent.portClosed(member, nowNanos);
       case Event.SignOfLife(MemberId member) -> absent.signOfLife(member, out);
-      case Event.ViewInstalled(View view) ->
-          absent.beforeView(view, linkChecks::addressesOf, placement::heldBy, nowNanos, out);
+      case Event.ViewInstalled(View view) -> {
+        absent.beforeView(view, linkChecks::addressesOf, placement::heldBy, nowNanos, out);
+        if (resuming && restored != null) {
+          // Until this speaker settles, its election gives its own IPs to the peer that holds them.
+          List<ServiceIp> ours = restored.owned();
+          absent.all().forEach(each -> each.moved.addAll(ours));
+        }
+      }
       default -> {}
     }
   }

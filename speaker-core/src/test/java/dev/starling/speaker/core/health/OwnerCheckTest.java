@@ -121,7 +121,8 @@ class OwnerCheckTest {
     election =
         election.next(
             new Owners(new TreeMap<>(owners), new TreeSet<>(), Cast.plan(nodes), nodes, false),
-            true);
+            true,
+            false);
   }
 
   /** Lets time pass with a run every 100 ms, and returns the state. */
