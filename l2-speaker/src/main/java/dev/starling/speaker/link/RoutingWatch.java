@@ -110,7 +110,7 @@ final class RoutingWatch implements Ports.Inspector {
     Card card = cards.get(port.info().index());
     SortedSet<ServiceIp> ips = port.addresses().ownable();
     List<LinkAddress> own = port.subnetAddresses();
-    // Whoever configures a link anew may leave the gateway out.
+    // An operator who readdresses a link may leave the gateway out.
     history.withGateway.retainAll(own.stream().map(LinkAddress::subnet).toList());
     if (card == null || !port.info().usable() || ips.isEmpty() || own.isEmpty()) {
       history.inService = false;
