@@ -268,7 +268,7 @@ subjects:
 apiVersion: v1
 data:
   starling.yaml: |
-    # The settings of every node; docs/settings.md lists them all.
+    # The settings of every node; docs/reference/settings.md lists them all.
     keyFile: /etc/starling-key/secretkey
     kubernetes:
       drainAnnotation: starling.dev/drain

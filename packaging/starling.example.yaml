@@ -1,10 +1,10 @@
 # An example of /etc/starling/starling.yaml. All hosts get the same file and the same key. As root:
 #   (umask 077; starling keygen > /etc/starling/key)    # on one host; copy the key to the others
 #   starling check && systemctl enable --now starling   # on each host, after you edited this file
-# The speaker applies later changes by itself. docs/settings.md lists every setting.
+# The speaker applies later changes by itself. docs/reference/settings.md lists every setting.
 keyFile: key
 
-# A restart, an upgrade or a crash of the speaker moves no IP for this long (docs/restarts.md).
+# A restart, an upgrade or a crash of the speaker moves no IP for this long (docs/guides/restarts.md).
 # The systemd unit sets 30s; 0s turns it off.
 # restartGrace: 30s
 
@@ -26,7 +26,7 @@ services:
     # onClaim: [/etc/starling/promote]
     # onRelease: [/etc/starling/demote]
 
-  # An IP that each healthy host announces to the routers below (docs/bgp.md):
+  # An IP that each healthy host announces to the routers below (docs/guides/bgp.md):
   # - name: anycast
   #   ips: [198.51.100.100]
   #   announce: [bgp]     # or [l2, bgp]; the default is [l2]

@@ -7,7 +7,7 @@ on:
     - cron: "17 2 * * 0"
 permissions:
   contents: read
-# FRR 10 comes from Debian, and the runners have Ubuntu (docs/image.md).
+# FRR 10 comes from Debian, and the runners have Ubuntu (docs/reference/image.md).
 env:
   DEBIAN_MIRROR: ${{ vars.DEBIAN_MIRROR }}
   DEBIAN_SECURITY_MIRROR: ${{ vars.DEBIAN_SECURITY_MIRROR }}

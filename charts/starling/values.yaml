@@ -2,7 +2,7 @@
 # single IPs. They form a layer 2 pool named `default`.
 addresses: []
 
-# Further pools, with the fields of `kubernetes.pools` in docs/settings.md. If the namespace has
+# Further pools, with the fields of `kubernetes.pools` in docs/reference/settings.md. If the namespace has
 # IPAddressPools, those replace both `addresses` and `pools`.
 pools: []
 #  - {name: reserved, addresses: [192.0.2.64/28], autoAssign: false}
@@ -20,7 +20,7 @@ loadBalancerClass: ""
 # breaks. It must cover the pull of a new image. 0s: the IPs move at once.
 restartGrace: 30s
 
-# Pods on a dead node (docs/dead-nodes.md).
+# Pods on a dead node (docs/guides/dead-nodes.md).
 deadNodes:
   # ignore, log or mark. `mark` needs Kubernetes 1.30.
   mode: ignore
@@ -106,7 +106,7 @@ priorityClassName: system-node-critical
 # Further variables of the speaker, such as [{name: _JAVA_OPTIONS, value: -Xmx256m}].
 env: []
 
-# Any other setting of docs/settings.md, copied into starling.yaml.
+# Any other setting of docs/reference/settings.md, copied into starling.yaml.
 settings: {}
 #  failback: 30s
 #  kubernetes: {cordoned: true}

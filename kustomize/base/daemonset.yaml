@@ -78,7 +78,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # The default of `restartGrace` (docs/restarts.md). An older image ignores a variable,
+            # The default of `restartGrace` (docs/guides/restarts.md). An older image ignores a variable,
             # and would refuse the setting in the ConfigMap.
             - name: STARLING_RESTART_GRACE
               value: 30s
@@ -104,7 +104,7 @@ spec:
               # ARP and neighbour discovery, read and written as raw frames.
               add: [NET_RAW]
           # No CPU limit: throttling is a pause, and a paused speaker loses its IPs. The memory
-          # request covers 500 Services (docs/measurements.md); the limit leaves room for more, and
+          # request covers 500 Services (docs/explanation/measurements.md); the limit leaves room for more, and
           # for `starling status`. The CPU request is the speaker's weight on a busy node: with
           # 100m, its peers suspect it while it starts among 500 Services.
           resources:

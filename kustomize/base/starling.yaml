@@ -1,5 +1,5 @@
 # The same for every node: what differs comes from the environment (node name, address, namespace).
-# Every setting: docs/settings.md and docs/kubernetes-reference.md. Taken over live, as far as
+# Every setting: docs/reference/settings.md and docs/reference/kubernetes.md. Taken over live, as far as
 # the tables say so, when the kubelet has brought it to the node (a minute or two).
 keyFile: /etc/starling-key/secretkey
 kubernetes:

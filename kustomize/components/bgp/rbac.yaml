@@ -7,7 +7,7 @@ rules:
   - apiGroups: [metallb.io]
     resources: [bgppeers, bgpadvertisements, bfdprofiles, communities]
     verbs: [list, watch]
-  # Passwords, by name and without `list`. Add the name of each other passwordSecret (docs/frr.md).
+  # Passwords, by name and without `list`. Add the name of each other passwordSecret (docs/reference/frr.md).
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [bgp-password]

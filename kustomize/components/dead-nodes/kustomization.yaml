@@ -1,4 +1,4 @@
-# The speakers mark the Pods on a dead node as not ready (docs/dead-nodes.md). The component grants
+# The speakers mark the Pods on a dead node as not ready (docs/guides/dead-nodes.md). The component grants
 # nothing by itself: each namespace that opts in needs a RoleBinding to its ClusterRole.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

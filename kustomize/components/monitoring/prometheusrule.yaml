@@ -121,7 +121,7 @@ spec:
             severity: warning
           annotations:
             summary: '{{ $labels.node }} has been {{ $labels.state }} for a minute'
-            description: It answers for nothing. docs/troubleshooting.md says what each state means, and what to do.
+            description: It answers for nothing. docs/guides/troubleshooting.md says what each state means, and what to do.
         - alert: StarlingProblem
           # Other rules cover these causes. A node without a peer for some route may be intended.
           expr: starling_problems{cause!~"settings_differ|bgp_session_down|bfd_down|bgp_route_unsent|assign_waiting|assign_failing|assign_contested|service_pending|pool_faulty|ip_kept"} == 1

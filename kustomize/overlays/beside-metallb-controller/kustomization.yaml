@@ -1,5 +1,5 @@
 # In place of MetalLB's speaker, beside its controller: in its namespace, with its objects and its
-# Secret `memberlist`. docs/metallb.md has the steps, and the way back.
+# Secret `memberlist`. docs/guides/metallb.md has the steps, and the way back.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: metallb-system

@@ -1,4 +1,4 @@
-# The settings of every node; docs/settings.md lists them all.
+# The settings of every node; docs/reference/settings.md lists them all.
 keyFile: /etc/starling-key/secretkey
 kubernetes:
   drainAnnotation: starling.dev/drain

@@ -2,7 +2,7 @@ package dev.starling.chaos;
 
 /**
  * Bounds of chaos tests, in milliseconds: three times what was measured, rounded up; where nothing
- * was, what {@code docs/failures.md} promises.
+ * was, what {@code docs/explanation/failures.md} promises.
  */
 public final class Bounds {
   /** From silence (no power, no cable) to the next owner's first frame; measured 195. */

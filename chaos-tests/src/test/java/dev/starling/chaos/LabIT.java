@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The promises of {@code docs/failures.md}, on real frames: five speakers, each fault once. The
- * bounds are three times the goals, for machines that are busy with something else.
+ * The promises of {@code docs/explanation/failures.md}, on real frames: five speakers, each fault
+ * once. The bounds are three times the goals, for machines that are busy with something else.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(RaisedPriority.class)

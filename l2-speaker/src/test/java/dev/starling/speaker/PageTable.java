@@ -14,7 +14,7 @@ import java.util.List;
  * NAME:begin -->} and {@code <!-- NAME:end -->}; {@code -DupdateTables=true} writes it.
  */
 public final class PageTable {
-  private static final Path PAGES = Path.of("../docs");
+  private static final Path PAGES = Path.of("../docs/reference");
 
   private PageTable() {}
 

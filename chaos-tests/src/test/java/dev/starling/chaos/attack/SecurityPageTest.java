@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each line of docs/security.md that names a test names one that there is. */
+/** Each line of docs/explanation/security.md that names a test names one that there is. */
 final class SecurityPageTest {
   private static final Path HOME =
       Path.of(System.getProperty("starling.home", "..")).toAbsolutePath().normalize();
@@ -22,7 +22,7 @@ final class SecurityPageTest {
 
   @Test
   void everyTestThatThePageNamesExists() throws IOException {
-    String page = Files.readString(HOME.resolve("docs/security.md"));
+    String page = Files.readString(HOME.resolve("docs/explanation/security.md"));
     List<MatchResult> named = NAMED.matcher(page).results().toList();
 
     assertThat(named).hasSizeGreaterThan(ROWS_MIN);
@@ -39,7 +39,7 @@ final class SecurityPageTest {
   @Test
   void everyRowOfItsTablesNamesATestOrSaysThatThereIsNone() throws IOException {
     List<String> rows =
-        Files.readAllLines(HOME.resolve("docs/security.md")).stream()
+        Files.readAllLines(HOME.resolve("docs/explanation/security.md")).stream()
             .filter(line -> line.startsWith("| "))
             .filter(line -> !line.startsWith("| An attacker"))
             .toList();

@@ -57,7 +57,7 @@ class HeadlineTableTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/measurements.md"})
+  @ValueSource(strings = {"README.md", "docs/explanation/measurements.md"})
   void thePublishedTableIsThatOfThePublishedRun(String name) throws IOException {
     JsonNode run = new ObjectMapper().readTree(Path.of("../docs/bench.json").toFile());
     Path page = Path.of("..", name);

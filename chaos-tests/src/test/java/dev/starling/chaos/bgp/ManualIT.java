@@ -11,7 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the settings and the routers' configurations of docs/bgp.md, with the lab's addresses. */
+/**
+ * Runs the settings and the routers' configurations of docs/guides/bgp.md, with the lab's
+ * addresses.
+ */
 class ManualIT extends BgpCase {
   private static final List<String> IPV4 = List.of(BgpLab.IPV4);
 
@@ -83,7 +86,7 @@ class ManualIT extends BgpCase {
 
   /** Returns the page's first block of a language that contains {@code mark}. */
   private static String block(String language, String mark) throws IOException {
-    return Blocks.of(Needs.home().resolve("docs/bgp.md"), language).stream()
+    return Blocks.of(Needs.home().resolve("docs/guides/bgp.md"), language).stream()
         .filter(text -> text.contains(mark))
         .findFirst()
         .orElseThrow()

@@ -367,7 +367,7 @@ class HostPackagesIT {
   @Tag("long")
   @Order(13)
   void theManualsStepsReplaceAManualInstallation() throws IOException {
-    String page = Files.readString(Needs.home().resolve("docs/upgrading.md"));
+    String page = Files.readString(Needs.home().resolve("docs/guides/upgrading.md"));
     String steps =
         page.substring(page.indexOf("### From a manual installation")).split("```", 3)[1];
     archive.run("cd /mnt; " + steps.replace("apt install", "dpkg --install"));

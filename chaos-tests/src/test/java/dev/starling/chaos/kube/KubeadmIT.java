@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The steps of docs/api-server.md, with kubeadm's own static Pods and a stacked etcd. */
+/** The steps of docs/guides/api-server.md, with kubeadm's own static Pods and a stacked etcd. */
 @Tag("long")
 class KubeadmIT {
   private static final String TOKEN = "abcdef.0123456789abcdef";

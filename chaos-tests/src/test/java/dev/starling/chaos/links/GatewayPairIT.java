@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two masquerading gateways with one outer address, set up as docs/gateways.md says. */
+/** Two masquerading gateways with one outer address, set up as docs/guides/gateways.md says. */
 @ExtendWith(RaisedPriority.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayPairIT {

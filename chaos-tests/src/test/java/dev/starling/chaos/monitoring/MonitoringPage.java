@@ -6,14 +6,14 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The parts of docs/monitoring.md that the tests run. */
+/** The parts of docs/guides/monitoring.md that the tests run. */
 final class MonitoringPage {
   private static final Pattern QUERY = Pattern.compile("`([^`]*starling_[^`]*)`");
 
   private MonitoringPage() {}
 
   static String text() throws IOException {
-    return Files.readString(Needs.home().resolve("docs/monitoring.md"));
+    return Files.readString(Needs.home().resolve("docs/guides/monitoring.md"));
   }
 
   /** Returns the first code block that contains {@code word}. */

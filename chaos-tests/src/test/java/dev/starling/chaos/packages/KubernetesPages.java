@@ -8,12 +8,12 @@ import java.util.List;
 
 /** The pages of the manual about Kubernetes. */
 final class KubernetesPages {
-  static final Path INSTALL = page("kubernetes.md");
-  static final Path ADDRESSES = page("kubernetes-addresses.md");
-  static final Path KEYS = page("kubernetes-keys.md");
-  static final Path METALLB = page("metallb.md");
-  static final Path REFERENCE = page("kubernetes-reference.md");
-  static final Path MONITORING = page("monitoring.md");
+  static final Path INSTALL = page("getting-started/kubernetes.md");
+  static final Path ADDRESSES = page("guides/kubernetes-addresses.md");
+  static final Path KEYS = page("guides/kubernetes-keys.md");
+  static final Path METALLB = page("guides/metallb.md");
+  static final Path REFERENCE = page("reference/kubernetes.md");
+  static final Path MONITORING = page("guides/monitoring.md");
   static final List<Path> ALL = List.of(INSTALL, ADDRESSES, KEYS, METALLB, REFERENCE, MONITORING);
 
   private KubernetesPages() {}

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** The files that a user applies agree with each other and with the speaker, without a server. */
 final class PackageFilesTest {
-  /** Where the speaker finds its settings and its peers; see docs/kubernetes-reference.md. */
+  /** Where the speaker finds its settings and its peers; see docs/reference/kubernetes.md. */
   private static final Map<String, String> ENVIRONMENT =
       Map.of(
           "STARLING_NODE", "spec.nodeName",

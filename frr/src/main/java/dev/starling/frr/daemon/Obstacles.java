@@ -74,7 +74,8 @@ final class Obstacles {
             ? "; another program may listen on bgp.listenPort, so change or remove that setting"
             : "; the guard starts it again";
     if (output.contains("Permission denied")) {
-      remedy = "; AppArmor or SELinux may deny it the folder of the sockets; see docs/frr.md";
+      remedy =
+          "; AppArmor or SELinux may deny it the folder of the sockets; see docs/reference/frr.md";
     }
     return name
         + " ended with status "

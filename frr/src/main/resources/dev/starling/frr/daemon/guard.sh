@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs FRR's daemons while a Starling speaker renews its lease, and withdraws their routes when the
-# lease ends. See docs/frr.md.
+# lease ends. See docs/reference/frr.md.
 #   guard.sh PROGRAMS FOLDER [ID]
 # With ID the guard serves that one speaker, which is its parent, and ends with it.
 #

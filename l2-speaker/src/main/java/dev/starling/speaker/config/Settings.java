@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table of settings: defaults, limits, the check for unknown keys and the table of {@code
- * docs/settings.md} all come from here.
+ * docs/reference/settings.md} all come from here.
  */
 public final class Settings {
   /** The largest file that is read. */

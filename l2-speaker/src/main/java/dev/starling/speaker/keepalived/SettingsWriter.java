@@ -197,7 +197,8 @@ final class SettingsWriter {
         (line, reason) ->
             report.changed(
                 line,
-                reason + ", so address: link puts the IPs on the card; see docs/gateways.md"));
+                reason
+                    + ", so address: link puts the IPs on the card; see docs/guides/gateways.md"));
     if (!reasons.isEmpty()) {
       return "link";
     }

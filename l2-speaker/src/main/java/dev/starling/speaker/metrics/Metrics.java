@@ -3,7 +3,7 @@ package dev.starling.speaker.metrics;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The table of metrics: names, labels and {@code docs/metrics.md} all come from here. */
+/** The table of metrics: names, labels and {@code docs/reference/metrics.md} all come from here. */
 public final class Metrics {
   static final Metric STATE =
       new Metric(

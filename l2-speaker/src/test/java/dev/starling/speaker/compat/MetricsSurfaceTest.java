@@ -86,7 +86,8 @@ class MetricsSurfaceTest {
   @Test
   void theManualKeepsEveryMetricWithItsTypeAndLabels() throws IOException {
     List<String> lines = new ArrayList<>();
-    for (String row : Files.readAllLines(Baseline.repository().resolve("docs/metrics.md"))) {
+    for (String row :
+        Files.readAllLines(Baseline.repository().resolve("docs/reference/metrics.md"))) {
       if (row.startsWith("| `starling_")) {
         String[] cells = row.replace("`", "").split(" *\\| *", -1);
         lines.add(cells[1] + " is " + cells[2]);

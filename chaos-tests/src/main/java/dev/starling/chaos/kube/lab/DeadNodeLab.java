@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * A lab with Kubernetes' default timers, in which the speakers mark the Pods on a dead node. It is
- * set up as {@code docs/dead-nodes.md} says.
+ * set up as {@code docs/guides/dead-nodes.md} says.
  */
 final class DeadNodeLab {
   /** Less than the 50 s after which Kubernetes itself would end the failures. */

@@ -13,7 +13,9 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The speakers of a cluster, put there by the words of {@code docs/kubernetes.md}. */
+/**
+ * The speakers of a cluster, put there by the words of {@code docs/getting-started/kubernetes.md}.
+ */
 final class Installation {
   /** The namespace of the overlays. */
   static final String NAMESPACE = "starling-system";

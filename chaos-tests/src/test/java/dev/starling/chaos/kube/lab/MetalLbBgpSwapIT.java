@@ -13,7 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The swap of {@code docs/bgp-kubernetes.md} and the way back, with MetalLB's native BGP. */
+/**
+ * The swap of {@code docs/guides/bgp-kubernetes.md} and the way back, with MetalLB's native BGP.
+ */
 @Tag("long")
 class MetalLbBgpSwapIT extends SwapCase {
   private static final long SIDE_BY_SIDE_MILLIS = 4_000;

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Runs the commands of docs/metallb.md in a user's folder, which has the files that they name. */
+/**
+ * Runs the commands of docs/guides/metallb.md in a user's folder, which has the files that they
+ * name.
+ */
 final class MetalLbPage {
   private final ControlPlane plane;
   private final Namespace machine;
@@ -24,7 +27,7 @@ final class MetalLbPage {
     this.plane = plane;
     this.machine = machine;
     Path home = plane.setup().tools().home().toRealPath();
-    page = home.resolve("docs/metallb.md");
+    page = home.resolve("docs/guides/metallb.md");
     folder = plane.newFolder("user");
     Path checkout = Files.createDirectory(folder.resolve("starling"));
     Command.run(List.of("cp", "-r", home.resolve("kustomize").toString(), checkout.toString()));

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Both stages of {@code docs/metallb.md} and the way back, with MetalLB's own controller and
+ * Both stages of {@code docs/guides/metallb.md} and the way back, with MetalLB's own controller and
  * speakers, and a real garbage collector. The test does the work of the kubelets.
  */
 class MetalLbSwapIT extends SwapCase {

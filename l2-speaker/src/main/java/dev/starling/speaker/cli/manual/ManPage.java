@@ -30,7 +30,7 @@ final class ManPage {
       Under the name \\fBkubectl\\-starling\\fR the program is a kubectl plugin
       that finds a speaker in a Kubernetes cluster.
       It has the commands status, why, simulate, doctor, drain, undrain and page.
-      See \\fBkubectl starling \\-\\-help\\fR and \\fI/usr/share/doc/starling/docs/kubectl.md\\fR.
+      See \\fBkubectl starling \\-\\-help\\fR and \\fI/usr/share/doc/starling/docs/reference/kubectl.md\\fR.
       .SH ENVIRONMENT
       .TP
       .B STARLING_HEAP
@@ -49,7 +49,7 @@ final class ManPage {
       .I /usr/share/starling/starling.example.yaml
       An example of the settings.
       .TP
-      .I /usr/share/doc/starling/docs/hosts.md
+      .I /usr/share/doc/starling/docs/getting-started/hosts.md
       The manual for hosts. The archive has these two files in its folder \\fIshare\\fR.
       .SH SEE ALSO
       .BR systemctl (1),
