@@ -24,6 +24,9 @@
     <module>ipam</module>
     <module>speaker-core</module>
     <module>kube</module>
+    <module>settings</module>
+    <module>status</module>
+    <module>cli</module>
     <module>l2-speaker</module>
     <module>chaos-tests</module>
   </modules>
@@ -96,6 +99,33 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>kube</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>settings</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>settings</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>status</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>status</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -34,12 +34,17 @@
       <artifactId>kube</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>dev.starling</groupId>
+      <artifactId>settings</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
+      <groupId>dev.starling</groupId>
+      <artifactId>status</artifactId>
+    </dependency>
+    <!-- Only for Main, and so that this artifact brings every released type. -->
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>cli</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -76,6 +81,18 @@
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>speaker-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>settings</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>status</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

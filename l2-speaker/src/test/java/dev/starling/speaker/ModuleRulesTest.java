@@ -52,6 +52,8 @@ final class ModuleRulesTest {
     "dev.starling.speaker.core..",
     "dev.starling.speaker.doctor",
     "dev.starling.speaker.keepalived..",
+    "dev.starling.speaker.plan",
+    "dev.starling.speaker.status..",
     "dev.starling.speaker.kube.assign.json",
     "dev.starling.speaker.kube.deadnode.json",
     "dev.starling.speaker.kube.deadnode.rules",
@@ -272,7 +274,8 @@ final class ModuleRulesTest {
   static final ArchRule ONLY_PCAP_SEES_PCAP4J =
       noClasses()
           .that()
-          .resideOutsideOfPackages("dev.starling.arpndp.pcap..", "dev.starling.speaker.systemd")
+          .resideOutsideOfPackages(
+              "dev.starling.arpndp.pcap..", "dev.starling.speaker.serve.systemd")
           .and()
           .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.(Netlink|Echo)Socket.*")
           .should()

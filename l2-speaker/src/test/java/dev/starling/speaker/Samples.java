@@ -1,8 +1,9 @@
 package dev.starling.speaker;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.address.AddressReport;
-import dev.starling.speaker.bgp.BgpReport;
+import dev.starling.speaker.announce.address.AddressReport;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.FlightRecord.Cause;
 import dev.starling.speaker.core.Note;
@@ -10,7 +11,6 @@ import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.restart.Grace;
-import dev.starling.speaker.hooks.ApplicationStatus;
 import dev.starling.speaker.http.Findings;
 import java.util.List;
 import java.util.Map;

@@ -2,16 +2,16 @@ package dev.starling.speaker.app;
 
 import dev.starling.arpndp.link.Interfaces;
 import dev.starling.membership.KeyText;
-import dev.starling.speaker.cli.ConfigText;
 import dev.starling.speaker.cli.SpeakerOptions;
 import dev.starling.speaker.cli.SpeakerProcess;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.host.SettingsFiles;
 import dev.starling.speaker.jvm.ProcessStart;
 import dev.starling.speaker.log.Logging;
+import dev.starling.speaker.report.node.NoteReporter;
 import dev.starling.speaker.source.FirstKey;
 import dev.starling.speaker.source.KubernetesPlanSource;
-import dev.starling.speaker.status.NoteReporter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -65,7 +65,7 @@ public final class SpeakerApplication implements SpeakerProcess {
   public int run(SpeakerOptions options) {
     Logging.configure(options.logFormat(), options.logLevel());
     FileSource source =
-        new FileSource(options.config(), ConfigText.surroundings(), InstantSource.system());
+        new FileSource(options.config(), SettingsFiles.surroundings(), InstantSource.system());
     try {
       return switch (source.poll(true)) {
         case FileSource.Outcome.Applied first ->

@@ -2,7 +2,6 @@ package dev.starling.speaker.file;
 
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
-import dev.starling.speaker.cli.ConfigText;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Encodings;
@@ -13,7 +12,8 @@ import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.config.deadnode.DeadNodeMode;
-import dev.starling.speaker.exec.ProgramAudit;
+import dev.starling.speaker.host.ProgramAudit;
+import dev.starling.speaker.host.SettingsFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -164,7 +164,8 @@ public final class FileSource {
       case WatchedFile.Content.Bytes found -> {
         unreadable = null;
         reading =
-            ConfigFile.read(found.bytes(), host, ConfigText.frrSockets(), ConfigText.variables());
+            ConfigFile.read(
+                found.bytes(), host, SettingsFiles.frrSockets(), SettingsFiles.variables());
       }
     }
   }
@@ -183,15 +184,15 @@ public final class FileSource {
     }
     Path path;
     try {
-      path = ConfigText.keyFile(folder, keyName);
+      path = SettingsFiles.keyFile(folder, keyName);
     } catch (InvalidPathException e) {
       keyFile = null;
-      keyUnreadable = ConfigText.fault(e);
+      keyUnreadable = SettingsFiles.fault(e);
       return true;
     }
     WatchedFile watched = keyFile;
     if (watched == null || !watched.path().equals(path)) {
-      watched = new WatchedFile(path, ConfigText.MAX_KEY_BYTES, clock);
+      watched = new WatchedFile(path, SettingsFiles.MAX_KEY_BYTES, clock);
       keyFile = watched;
     }
     WatchedFile.Content content = watched.look(asked);

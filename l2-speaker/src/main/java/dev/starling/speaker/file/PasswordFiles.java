@@ -1,10 +1,10 @@
 package dev.starling.speaker.file;
 
 import dev.starling.frr.model.Password;
-import dev.starling.speaker.cli.ConfigText;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.bgp.PasswordFile;
 import dev.starling.speaker.config.bgp.PeerEntry;
+import dev.starling.speaker.host.SettingsFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -54,7 +54,7 @@ final class PasswordFiles {
   private @Nullable PasswordFile look(String name, boolean asked) {
     Path path;
     try {
-      path = ConfigText.keyFile(settings, name);
+      path = SettingsFiles.keyFile(settings, name);
     } catch (InvalidPathException e) {
       return PasswordFile.unreadable(name, "not a path in this locale");
     }

@@ -1,6 +1,6 @@
 package dev.starling.speaker.file;
 
-import dev.starling.speaker.cli.ConfigText;
+import dev.starling.speaker.host.SettingsFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -42,7 +42,8 @@ final class WatchedFile {
     default boolean isEmpty() {
       return switch (this) {
         case Bytes found -> found.bytes.length == 0;
-        case Unreadable(String why) -> why.equals(ConfigText.reason(new NoSuchFileException("")));
+        case Unreadable(String why) ->
+            why.equals(SettingsFiles.reason(new NoSuchFileException("")));
       };
     }
 
@@ -123,7 +124,7 @@ final class WatchedFile {
     try (InputStream in = Files.newInputStream(path)) {
       return new Content.Bytes(in.readNBytes(bytesMax + 1));
     } catch (IOException e) {
-      return new Content.Unreadable(ConfigText.reason(e));
+      return new Content.Unreadable(SettingsFiles.reason(e));
     }
   }
 

@@ -1,12 +1,12 @@
 package dev.starling.speaker.http;
 
 import dev.starling.membership.Problem;
-import dev.starling.speaker.address.AddressReport;
-import dev.starling.speaker.assignment.AssignmentReport;
-import dev.starling.speaker.bgp.BgpReport;
+import dev.starling.speaker.announce.address.AddressReport;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.restart.Grace;
-import dev.starling.speaker.hooks.ApplicationStatus;
+import dev.starling.speaker.report.assignment.AssignmentReport;
 import java.util.List;
 import java.util.Map;
 import org.jetbrains.annotations.ApiStatus.Internal;

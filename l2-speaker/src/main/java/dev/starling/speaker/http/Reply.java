@@ -1,6 +1,6 @@
 package dev.starling.speaker.http;
 
-import dev.starling.speaker.json.JsonObject;
+import dev.starling.speaker.status.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import static dev.starling.speaker.metrics.Metric.gauge;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
-import dev.starling.speaker.assignment.AssignmentReport;
+import dev.starling.speaker.report.assignment.AssignmentReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,10 @@
 package dev.starling.speaker.source;
 
 import dev.starling.membership.Problem;
-import dev.starling.speaker.bgp.BgpReport;
+import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
-import dev.starling.speaker.deadnode.DeadNodes;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.ApiRequests;
 import dev.starling.speaker.kube.BgpCheck;
@@ -33,6 +32,7 @@ import dev.starling.speaker.kube.writes.WriteNote;
 import dev.starling.speaker.kube.writes.WriterRules;
 import dev.starling.speaker.kube.writes.WriterStatus;
 import dev.starling.speaker.loop.GuardedExecutor;
+import dev.starling.speaker.source.deadnode.DeadNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

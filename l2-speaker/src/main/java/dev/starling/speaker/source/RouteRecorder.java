@@ -1,8 +1,8 @@
 package dev.starling.speaker.source;
 
 import dev.starling.frr.model.Neighbor;
-import dev.starling.speaker.bgp.BgpReport;
-import dev.starling.speaker.bgp.observe.Recipients;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.announce.bgp.observe.Recipients;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.kube.KubeWrites;
 import dev.starling.speaker.kube.model.ObjectName;

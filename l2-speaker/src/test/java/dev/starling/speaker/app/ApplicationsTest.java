@@ -3,9 +3,9 @@ package dev.starling.speaker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.speaker.Configs;
+import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.health.HealthMonitor;
-import dev.starling.speaker.loop.Configs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

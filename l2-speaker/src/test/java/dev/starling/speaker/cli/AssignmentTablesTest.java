@@ -1,6 +1,6 @@
 package dev.starling.speaker.cli;
 
-import static dev.starling.speaker.assignment.AllocatorSamples.finding;
+import static dev.starling.speaker.report.assignment.AllocatorSamples.finding;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,11 +10,11 @@ import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Finding.Cause;
-import dev.starling.speaker.assignment.AllocatorSamples;
-import dev.starling.speaker.assignment.AssignmentReport;
+import dev.starling.speaker.Configs;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.StatusJson;
-import dev.starling.speaker.loop.Configs;
+import dev.starling.speaker.report.assignment.AllocatorSamples;
+import dev.starling.speaker.report.assignment.AssignmentReport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package dev.starling.speaker.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.address.AddressReport;
-import dev.starling.speaker.bgp.BgpReport;
-import dev.starling.speaker.bgp.observe.BgpSamples;
+import dev.starling.speaker.announce.address.AddressReport;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.announce.bgp.observe.BgpSamples;
+import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.hooks.ApplicationStatus;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.StatusJson;
 import java.io.ByteArrayOutputStream;

@@ -1,8 +1,8 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.assignment.AllocatorSamples;
-import dev.starling.speaker.assignment.AssignmentReport;
-import dev.starling.speaker.loop.Configs;
+import dev.starling.speaker.Configs;
+import dev.starling.speaker.report.assignment.AllocatorSamples;
+import dev.starling.speaker.report.assignment.AssignmentReport;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import dev.starling.membership.KeyFile;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.SpeakerOptions;
 import dev.starling.speaker.cli.Starling;
-import dev.starling.speaker.why.WhySamples;
+import dev.starling.speaker.report.why.WhySamples;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.overview.OverviewSamples;
+import dev.starling.speaker.report.overview.OverviewSamples;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.why.WhySamples;
+import dev.starling.speaker.report.why.WhySamples;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

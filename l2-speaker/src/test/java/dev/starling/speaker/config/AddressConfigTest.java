@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.Configs;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.l2.LinkPlan;
-import dev.starling.speaker.loop.Configs;
-import dev.starling.speaker.source.FilePlanSource;
+import dev.starling.speaker.plan.FilePlan;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -36,14 +36,14 @@ class AddressConfigTest {
             - {name: c, ips: ["fe80::1"], address: none}
             - {name: d, ips: [10.0.0.4]}
             """;
-    assertThat(FilePlanSource.plan(Configs.extended(file)).addresses())
+    assertThat(FilePlan.of(Configs.extended(file)).addresses())
         .isEqualTo(Map.of("a", AddressMode.OWNER, "b", AddressMode.HEALTHY));
   }
 
   @Test
   void eachIpMayHaveCardsAndAPrefix() {
     var changed =
-        FilePlanSource.plan(
+        FilePlan.of(
             Configs.extended(
                 HEAD
                     + """

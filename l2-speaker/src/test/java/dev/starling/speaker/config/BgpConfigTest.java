@@ -17,7 +17,7 @@ import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.bgp.plan.PeerCandidate;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
-import dev.starling.speaker.source.FilePlanSource;
+import dev.starling.speaker.plan.FilePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +128,7 @@ class BgpConfigTest {
 
   @Test
   void onlyServicesWithAnOwnerAreElected() {
-    Event.PlanChanged changed = FilePlanSource.plan(read(FULL, "n1", null));
+    Event.PlanChanged changed = FilePlan.of(read(FULL, "n1", null));
 
     assertThat(changed.plan().services().stream().map(each -> each.name() + each.linksOf("n2")))
         .containsExactlyInAnyOrder("flat[*]", "single[bgp/static]", "both[*]");
@@ -138,7 +138,7 @@ class BgpConfigTest {
 
   @Test
   void thePlanHasTheRoutedServices() {
-    BgpPlan plan = FilePlanSource.plan(read(FULL, "n1", null)).bgp();
+    BgpPlan plan = FilePlan.of(read(FULL, "n1", null)).bgp();
 
     assertThat(plan.peering().router().id()).isEqualTo(ServiceIp.of("10.0.0.1"));
     assertThat(plan.peering().router().listenPort()).isEqualTo(179);
@@ -182,7 +182,7 @@ class BgpConfigTest {
             .split("  # An IP that.*\n", 2);
     String bgp = parts[1].replaceAll("(?m)^( *)# (?!BGP)", "$1");
 
-    assertThat(FilePlanSource.plan(read(parts[0] + bgp, "n2", null)).bgp().services())
+    assertThat(FilePlan.of(read(parts[0] + bgp, "n2", null)).bgp().services())
         .extracting(RoutedService::name)
         .containsExactly("anycast");
   }

@@ -9,7 +9,7 @@ import dev.starling.speaker.config.SpeakerConfig.Peer;
 import dev.starling.speaker.config.SpeakerConfig.Service;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
-import dev.starling.speaker.source.FilePlanSource;
+import dev.starling.speaker.plan.FilePlan;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ final class ConfigCheck {
 
   /** The model of FRR takes whatever the reader accepts, and the merge drops no peer of it. */
   private static void hasAPlan(@Nullable ExtendedConfig config) {
-    BgpPlan plan = FilePlanSource.plan(Objects.requireNonNull(config)).bgp();
+    BgpPlan plan = FilePlan.of(Objects.requireNonNull(config)).bgp();
     assertThat(plan.peering().rejected()).isEmpty();
     assertThat(RoutingSummary.lines(config))
         .hasSizeGreaterThanOrEqualTo(plan.peering().peers().size());

@@ -3,12 +3,12 @@ package dev.starling.speaker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.Configs;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
-import dev.starling.speaker.loop.Configs;
-import dev.starling.speaker.source.FilePlanSource;
+import dev.starling.speaker.plan.FilePlan;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +49,7 @@ class PlacementConfigTest {
             ServiceIp.of("192.0.2.81"),
             ServiceHealth.HEALTHY);
 
-    assertThat(FilePlanSource.plan(Configs.extended(FULL)).placement())
+    assertThat(FilePlan.of(Configs.extended(FULL)).placement())
         .isEqualTo(
             new PlacementRules(
                 new Preference(List.of("n2"), Preference.NEVER),
@@ -61,15 +61,14 @@ class PlacementConfigTest {
   void aCheckOnTheOwnerTurnsFailbackOffUnlessTheFileSetsIt(String top, String own, Duration time) {
     String service = "{name: a, ips: 192.0.2.9, checks: {tcp: 1, when: owner}, " + own + "}";
     PlacementRules rules =
-        FilePlanSource.plan(Configs.extended(HEAD + top + "\nservices: [" + service + "]"))
-            .placement();
+        FilePlan.of(Configs.extended(HEAD + top + "\nservices: [" + service + "]")).placement();
     Preference preference = rules.services().firstEntry().getValue().preference();
     assertThat(preference.orElse(rules.defaults()).failback()).isEqualTo(time);
   }
 
   @Test
   void aFileWithoutTheseSettingsHasNoRules() {
-    assertThat(FilePlanSource.plan(Configs.extended(Configs.THREE)).placement())
+    assertThat(FilePlan.of(Configs.extended(Configs.THREE)).placement())
         .isEqualTo(PlacementRules.NONE);
   }
 

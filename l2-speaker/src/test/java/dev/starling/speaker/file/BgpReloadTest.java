@@ -6,7 +6,7 @@ import dev.starling.frr.model.Password;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.file.FileSource.Outcome;
-import dev.starling.speaker.source.FilePlanSource;
+import dev.starling.speaker.plan.FilePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +108,7 @@ class BgpReloadTest {
         .isInstanceOf(Outcome.Applied.class);
     assertThat(source.inForce().bgp().peers()).hasSize(2);
     assertThat(reload(PLAIN)).isInstanceOf(Outcome.Applied.class);
-    assertThat(FilePlanSource.plan(source.inForce()).bgp()).isEqualTo(BgpPlan.NONE);
+    assertThat(FilePlan.of(source.inForce()).bgp()).isEqualTo(BgpPlan.NONE);
 
     assertThat(reload(BGP.replace("1s", "2s")))
         .asString()

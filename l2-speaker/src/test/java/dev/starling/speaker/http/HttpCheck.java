@@ -3,7 +3,7 @@ package dev.starling.speaker.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.json.JsonObject;
+import dev.starling.speaker.status.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.json.JsonObject;
+import dev.starling.speaker.status.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,6 +2,7 @@ package dev.starling.speaker.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.speaker.Configs;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.placement.PlacementRules;

@@ -7,6 +7,11 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
+import dev.starling.speaker.Configs;
+import dev.starling.speaker.announce.link.FakeInterfaces;
+import dev.starling.speaker.announce.link.FakeOpener;
+import dev.starling.speaker.announce.link.PortTable;
+import dev.starling.speaker.announce.link.Ports;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -17,11 +22,7 @@ import dev.starling.speaker.core.PeerMessage;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.link.FakeInterfaces;
-import dev.starling.speaker.link.FakeOpener;
-import dev.starling.speaker.link.PortTable;
-import dev.starling.speaker.link.Ports;
-import dev.starling.speaker.source.FilePlanSource;
+import dev.starling.speaker.plan.FilePlan;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -301,7 +302,7 @@ class LoopTest {
   private InMemoryLink joinTwo() throws InterruptedException {
     membership.start(peer -> {});
     String two = Configs.THREE.replace("  - {name: n3, address: 192.0.2.3}\n", "");
-    Event.PlanChanged change = FilePlanSource.plan(Configs.extended(two));
+    Event.PlanChanged change = FilePlan.of(Configs.extended(two));
     queue.post(
         routes.isEmpty()
             ? change

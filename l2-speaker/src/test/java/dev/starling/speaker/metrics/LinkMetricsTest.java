@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
+import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.SpeakerStatus.LinkStatus;
-import dev.starling.speaker.hooks.ApplicationStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

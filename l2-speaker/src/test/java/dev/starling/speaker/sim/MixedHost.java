@@ -2,8 +2,10 @@ package dev.starling.speaker.sim;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.state.FrrState;
-import dev.starling.speaker.address.AddressReport;
-import dev.starling.speaker.bgp.BgpReport;
+import dev.starling.speaker.announce.address.AddressReport;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.apps.hooks.ApplicationStatus;
+import dev.starling.speaker.apps.hooks.HookRunner;
 import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.core.Effect;
@@ -16,11 +18,9 @@ import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.placement.ServiceHealth;
-import dev.starling.speaker.hooks.ApplicationStatus;
-import dev.starling.speaker.hooks.HookRunner;
 import dev.starling.speaker.http.Findings;
-import dev.starling.speaker.overview.Verdicts;
-import dev.starling.speaker.source.FilePlanSource;
+import dev.starling.speaker.plan.FilePlan;
+import dev.starling.speaker.report.overview.Verdicts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +90,7 @@ final class MixedHost {
   }
 
   Event plan() {
-    return FilePlanSource.plan(file);
+    return FilePlan.of(file);
   }
 
   /** Starts a speaker. Half of the first checks take seconds. */

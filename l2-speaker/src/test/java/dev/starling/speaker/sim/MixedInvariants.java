@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.overview.Verdicts;
+import dev.starling.speaker.report.overview.Verdicts;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

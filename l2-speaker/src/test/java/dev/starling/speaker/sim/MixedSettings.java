@@ -1,8 +1,8 @@
 package dev.starling.speaker.sim;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.Configs;
 import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.loop.Configs;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

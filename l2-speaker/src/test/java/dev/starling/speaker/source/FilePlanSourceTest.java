@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.Eligibility;
 import dev.starling.membership.Peer;
+import dev.starling.speaker.Configs;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.loop.Configs;
+import dev.starling.speaker.plan.FilePlan;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ class FilePlanSourceTest {
   void theStartJoinsAndPostsThePlan() {
     source.start();
 
-    Event.PlanChanged change = FilePlanSource.plan(Configs.extended(Configs.THREE));
+    Event.PlanChanged change = FilePlan.of(Configs.extended(Configs.THREE));
     assertThat(calls).containsExactly("join", change);
     assertThat(change.plan().expected()).containsExactly("n1", "n2", "n3");
     assertThat(change.linkPolicy().reservesHostAddresses()).isFalse();
@@ -43,7 +44,7 @@ class FilePlanSourceTest {
     source.reconfigure(two);
 
     var n2 = new Peer("n2", new InetSocketAddress(InetAddress.ofLiteral("192.0.2.2"), 7946));
-    assertThat(calls).containsExactly(List.of(n2), FilePlanSource.plan(two));
+    assertThat(calls).containsExactly(List.of(n2), FilePlan.of(two));
   }
 
   @Test
@@ -63,6 +64,6 @@ class FilePlanSourceTest {
   }
 
   private static ServicePlan firstService(String text) {
-    return FilePlanSource.plan(Configs.extended(text)).plan().services().getFirst();
+    return FilePlan.of(Configs.extended(text)).plan().services().getFirst();
   }
 }

@@ -2,7 +2,7 @@ package dev.starling.speaker.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.bgp.observe.BgpSamples;
+import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.writes.OwnedService;
 import dev.starling.speaker.kube.writes.Owner;

@@ -1,0 +1,169 @@
+package dev.starling.speaker.cli;
+
+import dev.starling.speaker.config.CommandValues;
+import dev.starling.speaker.host.SettingsFiles;
+import dev.starling.speaker.keepalived.ImportException;
+import dev.starling.speaker.keepalived.KeepalivedImport;
+import dev.starling.speaker.keepalived.KeepalivedImport.Input;
+import dev.starling.speaker.keepalived.KeepalivedImport.Result;
+import dev.starling.speaker.keepalived.Sources;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** {@code starling import keepalived}. */
+final class ImportCommand implements Command {
+  private static final String FORMAT = "keepalived";
+
+  @Override
+  public String name() {
+    return "import";
+  }
+
+  @Override
+  public void describe(CommandSpec spec) {
+    spec.usageMessage()
+        .header("Convert keepalived's files to settings.")
+        .description(
+            "Prints one settings file for all hosts. Standard error lists each directive that it"
+                + " does not carry over, with its line. What the files cannot tell is a FILL-IN"
+                + " value, which 'starling check' refuses. IPVS (virtual_server) and mail are out"
+                + " of scope.")
+        .footer(
+            "",
+            "Example: starling import keepalived lb1=lb1/keepalived.conf lb2=lb2/keepalived.conf",
+            "",
+            "Exit codes: 0 settings printed, 1 a file cannot be read, 2 faults.");
+    spec.addPositional(
+        PositionalParamSpec.builder()
+            .paramLabel(FORMAT)
+            .completionCandidates(List.of(FORMAT))
+            .type(String.class)
+            .index("0")
+            .arity("0..1")
+            .hideParamSyntax(true)
+            .description("The format of the files; there is no other.")
+            .build());
+    spec.addPositional(
+        PositionalParamSpec.builder()
+            .paramLabel("[NAME=]FILE...")
+            .type(List.class)
+            .auxiliaryTypes(String.class)
+            .index("1..*")
+            .arity("0..*")
+            .hideParamSyntax(true)
+            .description(
+                "Each host's keepalived.conf, or one whose @ conditionals name the hosts. NAME is"
+                    + " the host's name. Includes from /etc/keepalived are read from FILE's folder.")
+            .build());
+  }
+
+  @Override
+  public int run(ParseResult arguments, Console console) {
+    String name = arguments.commandSpec().qualifiedName();
+    Result result;
+    try {
+      List<Input> inputs = inputs(arguments);
+      result = KeepalivedImport.convert(inputs, new Disk(inputs));
+    } catch (ImportException e) {
+      console.err().println(name + ": " + e.getMessage());
+      return e.unreadable() ? ExitCode.SOFTWARE : ExitCode.USAGE;
+    }
+    if (result.settings() != null) {
+      console.out().print(result.settings());
+      console.out().flush();
+    }
+    result.report().forEach(console.err()::println);
+    if (result.settings() == null) {
+      String remedy = "; give the keepalived.conf of a host that has one";
+      console.err().println(name + ": found no vrrp_instance with a virtual address" + remedy);
+      return ExitCode.USAGE;
+    }
+    return ExitCode.OK;
+  }
+
+  private static List<Input> inputs(ParseResult arguments) {
+    Consumer<String> refuse =
+        message -> {
+          throw new ParameterException(arguments.commandSpec().commandLine(), message);
+        };
+    List<String> words = arguments.matchedPositionalValue(1, List.of());
+    if (!arguments.matchedPositionalValue(0, "").equals(FORMAT) || words.isEmpty()) {
+      refuse.accept("give the format and the files: starling import keepalived FILE...");
+    }
+    List<Input> inputs = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (String word : words) {
+      if (!word.matches("[^/=]+=.+") || Files.exists(Path.of(word))) {
+        inputs.add(new Input(Path.of(word), null));
+        continue;
+      }
+      int equals = word.indexOf('=');
+      String host = CommandValues.node(word.substring(0, equals), refuse);
+      if (!names.add(host)) {
+        refuse.accept("the host " + host + " is given twice; give one file for each host");
+      }
+      inputs.add(new Input(Path.of(word.substring(equals + 1)), host));
+    }
+    return inputs;
+  }
+
+  /** The local files. It keeps what a pipe gave, because an import reads a file several times. */
+  private static final class Disk implements Sources {
+    private final Map<Path, byte[]> pipes = new HashMap<>();
+    private final Set<Path> given;
+
+    Disk(List<Input> inputs) {
+      given = inputs.stream().map(Input::file).collect(Collectors.toSet());
+    }
+
+    @Override
+    public byte[] read(Path file, int limit) throws IOException {
+      if (pipes.containsKey(file)) {
+        return pipes.get(file);
+      }
+      if (Files.isDirectory(file)) {
+        throw new IOException("it is a folder");
+      }
+      boolean special = Files.exists(file) && !Files.isRegularFile(file);
+      // An included FIFO would block for ever.
+      if (special && !given.contains(file)) {
+        throw new IOException("it is no regular file");
+      }
+      try (InputStream in = Files.newInputStream(file)) {
+        byte[] bytes = in.readNBytes(limit);
+        if (special) {
+          pipes.put(file, bytes);
+        }
+        return bytes;
+      } catch (IOException e) {
+        throw new IOException(SettingsFiles.reason(e), e);
+      }
+    }
+
+    @Override
+    public List<String> list(Path folder, int limit) {
+      try (Stream<Path> entries = Files.list(folder)) {
+        return entries.limit(limit).map(entry -> String.valueOf(entry.getFileName())).toList();
+      } catch (IOException | UncheckedIOException e) {
+        return List.of();
+      }
+    }
+  }
+}

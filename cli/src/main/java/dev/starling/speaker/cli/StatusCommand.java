@@ -1,0 +1,176 @@
+package dev.starling.speaker.cli;
+
+import dev.starling.speaker.cli.client.SpeakerClient;
+import dev.starling.speaker.cli.client.SpeakerOption;
+import dev.starling.speaker.cli.status.StatusFilter;
+import dev.starling.speaker.cli.status.UnknownNames;
+import dev.starling.speaker.cli.status.Verdict;
+import dev.starling.speaker.cli.status.Watch;
+import dev.starling.speaker.status.json.JsonTree;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** {@code starling status}. */
+final class StatusCommand implements Command {
+  private final SpeakerOption speaker;
+
+  StatusCommand(DefaultFile defaultFile) {
+    speaker = new SpeakerOption(defaultFile);
+  }
+
+  @Override
+  public String name() {
+    return "status";
+  }
+
+  @Override
+  public void describe(CommandSpec spec) {
+    spec.usageMessage()
+        .header("Print the state of a running speaker.")
+        .description("A mark * is on what is the asked speaker's own.")
+        .footer(
+            "",
+            "Exit codes: 0 printed, 1 no speaker answers, 2 bad arguments.",
+            "With --check: 0 healthy, 3 critical, 4 warning.");
+    speaker.describe(spec);
+    spec.addOption(
+        OptionSpec.builder("-o", "--output")
+            .paramLabel("FORMAT")
+            .type(String.class)
+            .defaultValue("table")
+            .completionCandidates(List.of("table", "json"))
+            .description("table (default) for people, json for programs.")
+            .build());
+    flag(spec, "Redraw on a terminal; elsewhere, append each change.", "-w", "--watch");
+    name(spec, "--service", "Only the IPs, routes and checks of this service.");
+    name(spec, "--node", "Only the IPs that this node owns.");
+    flag(spec, "Only the IPs, routes and checks that have a problem.", "--problems");
+    flag(spec, "Every IP and route, in place of a summary of many.", "--all");
+    flag(spec, "Return the verdict as the exit code.", "--check");
+  }
+
+  @Override
+  public int run(ParseResult arguments, Console console) {
+    String output = arguments.matchedOptionValue("--output", "table");
+    if (!output.equals("table") && !output.equals("json")) {
+      throw wrong(arguments, "--output: " + output + " is neither table nor json");
+    }
+    SpeakerClient client = speaker.client(arguments, console);
+    boolean json = output.equals("json") || SpeakerOption.wantsJson(arguments);
+    boolean all = arguments.hasMatchedOption("--all");
+    boolean check = arguments.hasMatchedOption("--check");
+    var filter =
+        new StatusFilter(
+            arguments.matchedOptionValue("--service", ""),
+            arguments.matchedOptionValue("--node", ""),
+            arguments.hasMatchedOption("--problems"));
+    if (arguments.hasMatchedOption("--watch")) {
+      if (check) {
+        throw wrong(arguments, "--check cannot be used with --watch, which does not end");
+      }
+      Watch.Form plain = isTerminal() ? Watch.Form.TERMINAL : Watch.Form.LINES;
+      return watch(json ? Watch.Form.JSON : plain, all, client, filter, console);
+    }
+    if (json && filter.isEmpty() && !check) {
+      console.out().print(new String(client.get("/status"), StandardCharsets.UTF_8));
+      return ExitCode.OK;
+    }
+    JsonTree status = client.read(client.get("/status"));
+    String unknown = unknownName(client, filter, status);
+    if (!unknown.isEmpty()) {
+      // For programs an empty selection is an answer, with exit code 0.
+      if (!json) {
+        throw UnknownNames.isStarting(status) ? new Failure(unknown) : wrong(arguments, unknown);
+      }
+      warn(unknown, console);
+    }
+    Watch.Sample sample = sample(client, filter, status);
+    if (json) {
+      console.out().println(sample.status().json().with("verdict", sample.verdict().json()).text());
+    } else {
+      sample.verdict().print(sample.status(), all, console.out());
+    }
+    return check ? sample.verdict().exitCode() : ExitCode.OK;
+  }
+
+  private static Watch.Sample sample(SpeakerClient client, StatusFilter filter, JsonTree status) {
+    return new Watch.Sample(filter.apply(status), Verdict.ask(client, status));
+  }
+
+  private static String unknownName(SpeakerClient client, StatusFilter filter, JsonTree status) {
+    return UnknownNames.find(
+        filter,
+        status,
+        () -> {
+          byte[] cluster = client.getIfServed("/api/cluster");
+          return cluster == null ? List.of() : client.read(cluster).objects("nodes");
+        });
+  }
+
+  private static void warn(String text, Console console) {
+    console.err().println("warning: " + text);
+    console.err().flush();
+  }
+
+  /** Rests longer after a slow poll, since the status of 20,000 IPs costs the speaker time. */
+  private static int watch(
+      Watch.Form form, boolean all, SpeakerClient client, StatusFilter filter, Console console) {
+    Watch watch = new Watch(form, all, console.out());
+    String said = "";
+    try {
+      while (!console.out().checkError()) {
+        long began = System.nanoTime();
+        AtomicReference<String> unknown = new AtomicReference<>("");
+        watch.poll(
+            () -> {
+              JsonTree status = client.read(client.get("/status"));
+              unknown.set(unknownName(client, filter, status));
+              return sample(client, filter, status);
+            },
+            Instant.now());
+        String text = String.valueOf(unknown.get());
+        // A redraw erases the warning.
+        if (!text.isEmpty() && (form == Watch.Form.TERMINAL || !text.equals(said))) {
+          warn(text, console);
+        }
+        said = text;
+        long tookMillis = (System.nanoTime() - began) / 1_000_000;
+        Thread.sleep(Duration.ofMillis(Math.clamp(4 * tookMillis, 1_000L, 10_000L)));
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return ExitCode.OK;
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // null again without a terminal since Java 25
+  private static boolean isTerminal() {
+    java.io.Console terminal = System.console();
+    return terminal != null && terminal.isTerminal();
+  }
+
+  private static void flag(CommandSpec spec, String description, String... names) {
+    spec.addOption(OptionSpec.builder(names).description(description).build());
+  }
+
+  private static void name(CommandSpec spec, String name, String description) {
+    spec.addOption(
+        OptionSpec.builder(name)
+            .paramLabel("NAME")
+            .type(String.class)
+            .description(description)
+            .build());
+  }
+
+  private static ParameterException wrong(ParseResult arguments, String problem) {
+    return new ParameterException(arguments.commandSpec().commandLine(), problem);
+  }
+}

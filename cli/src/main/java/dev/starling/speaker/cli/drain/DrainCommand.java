@@ -1,0 +1,151 @@
+package dev.starling.speaker.cli.drain;
+
+import dev.starling.speaker.cli.Command;
+import dev.starling.speaker.cli.Console;
+import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.cli.client.SpeakerClient;
+import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.control.ControlClient;
+import dev.starling.speaker.control.ControlRequest;
+import dev.starling.speaker.status.json.JsonTree;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code starling drain} and {@code starling undrain}, for the speaker on this host. */
+public final class DrainCommand implements Command {
+  /** Where the systemd unit has the socket. */
+  private static final String DEFAULT_FOLDER = "/run/starling/control";
+
+  private final boolean drain;
+
+  /** Creates {@code drain}, or else {@code undrain}. */
+  public DrainCommand(boolean drain) {
+    this.drain = drain;
+  }
+
+  @Override
+  public String name() {
+    return drain ? "drain" : "undrain";
+  }
+
+  @Override
+  public void describe(CommandSpec spec) {
+    spec.usageMessage()
+        .header(
+            drain
+                ? "Move this node's IPs and routes to other nodes, and wait for the move."
+                : "End a drain of this node, and wait until its IPs have returned.")
+        .description(
+            drain
+                ? "Needs root. The drain lasts until 'starling undrain', also across restarts."
+                    + " Exit code 3: an IP would be lost, or the move did not finish."
+                : "Needs root. Exit code 3: the move did not finish. Exit code 4: the settings or"
+                    + " the Node still drain this node.");
+    DrainOptions.describe(spec, drain);
+    spec.addOption(
+        OptionSpec.builder("--control-dir")
+            .paramLabel("FOLDER")
+            .type(String.class)
+            .description(
+                "The folder of the speaker's control socket ("
+                    + ControlRequest.FOLDER_VARIABLE
+                    + ", else "
+                    + DEFAULT_FOLDER
+                    + ").")
+            .build());
+    spec.addOption(OptionSpec.builder("--json").description("Print JSON for programs.").build());
+  }
+
+  @Override
+  public int run(ParseResult arguments, Console console) {
+    // A bad argument is reported also where no speaker runs.
+    var _ = DrainOptions.timeout(arguments);
+    String inherited = System.getenv().getOrDefault(ControlRequest.FOLDER_VARIABLE, "");
+    String folder =
+        arguments.matchedOptionValue(
+            "--control-dir", inherited.isEmpty() ? DEFAULT_FOLDER : inherited);
+    Path socket = Path.of(folder, ControlRequest.SOCKET_NAME);
+    JsonTree speaker = send(socket, ControlRequest.IDENTIFY);
+    DrainRequest request =
+        DrainOptions.request(arguments, speaker.text("node"), ControlRequest.REASON, drain);
+    Runnable change = () -> send(socket, drain ? ControlRequest.DRAIN : ControlRequest.UNDRAIN);
+    SpeakerClient client;
+    try {
+      client = clientOf(speaker);
+    } catch (Failure e) {
+      // A broken HTTP port must not keep a node drained, or in service against --force.
+      if (drain && !request.force()) {
+        throw new Failure("cannot check the drain, so it needs --force: " + e.getMessage());
+      }
+      change.run();
+      throw new Failure("the change is made, but the move cannot be watched: " + e.getMessage());
+    }
+    return new DrainProcedure(client, request).run(change, console);
+  }
+
+  /* The speaker may have lost its HTTP port to the speaker of another cluster. */
+  private static SpeakerClient clientOf(JsonTree speaker) {
+    String host = speaker.text("httpAddress");
+    if (host.matches("[0:.]*")) {
+      host = "127.0.0.1";
+    }
+    String address =
+        (host.contains(":") ? "[" + host + "]" : host) + ":" + speaker.whole("httpPort");
+    var client = new SpeakerClient(List.of(address), _ -> {});
+    JsonTree found;
+    try {
+      found = client.read(client.get("/api/cluster"));
+    } catch (Failure _) {
+      throw new Failure("the speaker does not answer at " + address + "; see its log");
+    }
+    if (!found.text("node").equals(speaker.text("node"))
+        || !found.text("cluster").equals(speaker.text("cluster"))) {
+      throw new Failure("another speaker answers at " + address + "; give each its own http.port");
+    }
+    return client;
+  }
+
+  private JsonTree send(Path socket, ControlRequest request) {
+    JsonTree reply;
+    try {
+      reply = ControlClient.send(socket, request);
+    } catch (ConnectException _) {
+      throw new Failure("no speaker listens at " + socket + "; start the speaker");
+    } catch (IOException e) {
+      throw new Failure(explain(socket, e));
+    }
+    if (reply.has("error")) {
+      throw new Failure(Table.shown(reply.text("error")));
+    }
+    return reply;
+  }
+
+  private String explain(Path socket, IOException failure) {
+    String denied = "permission denied for " + socket + "; run 'starling " + name() + "' as root";
+    try {
+      Files.readAttributes(socket, BasicFileAttributes.class);
+      return Files.isWritable(socket)
+          ? socket + ": " + failure.getMessage() + "; see the speaker's log"
+          : denied;
+    } catch (AccessDeniedException _) {
+      return denied;
+    } catch (IOException _) {
+      return "there is no control socket at "
+          + socket
+          + "; start the speaker with "
+          + ControlRequest.FOLDER_VARIABLE
+          + " set, as the systemd unit does, or give --control-dir. On Kubernetes, run 'kubectl"
+          + " starling "
+          + name()
+          + " NODE'";
+    }
+  }
+}

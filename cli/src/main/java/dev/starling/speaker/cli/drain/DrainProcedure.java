@@ -1,0 +1,142 @@
+package dev.starling.speaker.cli.drain;
+
+import dev.starling.speaker.cli.Console;
+import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.cli.client.SpeakerClient;
+import dev.starling.speaker.cli.drain.DrainProgress.Observation;
+import dev.starling.speaker.cli.drain.DrainResult.Lost;
+import dev.starling.speaker.cli.drain.DrainResult.Outcome;
+import dev.starling.speaker.status.json.JsonTree;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Drains or undrains a node: refuses a drain that would lose an IP, has the caller make the change,
+ * waits for the move and prints it. It only reads, from any speaker of the cluster.
+ */
+public final class DrainProcedure {
+  /** The default of {@code --timeout}. */
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  private final SpeakerClient client;
+  private final DrainRequest request;
+  private final Duration poll;
+
+  /** Creates the procedure for one request. */
+  public DrainProcedure(SpeakerClient client, DrainRequest request) {
+    this(client, request, POLL);
+  }
+
+  DrainProcedure(SpeakerClient client, DrainRequest request, Duration poll) {
+    this.client = client;
+    this.request = request;
+    this.poll = poll;
+  }
+
+  /**
+   * Runs it, and returns the exit code: 0 done, 3 refused or not done in time, 4 undrained but
+   * still drained for another reason.
+   *
+   * @param change sets or clears the drain, and may throw a {@link Failure}. It runs at most once,
+   *     also if the node is already in that state
+   */
+  public int run(Runnable change, Console console) {
+    JsonTree cluster = client.read(client.get("/api/cluster"));
+    boolean cutOff = cluster.has("majority") && !cluster.flag("majority");
+    DrainResult result = result(change, cutOff);
+    if (cutOff) {
+      result = result.withoutQuorum(cluster.text("node"));
+    }
+    result.print(request, console.out());
+    return result.outcome().exitCode;
+  }
+
+  private DrainResult result(Runnable change, boolean cutOff) {
+    long losses = 0;
+    if (request.drain()) {
+      String node = SpeakerClient.encoded(request.node());
+      JsonTree forecast = client.read(client.get("/api/simulate?down=" + node + "&drain=true"));
+      losses = forecast.whole("lostCount");
+      if (losses > 0 && !request.force()) {
+        return refusal(forecast);
+      }
+    }
+    var progress = new DrainProgress(request, observe(), losses, cutOff);
+    change.run();
+    return await(progress);
+  }
+
+  private DrainResult refusal(JsonTree forecast) {
+    long count = forecast.whole("lostCount");
+    return new DrainResult(
+        Outcome.REFUSED,
+        "Refused: a drain of "
+            + request.node()
+            + " would leave "
+            + DrainResult.count(count, "IP")
+            + " without an owner or a route.",
+        List.of(),
+        forecast.objects("lost").stream()
+            .map(ip -> new Lost(ip.text("ip"), ip.text("service"), ip.text("reason")))
+            .toList(),
+        count,
+        List.of("Nothing has changed. Bring another node into service, or give --force."));
+  }
+
+  /*
+   * A result counts when two polls in a row give it: the first may come from the speaker's cache,
+   * and a router needs a moment to follow a withdrawal.
+   */
+  private DrainResult await(DrainProgress progress) {
+    long deadlineNanos = System.nanoTime() + request.timeout().toNanos();
+    DrainResult previous = progress.unknown("the speaker has not answered");
+    boolean extended = false;
+    while (true) {
+      pause();
+      DrainResult result = check(progress);
+      boolean finished = result.outcome() != Outcome.TIMEOUT;
+      if (finished && result.equals(previous)) {
+        return result;
+      }
+      if (System.nanoTime() - deadlineNanos >= 0) {
+        if (!finished) {
+          return result;
+        }
+        if (extended) {
+          return progress.unknown("the owners or routes keep changing");
+        }
+        extended = true;
+      }
+      previous = result;
+    }
+  }
+
+  private DrainResult check(DrainProgress progress) {
+    try {
+      return progress.judge(observe());
+    } catch (Failure | SpeakerClient.Refused e) {
+      // The change is made, and a speaker that restarts will answer again.
+      return progress.unknown(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Observation observe() {
+    String node = request.node();
+    return new Observation(
+        NodeState.read(client, node),
+        Set.copyOf(Placement.on(client, node).keySet()),
+        Placement.all(client, node));
+  }
+
+  private void pause() {
+    try {
+      Thread.sleep(poll);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new Failure("interrupted while waiting for the move; the change stays in force");
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.starling.speaker.cli.drain;
+
+import dev.starling.speaker.cli.client.SpeakerClient;
+import dev.starling.speaker.status.json.JsonTree;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Which nodes announce an IP.
+ *
+ * @param owner empty if the IP has none
+ * @param routedBy the first few of the nodes that announce a route
+ * @param problem whether no node announces the IP
+ * @param awaitsFailback whether the node of the request would own it but for its failback time
+ */
+record Placement(
+    String ip,
+    String service,
+    String owner,
+    List<String> routedBy,
+    boolean problem,
+    boolean awaitsFailback) {
+  private static final int PAGE = 500;
+  private static final int MAX_PAGES = 400;
+
+  /** Returns every IP of the cluster, by its text. */
+  static Map<String, Placement> all(SpeakerClient client, String node) {
+    return read(client, node, "");
+  }
+
+  /** Returns the IPs that a node owns or routes, by their text. */
+  static Map<String, Placement> on(SpeakerClient client, String node) {
+    return read(client, node, "&node=" + SpeakerClient.encoded(node));
+  }
+
+  private static Map<String, Placement> read(SpeakerClient client, String node, String filter) {
+    Map<String, Placement> ips = new LinkedHashMap<>();
+    for (int offset = 0; offset < PAGE * MAX_PAGES; offset += PAGE) {
+      JsonTree page =
+          client.read(client.get("/api/ips?limit=" + PAGE + "&offset=" + offset + filter));
+      page.objects("ips").forEach(ip -> ips.putIfAbsent(ip.text("ip"), of(ip, node)));
+      if (offset + PAGE >= page.whole("matching")) {
+        break;
+      }
+    }
+    return ips;
+  }
+
+  private static Placement of(JsonTree ip, String node) {
+    return new Placement(
+        ip.text("ip"),
+        ip.text("service"),
+        ip.text("owner"),
+        ip.texts("routedBy"),
+        ip.flag("problem"),
+        ip.objects("excluded").stream()
+            .anyMatch(
+                each -> each.text("node").equals(node) && each.text("reason").equals("FAILBACK")));
+  }
+
+  /** Returns the owner, or else the nodes with a route. */
+  List<String> nodes() {
+    return owner.isEmpty() ? routedBy : List.of(owner);
+  }
+}

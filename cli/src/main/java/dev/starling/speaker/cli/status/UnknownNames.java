@@ -1,0 +1,89 @@
+package dev.starling.speaker.cli.status;
+
+import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.config.Nearest;
+import dev.starling.speaker.status.json.JsonTree;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds a name in a {@link StatusFilter} that the speaker does not know. */
+public final class UnknownNames {
+  private static final int LISTED_MAX = 8;
+
+  private UnknownNames() {}
+
+  /**
+   * Returns one line on the unknown name, or an empty text.
+   *
+   * @param status not filtered
+   * @param expected the cluster's nodes; asked only for a node that is no member
+   */
+  public static String find(
+      StatusFilter filter, JsonTree status, Supplier<List<JsonTree>> expected) {
+    String node = node(filter.node(), status, expected);
+    String mistake = node.isEmpty() ? service(filter, status) : node;
+    return Table.shown(mistake);
+  }
+
+  /** Whether the speaker may still lack its view or its plan, and so any name. */
+  public static boolean isStarting(JsonTree status) {
+    return !status.has("view") || status.object("state").text("name").equals("SETTLING");
+  }
+
+  private static String node(String name, JsonTree status, Supplier<List<JsonTree>> expected) {
+    SortedSet<String> known = new TreeSet<>(List.of(status.text("node")));
+    status.object("view").objects("members").forEach(it -> known.add(it.text("node")));
+    if (name.isEmpty() || known.contains(name)) {
+      return "";
+    }
+    expected.get().forEach(it -> known.add(it.text("name")));
+    return known.contains(name)
+        ? ""
+        : "--node: " + speaker(status) + " knows no node '" + name + "'" + names(name, known);
+  }
+
+  private static String service(StatusFilter filter, JsonTree status) {
+    String name = filter.service();
+    List<JsonTree> rows =
+        Stream.of(
+                status.objects("ips"),
+                status.objects("checks"),
+                status.objects("commands"),
+                status.object("bgp").objects("routes"))
+            .flatMap(List::stream)
+            .toList();
+    if (name.isEmpty() || rows.stream().anyMatch(filter::isOfService)) {
+      return "";
+    }
+    SortedSet<String> known = new TreeSet<>();
+    rows.forEach(row -> known.addAll(List.of(row.text("service").split(" ", -1))));
+    known.remove("");
+    // A Kubernetes Service that no node may announce has no row, but 'why' knows it.
+    return "--service: %s has no IP of a service '%s'%s; see 'starling why %s'"
+        .formatted(speaker(status), name, names(name, known), name);
+  }
+
+  private static String speaker(JsonTree status) {
+    return status.text("node") + (isStarting(status) ? " is still starting and" : "");
+  }
+
+  private static String names(String typed, SortedSet<String> known) {
+    List<String> near =
+        known.stream().filter(it -> Nearest.to(last(typed), List.of(last(it))) != null).toList();
+    List<String> all = near.isEmpty() ? List.copyOf(known) : near;
+    if (all.isEmpty()) {
+      return "";
+    }
+    int shown = Math.min(all.size(), LISTED_MAX);
+    return (near.isEmpty() ? "; known names: " : "; similar names: ")
+        + String.join(", ", all.subList(0, shown))
+        + (shown < all.size() ? " and " + (all.size() - shown) + " more" : "");
+  }
+
+  private static String last(String name) {
+    return name.substring(name.lastIndexOf('/') + 1);
+  }
+}

@@ -1,0 +1,100 @@
+package dev.starling.speaker.cli.status;
+
+import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.JsonTree;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The output of {@code starling status --watch}, one poll at a time. */
+public final class Watch {
+  private static final String HOME_AND_CLEAR = "\u001b[H\u001b[J";
+  private static final int LINES_MAX = 50;
+
+  /** Where the output goes. */
+  public enum Form {
+    TERMINAL,
+    LINES,
+    JSON
+  }
+
+  /** The result of one poll. */
+  public record Sample(JsonTree status, Verdict verdict) {}
+
+  private final Form form;
+  private final boolean all;
+  private final PrintWriter out;
+  private final Changes changes = new Changes();
+  private boolean reachable = true;
+
+  /** With {@code all}, no row is summarized. */
+  public Watch(Form form, boolean all, PrintWriter out) {
+    this.form = form;
+    this.all = all;
+    this.out = out;
+  }
+
+  /** Prints what a poll shows. A {@link Failure} means that the speaker is unreachable. */
+  public void poll(Supplier<Sample> speaker, Instant now) {
+    String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
+    try {
+      show(speaker.get(), time);
+      reachable = true;
+    } catch (Failure e) {
+      if (reachable) {
+        unreachable(String.valueOf(e.getMessage()), time);
+      }
+      reachable = false;
+    }
+    out.flush();
+  }
+
+  private void unreachable(String error, String time) {
+    if (form == Form.JSON) {
+      out.println(
+          new JsonObject().with("time", time).with("reachable", false).with("error", error).text());
+    } else {
+      out.println(
+          time + " the speaker is unreachable, and the data is stale: " + Table.shown(error));
+    }
+  }
+
+  private void show(Sample sample, String time) {
+    if (form == Form.TERMINAL) {
+      // One write, so that the screen does not flicker.
+      StringWriter frame = new StringWriter();
+      sample.verdict.print(sample.status, all, new PrintWriter(frame));
+      out.print(HOME_AND_CLEAR + frame);
+      return;
+    }
+    List<String> lines = changes.next(sample.status, sample.verdict);
+    if (form == Form.LINES) {
+      print(lines, time);
+    } else if (!lines.isEmpty() || !reachable) {
+      out.println(
+          new JsonObject()
+              .with("time", time)
+              .with("reachable", true)
+              .with("verdict", sample.verdict.json())
+              .with("changes", lines)
+              .with("status", sample.status.json())
+              .text());
+    }
+  }
+
+  private void print(List<String> lines, String time) {
+    if (!reachable) {
+      out.println(time + " the speaker is reachable");
+    }
+    int shown = all ? lines.size() : Math.min(lines.size(), LINES_MAX);
+    lines.subList(0, shown).forEach(line -> out.println(time + " " + Table.shown(line)));
+    if (shown < lines.size()) {
+      out.println(time + " and " + (lines.size() - shown) + " more changes; see --all");
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package dev.starling.speaker.doctor;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.status.json.JsonTree;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Judges the BGP sessions, or without a speaker what they will need. */
+public final class BgpSessionCheck {
+  private BgpSessionCheck() {}
+
+  /** Whether a warning of {@code starling check} is about BGP. */
+  static boolean concerns(String warning) {
+    return warning.startsWith("bgp.");
+  }
+
+  /**
+   * Judges FRR's installation and the routes to the routers.
+   *
+   * @param warnings what {@code starling check} says about this host
+   * @param unreachable the routers to which the kernel has no route
+   */
+  public static List<Finding> ofHost(List<String> warnings, List<ServiceIp> unreachable) {
+    List<Finding> found = new ArrayList<>();
+    for (String warning : warnings) {
+      if (warning.startsWith("bgp.frr.programs:")) {
+        found.add(
+            Topic.BGP
+                .failure(warning, "Install FRR.")
+                .fixedBy("apt-get install frr || dnf install frr"));
+      } else if (concerns(warning)) {
+        found.add(Topic.BGP.warning(warning, "Correct the peer, or this host's network."));
+      }
+    }
+    if (!unreachable.isEmpty()) {
+      found.add(
+          Topic.BGP.failure(
+              "This host has no route to the router " + Phrases.some(unreachable) + ".",
+              "Add a route, or correct the peer's address."));
+    }
+    return found;
+  }
+
+  /**
+   * Judges the sessions of the running speaker.
+   *
+   * @param explained the speaker's own problems, which appear some seconds after a session fails
+   */
+  public static List<Finding> ofSpeaker(SpeakerView view, List<Finding> explained) {
+    JsonTree bgp = view.report().object("bgp");
+    long count = bgp.whole("sessionCount");
+    if (count == 0) {
+      return List.of(Topic.BGP.skipped("This node has no BGP peer."));
+    }
+    List<Finding> found = new ArrayList<>();
+    boolean good = bgp.whole("establishedCount") == count;
+    for (JsonTree session : bgp.objects("sessions")) {
+      String address = session.text("address");
+      boolean bfdDown = !List.of("", "up").contains(session.text("bfd").toLowerCase(Locale.ROOT));
+      boolean bad = !session.flag("established") || bfdDown;
+      good &= !bad;
+      Pattern named = Pattern.compile(Pattern.quote(address) + "\\b");
+      if (bad
+          && explained.stream()
+              .noneMatch(
+                  each -> each.check() == Topic.BGP && named.matcher(each.message()).find())) {
+        String state = session.flag("established") ? "without BFD" : session.text("state");
+        found.add(
+            Topic.BGP.failure(
+                ("The session with " + address + " is " + state + ". " + session.text("lastError"))
+                    .strip(),
+                "Check the router's neighbor for this node, the AS numbers, the password and BFD."));
+      }
+    }
+    return good ? List.of(Topic.BGP.pass("Every session is established (" + count + ").")) : found;
+  }
+}

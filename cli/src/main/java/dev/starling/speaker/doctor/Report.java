@@ -1,0 +1,66 @@
+package dev.starling.speaker.doctor;
+
+import dev.starling.speaker.status.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The findings of one run: by check, the worst of each first, and every check at least once. */
+public record Report(String node, List<Finding> findings) {
+  private static final int PER_CHECK_MAX = 20;
+
+  /**
+   * Sorts and limits the findings.
+   *
+   * @param reason why a check without a finding did not run
+   */
+  public static Report of(String node, List<Finding> found, String reason) {
+    List<Finding> all = new ArrayList<>();
+    for (Topic topic : Topic.values()) {
+      List<Finding> own =
+          found.stream()
+              .filter(finding -> finding.check() == topic)
+              .distinct()
+              .sorted(Comparator.comparing(Finding::level))
+              .collect(Collectors.toCollection(ArrayList::new));
+      if (own.isEmpty()) {
+        own.add(topic.skipped(reason));
+      } else if (!PeerResults.TOPICS.contains(topic) && own.getFirst().isBad()) {
+        // Only the pass of a peer says for whom it holds.
+        own.removeIf(finding -> finding.level() == Finding.Level.PASS);
+      }
+      all.addAll(own.subList(0, Math.min(own.size(), PER_CHECK_MAX)));
+      if (own.size() > PER_CHECK_MAX) {
+        all.add(topic.skipped((own.size() - PER_CHECK_MAX) + " more findings are not shown."));
+      }
+    }
+    return new Report(node, List.copyOf(all));
+  }
+
+  /** Returns how many findings have this level. */
+  public long count(Finding.Level level) {
+    return findings.stream().filter(finding -> finding.level() == level).count();
+  }
+
+  /** Returns the report as the command prints it with {@code --json}. */
+  public JsonObject json() {
+    JsonObject counts = new JsonObject();
+    for (Finding.Level level : Finding.Level.values()) {
+      counts.with(level.word(), count(level));
+    }
+    return new JsonObject()
+        .with("node", node)
+        .with("counts", counts)
+        .with("findings", findings.stream().map(Report::json).toList());
+  }
+
+  private static JsonObject json(Finding finding) {
+    return new JsonObject()
+        .with("check", finding.check().word())
+        .with("level", finding.level().word())
+        .with("message", finding.message())
+        .with("remedy", finding.remedy().isEmpty() ? null : finding.remedy())
+        .with("command", finding.command().isEmpty() ? null : finding.command());
+  }
+}

@@ -1,0 +1,163 @@
+package dev.starling.speaker.doctor.probe;
+
+import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.Interfaces;
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.doctor.AddressCheck;
+import dev.starling.speaker.doctor.HostFacts;
+import dev.starling.speaker.doctor.ReversePathCheck;
+import dev.starling.speaker.doctor.Target;
+import dev.starling.speaker.host.Gateways;
+import dev.starling.speaker.host.HostSubnets;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Reads this host's links, addresses and routes. It sends no packet. For one thread. */
+final class HostProbe {
+  /** Each lookup of a route is a request of its own. */
+  private static final int LOOKUPS_MAX = 1_024;
+
+  /** Enough destinations to meet each next hop of a multipath route. */
+  private static final int REMOTE_SAMPLES = 32;
+
+  private final Netlink netlink = new Netlink();
+  private final HostFacts facts;
+
+  HostProbe() throws IOException {
+    List<HostNetwork.Device> devices = netlink.devices();
+    Map<String, List<Subnet>> subnets = HostSubnets.byInterface();
+    facts =
+        new HostFacts(new HashMap<>(), subnets, devices, netlink.addresses(), netlink.arpOfAll());
+  }
+
+  HostFacts facts() {
+    return facts;
+  }
+
+  /** Adds the links of the targets to the facts. A node has many more, one for each Pod. */
+  void readLinks(List<Target> targets) {
+    targets.stream()
+        .flatMap(target -> target.links().stream())
+        .forEach(name -> facts.links().computeIfAbsent(name, Interfaces::read));
+  }
+
+  /** On Kubernetes kube-proxy takes the packets, so no IP has to be local. */
+  AddressCheck.Routes routes(List<Target> targets, boolean kubernetes) throws IOException {
+    Set<ServiceIp> held = new HashSet<>();
+    facts.addresses().forEach(address -> held.add(new ServiceIp(address.ip())));
+    Set<ServiceIp> gateways = new HashSet<>();
+    Gateways.read().values().forEach(ips -> ips.forEach(ip -> gateways.add(new ServiceIp(ip))));
+    List<ServiceIp> notLocal = new ArrayList<>();
+    int lookups = 0;
+    for (Target target : targets) {
+      boolean doubtful = !kubernetes && !target.managed() && !held.contains(target.ip());
+      if (doubtful && lookups++ < LOOKUPS_MAX && !netlink.isLocal(target.ip().address())) {
+        notLocal.add(target.ip());
+      }
+    }
+    return new AddressCheck.Routes(
+        notLocal, targets.stream().map(Target::ip).filter(gateways::contains).toList());
+  }
+
+  /** Returns the routers to which there is no route. */
+  List<ServiceIp> unreachable(List<ServiceIp> routers) throws IOException {
+    List<ServiceIp> unreachable = new ArrayList<>();
+    for (ServiceIp router : routers) {
+      if (netlink.egress(router.address(), null) == 0) {
+        unreachable.add(router);
+      }
+    }
+    return unreachable;
+  }
+
+  /** Returns the links on which IPv4 clients arrive: from the segment, or from the routers. */
+  List<ReversePathCheck.Ingress> ingress(List<Target> targets, List<ServiceIp> routers)
+      throws IOException {
+    Map<String, Optional<ServiceIp>> links = new TreeMap<>();
+    for (Target target : targets) {
+      if (!target.ip().isIpv6()) {
+        target.facingClients(facts).forEach(l -> links.putIfAbsent(l, Optional.of(target.ip())));
+      }
+    }
+    for (ServiceIp router : routers) {
+      links.putIfAbsent(facts.nameOf(netlink.egress(router.address(), null)), Optional.empty());
+    }
+    List<ReversePathCheck.Ingress> all = new ArrayList<>();
+    for (HostNetwork.Device device : facts.devices()) {
+      Optional<ServiceIp> ip = links.get(device.name());
+      if (ip != null && device.index() != HostNetwork.LOOPBACK) {
+        all.add(ingress(device, ip.orElse(null)));
+      }
+    }
+    return all;
+  }
+
+  private ReversePathCheck.Ingress ingress(HostNetwork.Device device, @Nullable ServiceIp ip)
+      throws IOException {
+    InetAddress own =
+        facts.addresses().stream()
+            .filter(each -> each.device() == device.index() && each.ip() instanceof Inet4Address)
+            .map(HostNetwork.Address::ip)
+            .findFirst()
+            .orElse(null);
+    // A routing rule for the source may send the replies back, but needs a local source here.
+    InetAddress source = ip != null && netlink.isLocal(ip.address()) ? ip.address() : own;
+    List<InetAddress> neighbours = new ArrayList<>();
+    for (Subnet subnet : facts.subnets().getOrDefault(device.name(), List.of())) {
+      if (ip != null && subnet.contains(ip) && subnet.length() < 30) {
+        neighbours.addAll(following(subnet.first(), 6));
+      }
+    }
+    List<InetAddress> remote = following(ServiceIp.of("203.0.113.0"), REMOTE_SAMPLES);
+    return new ReversePathCheck.Ingress(
+        device.name(),
+        Math.max(rpFilter("all"), rpFilter(device.name())),
+        egress(neighbours, source),
+        egress(remote, source));
+  }
+
+  private static List<InetAddress> following(ServiceIp network, int count) throws IOException {
+    List<InetAddress> addresses = new ArrayList<>();
+    byte[] bytes = network.address().getAddress();
+    for (int i = 0; i < count; i++) {
+      bytes[3]++;
+      addresses.add(InetAddress.getByAddress(bytes));
+    }
+    return addresses;
+  }
+
+  private Set<String> egress(List<InetAddress> destinations, @Nullable InetAddress source)
+      throws IOException {
+    Set<String> links = new TreeSet<>();
+    for (InetAddress destination : destinations) {
+      int index = netlink.egress(destination, source);
+      if (index > HostNetwork.LOOPBACK) {
+        links.add(facts.nameOf(index));
+      }
+    }
+    return links;
+  }
+
+  private static int rpFilter(String link) throws IOException {
+    Path file = Path.of("/proc/sys/net/ipv4/conf", link, "rp_filter");
+    long mode = KernelFiles.number(KernelFiles.text(file));
+    if (mode < 0) {
+      throw new IOException("cannot read " + file);
+    }
+    return (int) mode;
+  }
+}

@@ -1,0 +1,146 @@
+package dev.starling.speaker.doctor.probe;
+
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.deadnode.DeadNodeMode;
+import dev.starling.speaker.doctor.Finding;
+import dev.starling.speaker.doctor.Right;
+import dev.starling.speaker.doctor.RightsCheck;
+import dev.starling.speaker.doctor.Topic;
+import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.ApiRequests;
+import dev.starling.speaker.kube.KubeAccess;
+import dev.starling.speaker.kube.KubeTimes;
+import dev.starling.speaker.kube.RefusedException;
+import dev.starling.speaker.kube.deadnode.PodRequests;
+import dev.starling.speaker.kube.writer.ApiReply;
+import dev.starling.speaker.kube.writer.ApiRequest;
+import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.JsonTree;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the API server what this account may do. A review stores nothing. */
+final class RightsProbe {
+  /** Includes the first TLS handshake of a new JVM, which takes seconds on a starved node. */
+  private static final long LIMIT_MILLIS = 10_000;
+
+  private static final String ACCESS = "authorization.k8s.io/v1";
+  private static final String IDENTITY = "authentication.k8s.io/v1";
+
+  private final ApiRequests requests;
+
+  private RightsProbe(ApiRequests requests) {
+    this.requests = requests;
+  }
+
+  static List<Finding> findings(ExtendedConfig config, KubernetesConfig kube) {
+    String file = kube.kubeconfig();
+    KubeAccess access =
+        file == null
+            ? KubeAccess.inCluster(System.getenv())
+            : new KubeAccess.Kubeconfig(Path.of(file));
+    if (access == null) {
+      return List.of(
+          Topic.API_RIGHTS.skipped("This is no Pod, and kubernetes.kubeconfig is not set."));
+    }
+    KubeTimes usual = KubeTimes.DEFAULTS;
+    KubeTimes times =
+        new KubeTimes(
+            LIMIT_MILLIS,
+            LIMIT_MILLIS,
+            usual.list(),
+            usual.silence(),
+            usual.watchLength(),
+            usual.retryFirst(),
+            usual.retryMax(),
+            usual.retryAfterMax(),
+            usual.absent(),
+            usual.doubt(),
+            usual.gather());
+    try (ApiConnection api = new ApiConnection(access, times)) {
+      RightsProbe probe = new RightsProbe(new ApiRequests(api, times));
+      Map<Right, List<String>> denied = new LinkedHashMap<>();
+      for (Right right : Right.neededBy(config, kube)) {
+        denied.put(right, probe.deniedVerbs(right));
+      }
+      Set<String> optedIn =
+          config.deadNodes() == DeadNodeMode.IGNORE ? null : optedInNamespaces(api, config);
+      if (optedIn != null && config.deadNodes() == DeadNodeMode.MARK) {
+        for (String namespace : optedIn) {
+          Right right = Right.toMarkPods(namespace);
+          denied.put(right, probe.deniedVerbs(right));
+        }
+      }
+      List<Finding> found = new ArrayList<>(RightsCheck.judge(probe.user(), denied));
+      if (optedIn != null && optedIn.isEmpty()) {
+        found.add(RightsCheck.noServiceOptsIn());
+      }
+      return found;
+    } catch (IOException e) {
+      return List.of(
+          Topic.API_RIGHTS.failure(
+              "Cannot ask the API server: " + e.getMessage() + ".",
+              "Check the route to the API server, and the token or kubeconfig."));
+    }
+  }
+
+  private static @Nullable Set<String> optedInNamespaces(ApiConnection api, ExtendedConfig config)
+      throws IOException {
+    try {
+      return new PodRequests(api, config.base().node()).optedInNamespaces();
+    } catch (RefusedException _) {
+      // The right to list Services has a finding of its own.
+      return null;
+    }
+  }
+
+  private List<String> deniedVerbs(Right right) throws IOException {
+    List<String> denied = new ArrayList<>();
+    for (String verb : right.verbs()) {
+      JsonObject attributes =
+          new JsonObject()
+              .with("verb", verb)
+              .with("group", right.group())
+              .with("resource", right.kind())
+              .with("subresource", right.subresource())
+              .with("namespace", right.namespace())
+              .with("name", right.name());
+      JsonObject review =
+          new JsonObject().with("spec", new JsonObject().with("resourceAttributes", attributes));
+      if (!post(ACCESS, "SelfSubjectAccessReview", review).flag("allowed")) {
+        denied.add(verb);
+      }
+    }
+    return denied;
+  }
+
+  /** Kubernetes tells the name from version 1.28 on. */
+  private String user() {
+    try {
+      return post(IDENTITY, "SelfSubjectReview", new JsonObject())
+          .object("userInfo")
+          .text("username");
+    } catch (IOException _) {
+      return "";
+    }
+  }
+
+  private JsonTree post(String version, String kind, JsonObject body) throws IOException {
+    String path = "/apis/" + version + "/" + kind.toLowerCase(Locale.ROOT) + "s";
+    String text = body.with("apiVersion", version).with("kind", kind).text();
+    ApiReply reply = requests.send(new ApiRequest("POST", path, "application/json", text));
+    if (reply.code() / 100 != 2) {
+      throw new IOException("it answers " + reply.code() + " to a " + kind);
+    }
+    return JsonTree.read(reply.body().getBytes(StandardCharsets.UTF_8)).object("status");
+  }
+}

@@ -1,0 +1,170 @@
+package dev.starling.speaker.cli.drain;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.starling.speaker.cli.Console;
+import dev.starling.speaker.cli.client.SpeakerClient;
+import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.JsonTree;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The states that real speakers pass too quickly, from a scripted speaker. */
+class DrainProcedureTest {
+  private static final String DRAINED = "starling drain; drained";
+
+  private final StringWriter out = new StringWriter();
+  private HttpServer server;
+  private volatile Cluster cluster = new Cluster("", "n1", false, 0, 0);
+  private volatile int ipCount = 1;
+  private volatile boolean broken;
+  private volatile boolean majority = true;
+  private volatile List<JsonObject> lost = List.of();
+
+  /** The state of n1, and the owner of all IPs. */
+  private record Cluster(String why, String owner, boolean problem, int routes, int sessionsDown) {}
+
+  @BeforeEach
+  void serve() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    server.createContext("/", this::answer);
+    server.start();
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  @Test
+  void aDrainIsNotDoneWhileAnythingIsLeft() {
+    assertTimeout(new Cluster("", "n1", false, 0, 0), "n1 has not begun to drain");
+    assertTimeout(new Cluster(DRAINED, "n1", false, 0, 0), "n1 still announces 1 IP");
+    assertTimeout(new Cluster("x; handing over", "n2", false, 0, 0), "still handing over");
+    assertTimeout(new Cluster(DRAINED, "n2", false, 2, 0), "n1 still announces 2 routes");
+    assertTimeout(new Cluster(DRAINED, "n2", true, 0, 0), "no node has taken over 1 IP");
+  }
+
+  @Test
+  void aSpeakerThatFailsAfterTheChangeIsATimeout() {
+    assertThat(run(true, false, () -> broken = true)).isEqualTo(3);
+    assertThat(out.toString()).contains("answers 500", "The drain stays in force");
+  }
+
+  @Test
+  void aRefusalChangesNothingAndExplainsEachLoss() {
+    lost = List.of(new JsonObject().with("ip", "fd00::0").with("reason", "NO_CANDIDATE"));
+    assertThat(run(true, false, () -> broken = true)).isEqualTo(3);
+    assertThat(broken).isFalse();
+    assertThat(out.toString())
+        .contains("fd00::0", "no other node may own it", "starling why", "--force");
+  }
+
+  @Test
+  void aNodeWithoutAQuorumSaysSoFirst() {
+    majority = false;
+    cluster = new Cluster("", "", true, 0, 0);
+    assertThat(run(true, false, () -> cluster = new Cluster(DRAINED, "", true, 0, 0))).isZero();
+    assertThat(out.toString())
+        .startsWith("n1 has no quorum, so this is only the view of a node that is cut off.")
+        .contains("Nodes outside this group may announce 1 IP")
+        .doesNotContain("no node announced");
+  }
+
+  @Test
+  void aSessionThatIsDownIsMentioned() {
+    assertThat(run(true, false, () -> cluster = new Cluster(DRAINED, "n2", false, 0, 1))).isZero();
+    assertThat(out.toString()).contains("1 BGP session down", "graceful restart");
+  }
+
+  @Test
+  void theMovesOfAllPagesAreCountedAndTheTextIsShort() throws IOException {
+    ipCount = 1_001;
+    Cluster before = cluster;
+    Runnable change = () -> cluster = new Cluster(DRAINED, "n2", false, 0, 0);
+    assertThat(run(true, false, change)).isZero();
+    assertThat(out.toString()).contains("1001 IPs moved", "and 981 more").hasLineCount(24);
+    cluster = before;
+    assertThat(run(true, true, change)).isZero();
+    assertThat(JsonTree.read(out.toString().getBytes(UTF_8)).objects("moves")).hasSize(1_001);
+  }
+
+  @Test
+  void undrainNamesEveryOtherReasonOnceItsOwnIsGone() {
+    cluster = new Cluster("CORDONED, " + DRAINED, "n2", false, 0, 0);
+    assertThat(run(false, false, () -> {})).isEqualTo(3);
+    assertThat(
+            run(false, false, () -> cluster = new Cluster("CORDONED; drained", "n2", false, 0, 0)))
+        .isEqualTo(4);
+    assertThat(out.toString()).contains("still drained by CORDONED.", "kubectl uncordon n1");
+  }
+
+  private void assertTimeout(Cluster after, String obstacle) {
+    cluster = new Cluster("", "n1", false, 0, 0);
+    assertThat(run(true, false, () -> cluster = after)).isEqualTo(3);
+    assertThat(out.toString()).contains(obstacle);
+  }
+
+  private int run(boolean drain, boolean json, Runnable change) {
+    out.getBuffer().setLength(0);
+    var client = new SpeakerClient(List.of("127.0.0.1:" + server.getAddress().getPort()), _ -> {});
+    var request = new DrainRequest("n1", "starling drain", drain, false, Duration.ZERO, json);
+    var console = new Console(new PrintWriter(out), new PrintWriter(new StringWriter()));
+    return new DrainProcedure(client, request, Duration.ZERO).run(change, console);
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    JsonObject body =
+        switch (exchange.getRequestURI().getPath()) {
+          case "/api/cluster" ->
+              new JsonObject()
+                  .with("node", "n1")
+                  .with("majority", majority)
+                  .with("nodes", List.of(node()));
+          case "/api/ips" -> ips(exchange.getRequestURI().getQuery());
+          default -> new JsonObject().with("lostCount", lost.size()).with("lost", lost);
+        };
+    try (exchange) {
+      exchange.sendResponseHeaders(broken ? 500 : 200, 0);
+      exchange.getResponseBody().write(body.bytes());
+    }
+  }
+
+  private JsonObject node() {
+    var bgp =
+        new JsonObject().with("routes", cluster.routes).with("sessionCount", cluster.sessionsDown);
+    var report =
+        new JsonObject()
+            .with("state", cluster.why.isEmpty() ? "ACTIVE" : "DRAINING")
+            .with("why", cluster.why)
+            .with("bgp", bgp);
+    return new JsonObject().with("name", "n1").with("member", true).with("report", report);
+  }
+
+  private JsonObject ips(String query) {
+    int matching = query.contains("node=n1") && !cluster.owner.equals("n1") ? 0 : ipCount;
+    int offset = Integer.parseInt(query.replaceAll(".*offset=(\\d+).*", "$1"));
+    List<JsonObject> page =
+        IntStream.range(offset, Math.min(matching, offset + 500))
+            .mapToObj(
+                i ->
+                    new JsonObject()
+                        .with("ip", "fd00::" + i)
+                        .with("owner", cluster.owner)
+                        .with("problem", cluster.problem))
+            .toList();
+    return new JsonObject().with("matching", matching).with("ips", page);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.starling.speaker.cli.status;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.status.json.JsonTree;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WatchTest {
+  private static final String ON_N2 = "{'ip':'10.0.0.1','service':'a/web b/x','owner':'n2'}";
+  private static final String SILENT =
+      "{'ip':'10.0.0.2','service':'a/db','silence':'NO_CANDIDATE'}";
+
+  private final StringWriter out = new StringWriter();
+
+  @Test
+  void aPipeGetsOnlyChangesAndOneLineForAnOutage() throws IOException {
+    restart(Watch.Form.LINES);
+    assertThat(out.toString().lines().skip(3).map(line -> line.substring(21)))
+        .containsExactly(
+            "the speaker is unreachable, and the data is stale: no speaker",
+            "the speaker is reachable",
+            "ip 10.0.0.1 a/web b/x: owner n3");
+  }
+
+  @Test
+  void jsonHasOneObjectForEachChange() throws IOException {
+    restart(Watch.Form.JSON);
+    List<String> lines = out.toString().lines().toList();
+    assertThat(lines).hasSize(3);
+    assertThat(read(lines.get(1)).text("error")).isEqualTo("no speaker");
+    assertThat(read(lines.get(2)).object("status").objects("ips").getFirst().text("owner"))
+        .isEqualTo("n3");
+  }
+
+  @Test
+  void aTerminalGetsASummaryOfManyIps() throws IOException {
+    Watch.Sample many = sample(String.join(",", Collections.nCopies(5_000, ON_N2)) + "," + SILENT);
+    new Watch(Watch.Form.TERMINAL, false, new PrintWriter(out)).poll(() -> many, Instant.EPOCH);
+    assertThat(out.toString())
+        .startsWith("\u001b[H")
+        .containsPattern("n2 +5000")
+        .contains("10.0.0.2");
+    assertThat(out.toString().lines()).hasSizeLessThan(30);
+  }
+
+  @Test
+  void filtersSelectByServiceOwnerAndProblem() throws IOException {
+    assertThat(ips(new StatusFilter("svc/web", "", false))).containsExactly("10.0.0.1");
+    assertThat(ips(new StatusFilter("", "n2", false))).containsExactly("10.0.0.1");
+    assertThat(ips(new StatusFilter("", "", true))).containsExactly("10.0.0.2");
+    assertThat(ips(new StatusFilter("we", "", false))).isEmpty();
+  }
+
+  @Test
+  void anOlderSpeakerIsJudgedByItsStatus() throws IOException {
+    assertThat(sample(ON_N2).verdict().exitCode()).isZero();
+    assertThat(sample(SILENT).verdict().exitCode()).isEqualTo(3);
+    assertThat(Verdict.ofOneSpeaker(read("{'state':{'name':'ACTIVE'},'expected':3}")).exitCode())
+        .isEqualTo(4);
+  }
+
+  private void restart(Watch.Form form) throws IOException {
+    Watch watch = new Watch(form, false, new PrintWriter(out));
+    Watch.Sample before = sample(ON_N2);
+    Watch.Sample after = sample(ON_N2.replace("n2", "n3"));
+    watch.poll(() -> before, Instant.EPOCH);
+    watch.poll(() -> before, Instant.EPOCH);
+    watch.poll(WatchTest::unreachable, Instant.EPOCH);
+    watch.poll(WatchTest::unreachable, Instant.EPOCH);
+    watch.poll(() -> after, Instant.EPOCH);
+  }
+
+  private static Watch.Sample unreachable() {
+    throw new Failure("no speaker");
+  }
+
+  private static List<String> ips(StatusFilter filter) throws IOException {
+    JsonTree status = filter.apply(sample(ON_N2 + "," + SILENT).status());
+    return status.objects("ips").stream().map(ip -> ip.text("ip")).toList();
+  }
+
+  private static Watch.Sample sample(String ips) throws IOException {
+    JsonTree status = read("{'node':'n1','state':{'name':'ACTIVE'},'ips':[" + ips + "]}");
+    return new Watch.Sample(status, Verdict.ofOneSpeaker(status));
+  }
+
+  private static JsonTree read(String json) throws IOException {
+    return JsonTree.read(json.replace('\'', '"').getBytes(UTF_8));
+  }
+}

@@ -1,0 +1,157 @@
+package dev.starling.speaker.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.doctor.AnnouncerCheck.Members;
+import dev.starling.speaker.doctor.AnnouncerCheck.Question;
+import dev.starling.speaker.doctor.AnnouncerCheck.Survey;
+import dev.starling.speaker.doctor.ReversePathCheck.Ingress;
+import dev.starling.speaker.status.json.JsonTree;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The cases that a lab cannot produce cheaply. DoctorIT has the mistakes on real namespaces. */
+class ChecksTest {
+  private static final ServiceIp IP = ServiceIp.of("192.0.2.100");
+  private static final Map<String, String> MACS = Map.of("m1", "n1", "m2", "n2");
+
+  private static List<String> levels(List<Finding> findings) {
+    return findings.stream().map(each -> each.level().word()).toList();
+  }
+
+  private static List<String> announcers(Members members, String... macs) {
+    Survey survey = new Survey(Map.of(new Question("eth0", IP), Set.of(macs)), List.of(), false);
+    return levels(AnnouncerCheck.judge(survey, Set.of(IP), 1, members));
+  }
+
+  private static SpeakerView view(String nodes) throws IOException {
+    String json = "{'node':'n1','nodes':[" + nodes + "]}";
+    JsonTree tree = JsonTree.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    return new SpeakerView(tree, tree.object("ips"));
+  }
+
+  @Test
+  void anOwnerWithoutAReportIsNeitherAStrangerNorAPass() {
+    Members old = new Members(MACS, Set.of("n3"), Map.of(IP, "n3"), List.of());
+    assertThat(announcers(old, "m3")).containsExactly("skipped");
+    assertThat(announcers(old, "m3", "m4")).containsOnly("failure");
+    Members known = new Members(MACS, Set.of("n3"), Map.of(IP, "n1"), List.of());
+    assertThat(announcers(known, "m1")).containsExactly("pass");
+    assertThat(announcers(known, "m3")).containsExactly("failure");
+  }
+
+  @Test
+  void oneUnknownHostIsProbablyAPeerThatIsMissingFromTheView() throws IOException {
+    List<String> missing =
+        Members.of(
+                view("{'name':'n2','expected':true,'member':true},{'name':'n3','expected':true}"))
+            .missing();
+    for (String owner : List.of("", "n1", "n2")) {
+      Members members = new Members(MACS, Set.of("n3"), Map.of(IP, owner), missing);
+      Survey survey = new Survey(Map.of(new Question("eth0", IP), Set.of("m3")), List.of(), false);
+      assertThat(AnnouncerCheck.judge(survey, Set.of(IP), 1, members))
+          .singleElement()
+          .satisfies(
+              each -> {
+                assertThat(each.message()).contains("m3", "probably a peer").endsWith("view: n3.");
+                assertThat(each.remedy()).contains("peer-path").doesNotContain("keepalived");
+              });
+      assertThat(announcers(members, "m3", "m4")).containsOnly("failure");
+    }
+    Members split = new Members(MACS, Set.of("n3"), Map.of(IP, "n2"), missing);
+    assertThat(announcers(split, "m2", "m3")).containsExactly("warning");
+  }
+
+  @Test
+  void withoutASpeakerOnePeerMayAnswer() {
+    Members peers = new Members(MACS, Set.of(), Map.of(), List.of());
+    assertThat(announcers(peers, "m2")).containsExactly("pass");
+    assertThat(announcers(peers, "m1", "m2")).containsOnly("failure");
+  }
+
+  @Test
+  void strictFilteringMattersOnlyWhereNoRouteLeadsBack() {
+    Set<String> own = Set.of("eth0.7");
+    Set<String> other = Set.of("eth1");
+    List<Ingress> good =
+        List.of(
+            new Ingress("eth0.7", 2, other, other),
+            new Ingress("eth0.7", 1, own, Set.of()),
+            new Ingress("eth0.7", 1, own, Set.of("eth0.7", "eth1")));
+    assertThat(levels(ReversePathCheck.judge(good))).containsExactly("pass");
+    Finding bad = ReversePathCheck.judge(List.of(new Ingress("eth0.7", 1, other, own))).getFirst();
+    assertThat(bad.level()).isEqualTo(Finding.Level.FAILURE);
+    assertThat(bad.command()).isEqualTo("sysctl -w net/ipv4/conf/eth0.7/rp_filter=2");
+  }
+
+  @Test
+  void aLinkNameCannotBreakOutOfACommand() {
+    assertThat(Phrases.sysctl("a';b", "rp_filter", 2))
+        .isEqualTo("'net.ipv4.conf.a'\\'';b.rp_filter=2'");
+  }
+
+  @Test
+  void aLateSpeakerAndPressureAreWarnings() throws IOException {
+    CpuCheck.Load busy = new CpuCheck.Load(List.of(), 75.0);
+    assertThat(CpuCheck.judge(busy, view("{'name':'n2','report':{'strained':true}}"), false))
+        .allMatch(Finding::isBad)
+        .extracting(Finding::message)
+        .containsExactly(
+            "The speaker runs late on n2, and may stall.",
+            "Tasks waited for a CPU during 75% of the last minute.");
+    SpeakerView realtime = view("{'self':true,'report':{'scheduling':'realtime'}}");
+    assertThat(levels(CpuCheck.judge(busy, realtime, false))).containsExactly("pass");
+    assertThat(levels(CpuCheck.judge(new CpuCheck.Load(null, null), null, false)))
+        .containsExactly("skipped");
+  }
+
+  @Test
+  void aPeerInItsRestartGraceIsAwaited() throws IOException {
+    SpeakerView view =
+        view("{'name':'n1','self':true,'state':'ACTIVE'},{'name':'n2','state':'RESTARTING'}");
+    assertThat(MemberCheck.judge(view, true, List.of()))
+        .filteredOn(Finding::isBad)
+        .extracting(Finding::message)
+        .containsExactly("n2 keeps its IPs within its restart grace, and has no speaker.");
+  }
+
+  @Test
+  void peersAreComparedOnlyAsFarAsTheyReport() throws IOException {
+    SpeakerView view =
+        view(
+            """
+            {'name':'n1','self':true,'state':'ACTIVE','key':'a',
+             'report':{'settings':{'values':{'detection.timeout':'200ms'}}}},
+            {'name':'n2','member':true,'key':'b',
+             'report':{'clockOffsetMillis':-61000,'settings':{'values':{'detection.timeout':'1s'}}}},
+            {'name':'old','member':true,'key':'a','lastHeardMillis':3}
+            """);
+    assertThat(MemberCheck.judge(view, true, List.of()))
+        .extracting(each -> each.level().word() + " " + each.check().word() + " " + each.message())
+        .contains(
+            "pass peer-path UDP passes both ways: n2, old.",
+            "failure peer-clock The clock of n2 is 61 s behind this host's. Beyond 60 s the speakers cannot join.",
+            "skipped peer-clock Too old to report: old.",
+            "warning peer-key The newest key of n2 is b, and this speaker's is a.",
+            "warning settings n2 differs in detection.timeout (1s there, 200ms here).",
+            "skipped settings Too old to report: old.");
+  }
+
+  @Test
+  void theReportHasEveryCheckAndNoPassBesideAFailure() {
+    List<Finding> found = new ArrayList<>(List.of(Topic.BGP.pass("up")));
+    IntStream.range(0, 25).forEach(i -> found.add(Topic.BGP.failure("down " + i, "repair")));
+    Report report = Report.of("n1", found, "not run");
+    assertThat(report.findings()).extracting(Finding::check).contains(Topic.values());
+    assertThat(report.count(Finding.Level.PASS)).isZero();
+    assertThat(report.count(Finding.Level.FAILURE)).isEqualTo(20);
+    assertThat(report.findings().getLast().message()).isEqualTo("5 more findings are not shown.");
+  }
+}

@@ -1,7 +1,0 @@
-/** Keeps service IPs on {@code lo} as the core requests, and diagnoses the host's addresses. */
-@Internal
-@NullMarked
-package dev.starling.speaker.address;
-
-import org.jetbrains.annotations.ApiStatus.Internal;
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,211 @@
+package dev.starling.speaker.announce.address;
+
+import dev.starling.arpndp.link.AddressEvents;
+import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.core.Effect.HoldAddresses;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.host.AddressAudit;
+import dev.starling.speaker.host.Gateways;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs {@link AddressKeeper} and {@link AddressAudit} on the address thread. */
+public final class AddressWorker {
+  private static final Logger LOG = LoggerFactory.getLogger(AddressWorker.class);
+
+  /** Bounds how long a new link has unsafe sysctls, and a deleted address is missing. */
+  private static final long POLL_NANOS = 50_000_000L;
+
+  /** A changed sysctl causes no notification. */
+  private static final long VERIFY_NANOS = 1_000_000_000L;
+
+  /** The first audit waits, so that it does not slow the start. */
+  private static final long FIRST_AUDIT_NANOS = 2_000_000_000L;
+
+  private static final long AUDIT_NANOS = 10_000_000_000L;
+
+  /** After the speaker has settled, its first claim may still wait for probes and for peers. */
+  private static final long FIRST_CLAIM_NANOS = 4_000_000_000L;
+
+  private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
+
+  private record Request(HoldAddresses wish, long madeNanos) {}
+
+  private final HostNetwork host = new Netlink();
+  private final AtomicReference<@Nullable Request> pending = new AtomicReference<>();
+  private final AddressKeeper keeper;
+  private final Thread thread;
+  private final BooleanSupplier settled;
+  private @Nullable AddressEvents changes;
+  private long verifiedNanos;
+  private boolean joinSeen;
+  private @Nullable Long settledNanos;
+  private boolean adopted;
+  private volatile long auditNanos = System.nanoTime() + FIRST_AUDIT_NANOS;
+  private volatile ExtendedConfig config;
+  private volatile AddressReport audited = AddressReport.NONE;
+  private volatile boolean joined;
+  private volatile boolean closed;
+  private volatile Set<ServiceIp> kept = Set.of();
+
+  /** Starts the thread. An uncaught exception there ends the speaker. */
+  public AddressWorker(ExtendedConfig config, Consumer<Event> events, BooleanSupplier settled) {
+    this.settled = settled;
+    this.config = config;
+    keeper = new AddressKeeper(host, events, System::nanoTime, () -> joined);
+    thread = Thread.ofPlatform().daemon().name("addresses").unstarted(this::run);
+    thread.start();
+  }
+
+  /** Allows changes to the host, once the speaker has its port and a view. */
+  public void begin() {
+    joined = true;
+    LockSupport.unpark(thread);
+  }
+
+  /** Hands a request over. It replaces one that still waits. */
+  public void hold(HoldAddresses wish) {
+    pending.set(new Request(wish, System.nanoTime()));
+    LockSupport.unpark(thread);
+  }
+
+  /** Has {@link #close} leave the addresses that survive a restart, until their lifetime ends. */
+  public void expectRestart() {
+    ExtendedConfig current = config;
+    kept =
+        current.base().services().stream()
+            .filter(current::survivesRestart)
+            .flatMap(service -> service.ips().stream())
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Audits the host for changed settings. */
+  public void configure(ExtendedConfig changed) {
+    config = changed;
+    auditNanos = System.nanoTime() + VERIFY_NANOS;
+    LockSupport.unpark(thread);
+  }
+
+  private void run() {
+    while (!closed) {
+      keep();
+      if (auditNanos - System.nanoTime() <= 0) {
+        auditNanos = System.nanoTime() + AUDIT_NANOS;
+        audit(config);
+      }
+      // Another park in this thread may have used up the wake-up.
+      if (pending.get() == null && !closed) {
+        LockSupport.parkNanos(
+            this, keeper.isActive() ? POLL_NANOS : auditNanos - System.nanoTime());
+      }
+    }
+    keeper.closeKeeping(kept, /* leftovers= */ config.restartGrace().isPositive());
+    if (changes != null) {
+      changes.close();
+    }
+  }
+
+  private void keep() {
+    Request request = pending.getAndSet(null);
+    if (request == null && !keeper.isActive()) {
+      return;
+    }
+    if (changes == null) {
+      changes = AddressEvents.withLinks();
+    }
+    boolean changed = changes.poll();
+    if (joined && !joinSeen) {
+      joinSeen = true;
+      changed = true;
+    }
+    long now = System.nanoTime();
+    adoptLeftovers(now);
+    if (request != null) {
+      verifiedNanos = now;
+      keeper.hold(request.wish, request.madeNanos);
+    } else if (changed || now - verifiedNanos >= VERIFY_NANOS) {
+      verifiedNanos = now;
+      keeper.verify();
+    }
+  }
+
+  /* With a grace, an address that moved away meanwhile would take long to expire. */
+  private void adoptLeftovers(long now) {
+    if (settledNanos == null && settled.getAsBoolean()) {
+      settledNanos = now;
+    }
+    if (!adopted && settledNanos != null && now - settledNanos >= FIRST_CLAIM_NANOS) {
+      adopted = true;
+      if (config.restartGrace().isPositive()) {
+        keeper.adoptLeftovers();
+      }
+    }
+  }
+
+  private void audit(ExtendedConfig current) {
+    AddressReport next = AddressReport.NONE;
+    try {
+      if (!current.base().services().isEmpty()) {
+        AddressAudit audit = AddressAudit.ofRunning(host, current, Gateways::read);
+        next = new AddressReport(Map.of(), audit.links(), audit.problems());
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot read the host's addresses: {}", e.getMessage());
+    }
+    for (Problem warning : next.warnings()) {
+      if (!audited.warnings().contains(warning)) {
+        LOG.atWarn()
+            .addKeyValue("event", "address-warning")
+            .addKeyValue("cause", warning.cause())
+            .addKeyValue("remedy", warning.remedy())
+            .log("{} Remedy: {}", warning.message(), warning.remedy());
+      }
+    }
+    audited = next;
+  }
+
+  /** Returns the problems of the managed addresses. */
+  public List<Problem> problems() {
+    return keeper.problems();
+  }
+
+  /** Returns how many netlink operations have failed. */
+  public long errors() {
+    return keeper.errors();
+  }
+
+  public AddressReport report() {
+    ExtendedConfig current = config;
+    AddressReport unmanaged = audited;
+    Map<String, String> modes = new HashMap<>();
+    current.services().forEach((name, options) -> modes.put(name, options.address().word()));
+    Map<String, List<String>> links = new HashMap<>(unmanaged.links());
+    links.putAll(keeper.links());
+    return new AddressReport(modes, links, unmanaged.warnings());
+  }
+
+  /** Removes the speaker's addresses. If netlink hangs, they expire. */
+  public void close() throws InterruptedException {
+    closed = true;
+    LockSupport.unpark(thread);
+    if (!thread.join(CLOSE_LIMIT)) {
+      LOG.warn("the addresses were not removed in time; they will expire");
+    }
+  }
+}

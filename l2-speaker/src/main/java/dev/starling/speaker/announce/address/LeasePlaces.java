@@ -1,0 +1,96 @@
+package dev.starling.speaker.announce.address;
+
+import dev.starling.arpndp.link.HostNetwork.Address;
+import dev.starling.arpndp.link.HostNetwork.Device;
+import dev.starling.arpndp.link.HostNetwork.Lease;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.address.CardAddress;
+import dev.starling.speaker.host.HostSnapshot;
+import java.net.Inet6Address;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Selects the links on which a managed IP belongs. */
+final class LeasePlaces {
+  private final HostSnapshot host;
+  private final Map<ServiceIp, List<Lease>> onCards = new HashMap<>();
+  private final List<Address> own;
+
+  LeasePlaces(HostSnapshot host, Map<ServiceIp, CardAddress> cards) {
+    this.host = host;
+
+    own =
+        host.addresses().values().stream()
+            .flatMap(List::stream)
+            .filter(each -> !each.leased())
+            .toList();
+    // On a standby too, so that a failover loads no classes.
+    cards.forEach((ip, card) -> onCards.put(ip, choose(ip, card)));
+  }
+
+  /** Returns the leases that the owner of {@code ip} needs; none if its cards are absent. */
+  List<Lease> of(ServiceIp ip) {
+    return onCards.getOrDefault(ip, List.of(Lease.onLoopback(ip.address())));
+  }
+
+  private List<Lease> choose(ServiceIp ip, CardAddress card) {
+    List<Integer> named = named(ip, card);
+    List<Integer> chosen = named.stream().filter(device -> isHome(device, ip)).toList();
+    if (chosen.isEmpty()) {
+      chosen =
+          Stream.concat(named.stream().filter(device -> isBare(device, ip)), named.stream())
+              .limit(1)
+              .toList();
+    }
+    return chosen.stream()
+        .map(device -> new Lease(ip.address(), card.prefixLength(), device, isBare(device, ip)))
+        .toList();
+  }
+
+  private List<Integer> named(ServiceIp ip, CardAddress card) {
+    Set<String> names = new HashSet<>(card.links());
+    if (names.contains(ServicePlan.ANY_LINK)) {
+      List<String> bound = host.links(card.bind());
+      // The IP stays where it is while a DHCP client replaces the bind address.
+      names.addAll(bound.isEmpty() ? host.links(ip) : bound);
+    }
+    return host.devices().values().stream()
+        .filter(device -> device.resolves() && names.contains(device.name()))
+        .sorted(Comparator.comparing(Device::name))
+        .map(Device::index)
+        .toList();
+  }
+
+  private boolean isHome(int device, ServiceIp ip) {
+    return (ip.isIpv6() && ip.address().isLinkLocalAddress())
+        || alike(device, ip)
+            .anyMatch(
+                each -> new Subnet(new ServiceIp(each.ip()), each.prefixLength()).contains(ip));
+  }
+
+  private boolean isBare(int device, ServiceIp ip) {
+    return alike(device, ip).findAny().isEmpty();
+  }
+
+  /** Returns the host's own addresses on a link that have the family and scope of {@code ip}. */
+  private Stream<Address> alike(int device, ServiceIp ip) {
+    return own.stream()
+        .filter(
+            each ->
+                each.device() == device
+                    && each.prefixLength() <= (ip.isIpv6() ? 128 : 32)
+                    && (each.ip() instanceof Inet6Address) == ip.isIpv6()
+                    && each.ip().isLinkLocalAddress() == ip.address().isLinkLocalAddress());
+  }
+
+  static boolean matches(Lease lease, Address address) {
+    return lease.device() == address.device() && lease.prefixLength() == address.prefixLength();
+  }
+}

@@ -1,0 +1,26 @@
+package dev.starling.speaker.announce.bgp.observe;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.config.ExtendedConfig;
+import java.util.List;
+
+/** Finds a host's file that has BGP peers and nothing to announce to them. */
+public final class UnusedPeers {
+  private UnusedPeers() {}
+
+  /** Returns no problem on Kubernetes, where a cluster without a Service is normal. */
+  public static List<Problem> problems(ExtendedConfig config) {
+    if (config.base().kubernetes() != null
+        || config.bgpSection().peers().isEmpty()
+        || config.base().services().stream()
+            .anyMatch(service -> config.of(service).announce().advertisement() != null)) {
+      return List.of();
+    }
+    return List.of(
+        new Problem(
+            "bgp_no_service",
+            "",
+            "The routers in bgp.peers get no route, because no service is announced by BGP.",
+            "Give a service announce: [bgp], or remove bgp.peers."));
+  }
+}

@@ -1,0 +1,34 @@
+package dev.starling.speaker.announce.link;
+
+import dev.starling.arpndp.responder.Announcements;
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The announcement frames of one link and MAC address, built ahead of a failover. */
+final class AnnouncementFrames {
+  /** How many IPs have theirs made; more would be made too slowly, and take much memory. */
+  static final int PREPARED_MAX = 4_096;
+
+  private final MacAddress mac;
+  private final boolean router;
+  private final SortedMap<ServiceIp, List<byte[]>> prepared = new TreeMap<>();
+
+  AnnouncementFrames(MacAddress mac, SortedSet<ServiceIp> ips, boolean router) {
+    this.router = router;
+    this.mac = mac;
+    ips.stream()
+        .limit(PREPARED_MAX)
+        .forEach(ip -> prepared.put(ip, Announcements.frames(ip.address(), mac, router)));
+  }
+
+  /** The frames of one round. */
+  List<byte[]> of(ServiceIp ip) {
+    @Nullable List<byte[]> frames = prepared.get(ip);
+    return frames == null ? Announcements.frames(ip.address(), mac, router) : frames;
+  }
+}

@@ -1,0 +1,31 @@
+package dev.starling.speaker.announce.link;
+
+import dev.starling.arpndp.responder.Radar;
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.loop.EventQueue;
+import java.net.InetAddress;
+import java.util.function.Consumer;
+
+/**
+ * Posts the foreign claims and witness replies that one capture sees. They are dropped when the
+ * queue is busy.
+ */
+record LinkRadar(String link, EventQueue queue, Consumer<ServiceIp> replies) implements Radar {
+  @Override
+  public void foreignClaim(InetAddress ip, MacAddress claimant, boolean states) {
+    queue.offer(new Event.ForeignClaim(new ServiceIp(ip), link, claimant.toString(), states));
+  }
+
+  @Override
+  public void witnessHeard(InetAddress witness) {
+    queue.offer(new Event.WitnessHeard());
+  }
+
+  @Override
+  public void probeAnswered(InetAddress neighbour, MacAddress mac) {
+    queue.offer(new Event.ProbeAnswered(link, new ServiceIp(neighbour), mac));
+    replies.accept(new ServiceIp(neighbour));
+  }
+}

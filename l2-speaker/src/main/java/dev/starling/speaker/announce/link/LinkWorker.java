@@ -1,0 +1,96 @@
+package dev.starling.speaker.announce.link;
+
+import dev.starling.arpndp.link.LinkWatcher;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.l2.ReservedAddresses;
+import dev.starling.speaker.loop.GuardedExecutor;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Runs {@link Ports} on the link thread, and watches their interfaces. */
+public final class LinkWorker implements AutoCloseable {
+  private static final long TICK_MILLIS = 250;
+  private static final long IDLE_TICK_MILLIS = 2_500;
+
+  private final GuardedExecutor thread;
+  private final LinkWatcher watcher;
+  private final Ports ports;
+  private final AtomicBoolean tickScheduled = new AtomicBoolean();
+  private volatile long lastTickNanos = System.nanoTime();
+
+  /**
+   * Starts the thread.
+   *
+   * @param factory creates the ports, given the executor of their thread
+   */
+  public LinkWorker(Function<Executor, Ports> factory, Consumer<Throwable> fatalErrors) {
+    thread = new GuardedExecutor("links", fatalErrors);
+    ports = factory.apply(this::change);
+    watcher =
+        new LinkWatcher(
+            info -> change(() -> ports.seen(info)), () -> change(ports::interfacesChanged));
+    thread.repeat(this::tick, IDLE_TICK_MILLIS);
+  }
+
+  /** Runs a task on the link thread, and a tick soon after it. */
+  private void change(Runnable task) {
+    thread.execute(
+        () -> {
+          task.run();
+          scheduleTick();
+        });
+  }
+
+  private void scheduleTick() {
+    if (!tickScheduled.getAndSet(true)) {
+      thread.schedule(
+          () -> {
+            tickScheduled.set(false);
+            tick();
+          },
+          TICK_MILLIS);
+    }
+  }
+
+  private void tick() {
+    ports.tick();
+    watcher.watch(ports.names());
+    lastTickNanos = System.nanoTime();
+    if (ports.hasPendingWork()) {
+      scheduleTick();
+    }
+  }
+
+  /** Queues a request. The core sends the next one only after this one is confirmed. */
+  public void configure(Effect.ConfigureLinks request) {
+    change(
+        () -> {
+          ports.configure(request);
+          watcher.watch(ports.names());
+        });
+  }
+
+  /** Returns the service IPs that the links leave out as reserved. */
+  public List<ReservedAddresses.Withheld> withheld() {
+    return ports.withheld();
+  }
+
+  /** Returns when the watcher last polled the interfaces. */
+  public long lastPollNanos() {
+    return watcher.lastPollNanos();
+  }
+
+  /** Returns when the link thread last finished its periodic work. */
+  public long lastTickNanos() {
+    return lastTickNanos;
+  }
+
+  @Override
+  public void close() {
+    watcher.close();
+    thread.close();
+  }
+}

@@ -1,0 +1,27 @@
+package dev.starling.speaker.announce.link;
+
+import dev.starling.membership.Membership;
+import java.net.InetAddress;
+
+/**
+ * Refreshes the kernel's neighbour entry of a peer by a request from the bind address. The reply
+ * renews the entry here, and the request renews it at the peer. It needs a captured link.
+ */
+public final class PeerSeeker implements Membership.Seeker {
+  private final InetAddress bind;
+  private final PortTable ports;
+
+  public PeerSeeker(InetAddress bind, PortTable ports) {
+    this.bind = bind;
+    this.ports = ports;
+  }
+
+  @Override
+  public void seek(InetAddress peer) {
+    for (Port port : ports.all()) {
+      if (port.info().addresses().contains(bind)) {
+        port.seek(peer, bind);
+      }
+    }
+  }
+}

@@ -1,0 +1,407 @@
+package dev.starling.speaker.announce.link;
+
+import dev.starling.arpndp.link.Link;
+import dev.starling.arpndp.link.LinkEnd;
+import dev.starling.arpndp.link.LinkInfo;
+import dev.starling.arpndp.link.LinkListener;
+import dev.starling.arpndp.link.SendResult;
+import dev.starling.arpndp.responder.AnnouncementSchedule;
+import dev.starling.arpndp.responder.Deferral;
+import dev.starling.arpndp.responder.Responder;
+import dev.starling.arpndp.responder.WitnessProbe;
+import dev.starling.arpndp.wire.IpAddresses;
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.l2.LinkAddresses;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One interface of this node: captured while it can be, closed while it cannot, and opened again
+ * when a capture has ended, after a pause of 0.1 s that doubles up to 5 s.
+ *
+ * <p>Changes belong to the links' thread; {@link #announce}, {@link #askWitness}, {@link #ask},
+ * {@link #seek}, {@link #own}, {@link #silence} and all questions may come on any.
+ */
+public final class Port {
+  static final long RETRY_MIN_NANOS = 100_000_000;
+  static final long RETRY_MAX_NANOS = 5_000_000_000L;
+
+  private final String name;
+  private final LinkOpener opener;
+  private final LinkListener listener;
+  private final Answers answers;
+  private final LongAdder announced = new LongAdder();
+  private final LongAdder pastDrops = new LongAdder();
+  private long retryNanos;
+  private long pauseNanos;
+  private long openedNanos;
+  private boolean seen;
+  private boolean router;
+
+  private volatile LinkAddresses addresses = LinkAddresses.NONE;
+  private volatile LinkInfo info;
+  private volatile List<InetAddress> witnesses = List.of();
+  private volatile @Nullable AnnouncementFrames rounds;
+  private volatile @Nullable Link link;
+  private volatile String refusal = "";
+  private volatile Deferral deferral = Deferral.NONE;
+  private volatile Set<ServiceIp> proxied = Set.of();
+
+  /**
+   * A port of which nothing is known yet.
+   *
+   * @param listener hears of the end of a capture, on its thread
+   */
+  public Port(String name, LinkOpener opener, Responder responder, LinkListener listener) {
+    this.name = name;
+    this.opener = opener;
+    this.listener = listener;
+    answers = new Answers(responder);
+    info = LinkInfo.absent(name);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public LinkInfo info() {
+    return info;
+  }
+
+  /** Whether {@link #seen} was called. */
+  boolean isSeen() {
+    return seen;
+  }
+
+  LinkAddresses addresses() {
+    return addresses;
+  }
+
+  public Responder responder() {
+    return answers.responder();
+  }
+
+  public @Nullable Link link() {
+    return link;
+  }
+
+  /** Frames of announcements that have been sent. */
+  public long announced() {
+    return announced.sum();
+  }
+
+  /** Frames that came faster than they could be captured. */
+  public long kernelDrops() {
+    Link open = link;
+    return pastDrops.sum() + (open == null ? 0 : open.stats().kernelDrops());
+  }
+
+  /** Why it is not captured although it could be, for people; empty while it is. */
+  public String refusal() {
+    return refusal;
+  }
+
+  /** Why it is not captured though it is up, for people; empty while it is. */
+  public String obstacle() {
+    LinkInfo now = info;
+    return now.canBeOpened() ? refusal : now.up() ? now.obstacle() : "";
+  }
+
+  /** What the link is for, and whom to ask whether it works, from now on. */
+  public void configure(LinkAddresses next, List<InetAddress> asked) {
+    List<InetAddress> others = asked.stream().filter(ip -> !info.addresses().contains(ip)).toList();
+    if (next.equals(addresses) && others.equals(witnesses)) {
+      return;
+    }
+    addresses = next;
+    witnesses = others;
+    answers.configure(next.ips(), others);
+    prepareRounds();
+    Link open = link;
+    if (open != null) {
+      opener.refilter(open, named());
+    }
+  }
+
+  /** Sets the Router flag of replies and announcements. */
+  void router(boolean forwards) {
+    if (router != forwards) {
+      router = forwards;
+      answers.router(forwards);
+      prepareRounds();
+    }
+  }
+
+  /** The interface is now as {@code next} says. */
+  public void seen(LinkInfo next, long nowNanos) {
+    LinkInfo before = info;
+    info = next;
+    seen = true;
+    Link open = link;
+    if (open != null && !(next.canBeOpened() && open.info().sameDevice(next))) {
+      close();
+    }
+    MacAddress mac = next.mac();
+    if (mac != null) {
+      answers.mac(mac);
+      if (!mac.equals(before.mac())) {
+        prepareRounds();
+      }
+    }
+    if (!before.canBeOpened() || !before.sameDevice(next)) {
+      retryNanos = nowNanos;
+      pauseNanos = 0;
+    }
+    open(nowNanos);
+  }
+
+  /** A capture has ended; of no matter if it was closed here. */
+  void ended(Link ended, LinkEnd end, String detail, long nowNanos) {
+    if (!ended.equals(link)) {
+      return;
+    }
+    link = null;
+    pastDrops.add(ended.stats().kernelDrops());
+    refusal = "the capture has ended: " + (detail.isEmpty() ? end.name() : detail);
+    if (nowNanos - openedNanos > RETRY_MAX_NANOS) {
+      pauseNanos = 0;
+    }
+    pause(nowNanos);
+  }
+
+  /** Opens the link if it can be, is not, and the pause is over. */
+  void open(long nowNanos) {
+    if (link != null || !info.canBeOpened() || nowNanos - retryNanos < 0) {
+      return;
+    }
+    switch (opener.open(info, named(), answers.responder()::respond, listener)) {
+      case LinkOpener.Opening.Opened(Link opened) -> {
+        link = opened;
+        openedNanos = nowNanos;
+        refusal = "";
+      }
+      case LinkOpener.Opening.Refused(String why) -> {
+        refusal = why;
+        pause(nowNanos);
+      }
+    }
+  }
+
+  private void pause(long nowNanos) {
+    pauseNanos = Math.clamp(2 * pauseNanos, RETRY_MIN_NANOS, RETRY_MAX_NANOS);
+    retryNanos = nowNanos + pauseNanos;
+  }
+
+  /** Ends the capture, on a thread of its own: a stuck one takes two seconds. */
+  public void close() {
+    Link open = link;
+    link = null;
+    if (open != null) {
+      pastDrops.add(open.stats().kernelDrops());
+      Thread.ofPlatform().daemon().name("close-" + name).start(open::close);
+    }
+  }
+
+  /** What the core is to know of it. */
+  public LinkState state() {
+    LinkInfo now = info;
+    Link open = link;
+    boolean usable = now.usable() && open != null && open.isAlive();
+    MacAddress mac = now.mac();
+    return new LinkState(
+        name,
+        now.present(),
+        now.up(),
+        now.carrier(),
+        usable,
+        mac == null ? null : mac.toString(),
+        now.index(),
+        !questions(now, witnesses, now.addresses()).isEmpty(),
+        now.carrierChanges(),
+        addresses.general(),
+        now.assigned().stream().map(Port::subnetOf).distinct().toList());
+  }
+
+  /* An IPv4-mapped address counts as IPv4, and may come with the length of an IPv6 prefix. */
+  private static Subnet subnetOf(LinkInfo.Assigned own) {
+    ServiceIp ip = new ServiceIp(own.address());
+    return new Subnet(ip, Math.clamp(own.prefixLength(), 0, ip.isIpv6() ? 128 : 32));
+  }
+
+  /** Answers for these from now on. */
+  void own(SortedSet<ServiceIp> ips) {
+    answers.own(ips);
+  }
+
+  /** Answers for these in the name of other hosts from now on, and their recent requests too. */
+  void proxy(Map<ServiceIp, MacAddress> hosts) {
+    proxied = hosts.keySet();
+    answers.proxy(hosts);
+    Link open = link;
+    if (open != null && !hosts.isEmpty()) {
+      responder().answerRecent(open::send);
+    }
+  }
+
+  Set<ServiceIp> proxied() {
+    return proxied;
+  }
+
+  /** Answers no more, whatever comes. */
+  void silence() {
+    answers.silence();
+  }
+
+  /**
+   * Sends announcements in their order, as long as {@code permit} holds; none of an IP that the
+   * link is not for.
+   *
+   * @return whether any frame went out
+   */
+  boolean announce(List<AnnouncementSchedule.Due<ServiceIp>> items, BooleanSupplier permit) {
+    Link open = link;
+    AnnouncementFrames frames = rounds;
+    if (open == null || frames == null) {
+      return false;
+    }
+    SortedSet<ServiceIp> wanted = addresses.ips();
+    boolean any = false;
+    for (AnnouncementSchedule.Due<ServiceIp> item : items) {
+      if (!permit.getAsBoolean()) {
+        break;
+      }
+      if (!wanted.contains(item.key())) {
+        continue;
+      }
+      for (byte[] frame : item.part().of(frames.of(item.key()))) {
+        if (open.send(frame, frame.length) == SendResult.SENT) {
+          announced.increment();
+          any = true;
+        }
+      }
+    }
+    return any;
+  }
+
+  /** Asks every witness once. */
+  void askWitness() {
+    Link open = link;
+    if (open != null) {
+      questions(info, witnesses, info.addresses()).forEach(frame -> open.send(frame, frame.length));
+    }
+  }
+
+  /** Asks the segment once for each of {@code ips}. */
+  void ask(List<ServiceIp> ips) {
+    Link open = link;
+    if (open != null) {
+      Map<Boolean, List<InetAddress>> byDeferral =
+          ips.stream().map(ServiceIp::address).collect(Collectors.partitioningBy(deferral::has));
+      LinkInfo now = info;
+      // Without a routable source, so that a peer that defers too still answers.
+      byDeferral.forEach(
+          (deferred, asked) ->
+              questions(now, asked, sources(now, deferred ? List.of() : now.addresses()))
+                  .forEach(frame -> open.send(frame, frame.length)));
+    }
+  }
+
+  /** Sends one probe, by broadcast if {@code to} is null. Any thread may call it. */
+  void probe(InetAddress target, @Nullable MacAddress to) {
+    Link open = link;
+    LinkInfo now = info;
+    MacAddress mac = now.mac();
+    if (open != null && mac != null) {
+      responder().expectReply(target);
+      // A service IP as the source would redirect the neighbour's traffic for it to this node.
+      SortedSet<ServiceIp> serviceIps = addresses.ips();
+      List<InetAddress> own =
+          now.addresses().stream().filter(ip -> !serviceIps.contains(new ServiceIp(ip))).toList();
+      List<InetAddress> from = sources(now, own);
+      (to == null
+              ? WitnessProbe.frame(target, mac, from)
+              : WitnessProbe.unicastFrame(target, to, mac, from))
+          .ifPresent(frame -> open.send(frame, frame.length));
+    }
+  }
+
+  void defer(Deferral next) {
+    deferral = next;
+    responder().defer(next);
+  }
+
+  /** Returns the link's own addresses, for the link checks. */
+  List<LinkAddress> linkAddresses() {
+    return info.assigned().stream()
+        .map(own -> new LinkAddress(new ServiceIp(own.address()), subnetOf(own)))
+        .toList();
+  }
+
+  /** Returns those of them that give the host a subnet whichever node owns the service IPs. */
+  List<LinkAddress> subnetAddresses() {
+    return linkAddresses().stream()
+        .filter(
+            own -> !own.isLinkLocal() && !own.isHostRoute() && !addresses.ips().contains(own.ip()))
+        .toList();
+  }
+
+  /** Asks the segment once for {@code peer}, in the name of the card's address {@code from}. */
+  void seek(InetAddress peer, InetAddress from) {
+    Link open = link;
+    if (open != null) {
+      questions(info, List.of(peer), List.of(from))
+          .forEach(frame -> open.send(frame, frame.length));
+    }
+  }
+
+  /* The answer to a link-local address of the card's comes to the card, assigned or not. */
+  private static List<InetAddress> sources(LinkInfo now, List<InetAddress> own) {
+    List<InetAddress> sources = new ArrayList<>(own);
+    MacAddress mac = now.mac();
+    if (mac != null) {
+      sources.add(IpAddresses.linkLocal(mac));
+    }
+    return sources;
+  }
+
+  private static List<byte[]> questions(
+      LinkInfo now, List<InetAddress> asked, List<InetAddress> sources) {
+    MacAddress mac = now.mac();
+    List<byte[]> frames = new ArrayList<>();
+    if (mac != null) {
+      for (InetAddress ip : asked) {
+        WitnessProbe.frame(ip, mac, sources).ifPresent(frames::add);
+      }
+    }
+    return frames;
+  }
+
+  private void prepareRounds() {
+    MacAddress mac = info.mac();
+    rounds = mac == null ? null : new AnnouncementFrames(mac, addresses.ownable(), router);
+  }
+
+  private List<InetAddress> named() {
+    List<InetAddress> named = new ArrayList<>(witnesses);
+    addresses.ips().forEach(ip -> named.add(ip.address()));
+    return named;
+  }
+
+  @Override
+  public String toString() {
+    return name + " " + Objects.toString(info.mac()) + " " + refusal;
+  }
+}

@@ -1,0 +1,172 @@
+package dev.starling.speaker.announce.link;
+
+import dev.starling.arpndp.responder.AnnouncementSchedule;
+import dev.starling.arpndp.responder.Deferral;
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.loop.LinkOutput;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ports by name, for use by the loop. A port that is added later gets the IPs that are already
+ * published.
+ */
+public final class PortTable implements LinkOutput {
+  private final SortedMap<String, Port> ports = new ConcurrentSkipListMap<>();
+  private final LongSupplier clock;
+  private final LongSupplier permitUntilNanos;
+  private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
+  private Deferral deferral = Deferral.NONE;
+  private Map<String, Map<ServiceIp, MacAddress>> proxies = Map.of();
+  private Runnable proxiesChanged = () -> {};
+  private volatile boolean silent;
+  private boolean unpermitted;
+  private volatile Consumer<ServiceIp> neighbourReplies = _ -> {};
+
+  public PortTable(LongSupplier clock, LongSupplier permitUntilNanos) {
+    this.clock = clock;
+    this.permitUntilNanos = permitUntilNanos;
+  }
+
+  public Collection<Port> all() {
+    return Collections.unmodifiableCollection(ports.values());
+  }
+
+  @Nullable Port find(String name) {
+    return ports.get(name);
+  }
+
+  public synchronized void add(Port port) {
+    ports.put(port.name(), port);
+    port.defer(deferral);
+    port.proxy(proxies.getOrDefault(port.name(), Map.of()));
+    port.own(answers.getOrDefault(port.name(), Collections.emptySortedSet()));
+    if (silent) {
+      port.silence();
+    }
+  }
+
+  synchronized void remove(Port port) {
+    port.silence();
+    ports.remove(port.name());
+  }
+
+  @Override
+  public synchronized void publish(SortedMap<String, SortedSet<ServiceIp>> next) {
+    answers = new TreeMap<>(next);
+    for (Port port : ports.values()) {
+      port.own(answers.getOrDefault(port.name(), Collections.emptySortedSet()));
+    }
+  }
+
+  @Override
+  public synchronized void proxy(Effect.PublishProxies next) {
+    proxies = next.answers();
+    ports.values().forEach(port -> port.proxy(proxies.getOrDefault(port.name(), Map.of())));
+    proxiesChanged.run();
+  }
+
+  /** Sets what runs after each {@link #proxy}; it must only hand over. */
+  synchronized void onProxiesChanged(Runnable listener) {
+    proxiesChanged = listener;
+  }
+
+  /** Answers nothing on any link any more. */
+  public synchronized void silence() {
+    silent = true;
+    ports.values().forEach(Port::silence);
+  }
+
+  @Override
+  public boolean announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items) {
+    Port port = ports.get(link);
+    return port != null && port.announce(items, this::isPermitted);
+  }
+
+  @Override
+  public boolean pollUnpermitted() {
+    boolean was = unpermitted;
+    unpermitted = false;
+    return was;
+  }
+
+  @Override
+  public void askWitness(String link) {
+    Port port = ports.get(link);
+    if (port != null) {
+      port.askWitness();
+    }
+  }
+
+  @Override
+  public void ask(String link, List<ServiceIp> ips) {
+    Port port = ports.get(link);
+    if (port != null) {
+      port.ask(ips);
+    }
+  }
+
+  @Override
+  public void probe(Effect.ProbeLink probe) {
+    Port port = ports.get(probe.link());
+    if (port != null) {
+      port.probe(probe.target().address(), probe.mac());
+    }
+  }
+
+  /**
+   * Sends one ARP request or neighbour solicitation on each usable link that has {@code neighbour}
+   * in a subnet, and returns whether there is such a link. Any thread may call it.
+   */
+  @Internal
+  public boolean solicit(InetAddress neighbour) {
+    ServiceIp ip = new ServiceIp(neighbour);
+    List<Port> onLink =
+        ports.values().stream()
+            .filter(
+                port -> port.linkAddresses().stream().anyMatch(own -> own.subnet().contains(ip)))
+            .filter(port -> port.state().usable())
+            .toList();
+    onLink.forEach(port -> port.probe(neighbour, null));
+    return !onLink.isEmpty();
+  }
+
+  /** Reports each reply to a probe to {@code listener}, on a capture's thread. */
+  @Internal
+  public void onNeighbourReply(Consumer<ServiceIp> listener) {
+    neighbourReplies = listener;
+  }
+
+  void neighbourAnswered(ServiceIp neighbour) {
+    neighbourReplies.accept(neighbour);
+  }
+
+  @Override
+  public synchronized void defer(Effect.Defer defer) {
+    Set<InetAddress> ips = defer.ips().stream().map(ServiceIp::address).collect(Collectors.toSet());
+    deferral = new Deferral(ips, defer.macs(), defer.speakers());
+    ports.values().forEach(port -> port.defer(deferral));
+  }
+
+  private boolean isPermitted() {
+    long until = permitUntilNanos.getAsLong();
+    boolean held = until == Long.MAX_VALUE || until - clock.getAsLong() > 0;
+    unpermitted |= !held;
+    return held && !silent;
+  }
+}

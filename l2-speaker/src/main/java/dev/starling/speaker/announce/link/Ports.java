@@ -1,0 +1,447 @@
+package dev.starling.speaker.announce.link;
+
+import static java.util.Comparator.comparing;
+
+import dev.starling.arpndp.link.Link;
+import dev.starling.arpndp.link.LinkEnd;
+import dev.starling.arpndp.link.LinkInfo;
+import dev.starling.arpndp.link.LinkWatcher;
+import dev.starling.arpndp.link.NetlinkRouting;
+import dev.starling.arpndp.responder.Responder;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.l2.LinkAddresses;
+import dev.starling.speaker.core.l2.LinkPlan;
+import dev.starling.speaker.core.l2.ReservedAddresses;
+import dev.starling.speaker.host.Gateways;
+import dev.starling.speaker.loop.EventQueue;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the ports in line with the plan and the kernel, and posts each change to the core. Not
+ * thread-safe: {@link LinkWorker} calls it, and calls {@link #tick} four times a second while work
+ * is pending.
+ */
+public final class Ports {
+  private static final long ROUTES_NANOS = 5_000_000_000L;
+  private static final long INTERFACES_NANOS = 1_000_000_000L;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Ports.class);
+
+  private final PortTable table;
+  private final EventQueue queue;
+  private final Host host;
+  private final LongSupplier permitUntilNanos;
+  private final Executor thread;
+  private final SortedMap<String, LinkState> posted = new TreeMap<>();
+  private final SortedMap<String, Event.LinkAddressed> addressed = new TreeMap<>();
+  private final SortedMap<String, Event.LinkAddressed> postedAddresses = new TreeMap<>();
+  private final SortedMap<String, String> refusals = new TreeMap<>();
+  private SortedMap<String, List<InetAddress>> gateways = new TreeMap<>();
+  private final SortedMap<String, List<InetAddress>> lastGateways = new TreeMap<>();
+  private final ReservedAddresses reserved = new ReservedAddresses();
+  private final SolicitedAddresses solicited;
+  private final CardLeases leases = new CardLeases();
+  private volatile List<ReservedAddresses.Withheld> withheld = List.of();
+  private @Nullable LinkPlan plan;
+  private SortedMap<String, LinkAddresses> planned = new TreeMap<>();
+  private LinkPlan.Selection general = LinkPlan.Selection.NONE;
+  private long routesNanos;
+  private long interfacesNanos;
+  private boolean fresh = true;
+  private boolean interfacesChanged;
+  private boolean changedSinceInspection;
+  private boolean inspectsSoon;
+
+  /** Whether gateways or own addresses may be others than some port was configured with. */
+  private boolean neighboursChanged;
+
+  /**
+   * The parts of the host that the ports use.
+   *
+   * @param clock the time, as for the permit
+   * @param opener opens links
+   * @param groups joins multicast groups, on a thread of its own
+   * @param routes reads the default gateways of each interface
+   * @param interfaces looks up the network interfaces
+   * @param inspector follows the routes and bonds behind the ports
+   */
+  public record Host(
+      LongSupplier clock,
+      LinkOpener opener,
+      GroupKeeper groups,
+      Gateways.Source routes,
+      LinkPlan.Interfaces interfaces,
+      Inspector inspector) {
+    /** Returns the host that this process runs on. */
+    public static Host real(GroupKeeper groups, EventQueue queue) {
+      return new Host(
+          System::nanoTime,
+          new PcapOpener(),
+          groups,
+          Gateways::read,
+          new HostInterfaces(),
+          new RoutingWatch(new NetlinkRouting(), queue::post));
+    }
+  }
+
+  /** Follows what the kernel does with the traffic of the ports. */
+  public interface Inspector {
+    /** Posts what has changed, and returns whether it wants another look soon. */
+    boolean inspect(Collection<Port> ports, boolean linksChanged, long nowNanos);
+  }
+
+  /** Joins the multicast groups that a link needs. */
+  public interface GroupKeeper {
+    /**
+     * The link is to hear solicitations for these from now on.
+     *
+     * @param rejoin whether switches may have forgotten it: join once more
+     */
+    void keep(LinkInfo link, SortedSet<ServiceIp> ips, boolean rejoin);
+  }
+
+  /**
+   * No ports yet.
+   *
+   * @param thread hands over to the thread that all else is called on
+   */
+  public Ports(
+      PortTable table,
+      EventQueue queue,
+      Host host,
+      LongSupplier permitUntilNanos,
+      Executor thread) {
+    this.table = table;
+    this.queue = queue;
+    this.host = host;
+    this.permitUntilNanos = permitUntilNanos;
+    this.thread = thread;
+    solicited = new SolicitedAddresses(host.clock);
+    table.onProxiesChanged(() -> thread.execute(this::joinProxiedGroups));
+  }
+
+  /* A node may hold an IP that it could not own. */
+  private void joinProxiedGroups() {
+    table.all().stream()
+        .filter(port -> !port.addresses().ownable().containsAll(port.proxied()))
+        .forEach(port -> host.groups.keep(port.info(), solicited.of(port), false));
+  }
+
+  /** The interfaces to watch. */
+  SortedSet<String> names() {
+    SortedSet<String> names = new TreeSet<>();
+    table.all().forEach(port -> names.add(port.name()));
+    return names;
+  }
+
+  /** Configures the ports for a plan, and confirms that to the core. */
+  public void configure(Effect.ConfigureLinks request) {
+    LinkPlan next = new LinkPlan(request.plan(), request.policy());
+    plan = next;
+    leases.plan(request.policy().cardPrefixes().keySet());
+    neighboursChanged = true;
+    selectGeneral(next);
+    apply(next);
+    queue.post(new Event.LinksConfigured());
+  }
+
+  /** Selects the general links again, and returns whether they have changed. */
+  private boolean selectGeneral(LinkPlan current) {
+    interfacesNanos = host.clock.getAsLong();
+    interfacesChanged = false;
+    LinkPlan.Selection before = general;
+    general = current.selectGeneral(host.interfaces, before, LinkWatcher.LIMIT);
+    if (general.isLimited() && !before.isLimited()) {
+      LOG.warn(
+          "{} interfaces are too many, {} are used: first that of the bind address, then those with"
+              + " an IP address, then those with a carrier",
+          general.found(),
+          general.links().size());
+    }
+    boolean changed = !general.links().equals(before.links());
+    neighboursChanged |= changed;
+    return changed;
+  }
+
+  private void apply(LinkPlan current) {
+    readRoutes(host.clock.getAsLong());
+    planned = current.addressesByLink(general.links());
+    List<Port> unwanted =
+        table.all().stream().filter(port -> !planned.containsKey(port.name())).toList();
+    unwanted.forEach(this::drop);
+    updateReserved();
+    planned.keySet().forEach(this::configureOrCreate);
+    logWithheld();
+    unwanted.forEach(this::postDropped);
+  }
+
+  private void configure(Port port) {
+    LinkAddresses all = planned.get(port.name());
+    LinkAddresses next = all == null ? port.addresses() : reserved.filter(port.name(), all);
+    port.configure(next, witnesses(port.name(), next));
+    readForwarding(port);
+    if (plan != null) {
+      List<LinkAddress> own = port.linkAddresses();
+      List<ServiceIp> witnesses = plan.checkedWitnesses(routers(port.name()), next.ips(), own);
+      addressed.put(port.name(), new Event.LinkAddressed(port.name(), own, witnesses));
+    }
+  }
+
+  /**
+   * Posts a change of the reserved addresses. Callers do this before they post a link's state, so
+   * that the core knows the link's addresses before it can claim anything there.
+   */
+  private void updateReserved() {
+    LinkPlan current = plan;
+    List<InetAddress> routers = new ArrayList<>();
+    List<InetAddress> own = new ArrayList<>();
+    for (Port port : table.all()) {
+      routers.addAll(routers(port.name()));
+      // On a dummy link a service proxy keeps the service IPs themselves: kube-dummy-if.
+      if (!port.info().noArp()) {
+        own.addAll(port.info().addresses());
+      }
+    }
+    gateways.values().forEach(routers::addAll);
+    if (current != null && reserved.update(current.policy(), routers, own)) {
+      // The ports first: they must know a freed IP before the core announces it.
+      table.all().forEach(this::configure);
+      queue.post(new Event.AddressesReserved(reserved.addresses()));
+    }
+  }
+
+  private void readForwarding(Port port) {
+    SortedSet<ServiceIp> ips = port.addresses().ownable();
+    if (!ips.isEmpty() && ips.last().isIpv6()) {
+      port.router(host.interfaces.forwardsIpv6(port.name()));
+    }
+  }
+
+  private void logWithheld() {
+    List<ReservedAddresses.Withheld> now = reserved.withheld();
+    for (ReservedAddresses.Withheld each : now) {
+      if (!withheld.contains(each)) {
+        LOG.warn("not announced: {}: {}", each.what(), each.reason());
+      }
+    }
+    withheld = now;
+  }
+
+  /** Returns the service IPs that the links leave out as reserved. Any thread may call it. */
+  List<ReservedAddresses.Withheld> withheld() {
+    return withheld;
+  }
+
+  private void configureOrCreate(String name) {
+    Port port = table.find(name);
+    if (port == null) {
+      port = create(name);
+      configure(port);
+      table.add(port);
+      return;
+    }
+    configure(port);
+    host.groups.keep(port.info(), solicited.of(port), false);
+    postState(port);
+  }
+
+  private Port create(String name) {
+    Responder responder =
+        new Responder(
+            host.clock,
+            permitUntilNanos,
+            new LinkRadar(name, queue, table::neighbourAnswered),
+            Responder.answerLimit());
+    return new Port(name, host.opener, responder, this::linkEnded);
+  }
+
+  private void drop(Port port) {
+    table.remove(port);
+    refusals.remove(port.name());
+    addressed.remove(port.name());
+    postedAddresses.remove(port.name());
+    solicited.forget(port.name());
+    reserved.forget(port.name());
+    leases.forget(port.name());
+    port.close();
+    host.groups.keep(LinkInfo.absent(port.name()), new TreeSet<>(), false);
+  }
+
+  private void postDropped(Port port) {
+    if (posted.remove(port.name()) != null) {
+      queue.post(
+          new Event.LinkSeen(
+              new LinkState(
+                  port.name(),
+                  false,
+                  false,
+                  false,
+                  false,
+                  null,
+                  0,
+                  false,
+                  0,
+                  port.addresses().general(),
+                  List.of())));
+    }
+  }
+
+  /** An interface is as {@code read} says. */
+  public void seen(LinkInfo read) {
+    Port port = table.find(read.name());
+    if (port == null) {
+      return;
+    }
+    LinkInfo info = leases.hide(read);
+    long now = host.clock.getAsLong();
+    boolean was = port.info().usable() && port.info().carrierChanges() == info.carrierChanges();
+    boolean back = !was && info.usable() && posted.containsKey(info.name());
+    if (!info.addresses().equals(port.info().addresses())) {
+      routesNanos = now - ROUTES_NANOS;
+    }
+    readRoutes(now);
+    port.seen(info, now);
+    neighboursChanged = true;
+    updateReserved();
+    configure(port);
+    host.groups.keep(info, solicited.of(port), back);
+    if (info.usable() && !port.subnetAddresses().isEmpty()) {
+      // Before the link's state, so that the core claims nothing where the host cannot reply yet.
+      inspect(true, now);
+    }
+    if (posted.isEmpty()) {
+      // Failures first, and nothing before all were seen: a start must not take an IP for one card
+      // that works, while the one with its subnet is down.
+      table.all().stream()
+          .sorted(comparing(each -> each.state().usable()))
+          .forEach(this::postState);
+    } else {
+      postState(port);
+    }
+  }
+
+  private void inspect(boolean linksChanged, long now) {
+    inspectsSoon = host.inspector.inspect(table.all(), linksChanged, now);
+    changedSinceInspection = false;
+  }
+
+  private void linkEnded(Link link, LinkEnd end, String detail) {
+    thread.execute(
+        () -> {
+          Port port = table.find(link.info().name());
+          if (port != null) {
+            port.ended(link, end, detail, host.clock.getAsLong());
+            postState(port);
+          }
+        });
+  }
+
+  /** Some interface or address of the host may have changed, so a tick lists them again. */
+  void interfacesChanged() {
+    interfacesChanged = true;
+    changedSinceInspection = true;
+  }
+
+  /** Whether a tick has interfaces to list, a route to watch or a capture to open. */
+  boolean hasPendingWork() {
+    return plan != null
+        && (interfacesChanged
+            || inspectsSoon
+            || table.all().stream().anyMatch(it -> it.link() == null && it.info().canBeOpened()));
+  }
+
+  /** Opens what is to be opened again, and looks for new gateways and interfaces. */
+  void tick() {
+    long now = host.clock.getAsLong();
+    LinkPlan current = plan;
+    if (current == null) {
+      return;
+    }
+    if (interfacesChanged && now - interfacesNanos >= INTERFACES_NANOS && selectGeneral(current)) {
+      apply(current);
+    }
+    readRoutes(now);
+    if (neighboursChanged) {
+      updateReserved();
+      table.all().forEach(this::configure);
+      logWithheld();
+      neighboursChanged = false;
+    }
+    inspect(changedSinceInspection, now);
+    for (Port port : table.all()) {
+      readForwarding(port);
+      port.open(now);
+      postState(port);
+    }
+  }
+
+  private void postState(Port port) {
+    logObstacle(port);
+    LinkState state = port.state();
+    // Nothing is known of it until the watcher has looked.
+    boolean unseen = !posted.containsKey(port.name()) && !state.present() && !port.isSeen();
+    boolean early = posted.isEmpty() && !table.all().stream().allMatch(Port::isSeen);
+    if (unseen || early) {
+      return;
+    }
+    Event.LinkAddressed addresses = addressed.get(port.name());
+    if (addresses != null && !addresses.equals(postedAddresses.put(port.name(), addresses))) {
+      queue.post(addresses);
+    }
+    if (!state.equals(posted.put(port.name(), state))) {
+      queue.post(new Event.LinkSeen(state));
+    }
+  }
+
+  /** For people; the core hears of the link alone. */
+  private void logObstacle(Port port) {
+    String refusal = port.obstacle();
+    String before = refusals.getOrDefault(port.name(), "");
+    refusals.put(port.name(), refusal);
+    if (before.isEmpty() && !refusal.isEmpty()) {
+      String again = port.info().canBeOpened() ? ", trying on" : "";
+      LOG.warn("{} is not captured{}: {}", port.name(), again, refusal);
+    } else if (!before.isEmpty() && refusal.isEmpty() && port.link() != null) {
+      LOG.info("{} is captured", port.name());
+    }
+  }
+
+  private void readRoutes(long now) {
+    if (fresh || now - routesNanos >= ROUTES_NANOS) {
+      fresh = false;
+      routesNanos = now;
+      gateways = host.routes.read();
+      neighboursChanged = true;
+    }
+  }
+
+  private List<InetAddress> witnesses(String link, LinkAddresses addresses) {
+    LinkPlan current = plan;
+    return current == null ? List.of() : current.witnesses(routers(link), addresses.ips());
+  }
+
+  private List<InetAddress> routers(String link) {
+    // A route that goes with its carrier does not make the link one that never had a gateway.
+    List<InetAddress> now = gateways.getOrDefault(link, List.of());
+    if (!now.isEmpty()) {
+      lastGateways.put(link, now);
+    }
+    return lastGateways.getOrDefault(link, List.of());
+  }
+}

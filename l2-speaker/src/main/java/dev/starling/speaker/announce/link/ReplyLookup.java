@@ -1,0 +1,174 @@
+package dev.starling.speaker.announce.link;
+
+import dev.starling.arpndp.link.HostRouting;
+import dev.starling.arpndp.link.HostRouting.Card;
+import dev.starling.arpndp.link.HostRouting.Route;
+import dev.starling.arpndp.wire.IpAddresses;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.linkcheck.ReplyPath;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up the routes for the clients of one link (decision 66). */
+final class ReplyLookup {
+  private static final int SUBNETS_MAX = 8;
+  private static final int VRF_IPS_MAX = 256;
+
+  /** Documentation addresses, which stand for a client behind a router. */
+  private static final ServiceIp REMOTE_IPV4 = ServiceIp.of("203.0.113.213");
+
+  private static final ServiceIp REMOTE_IPV6 = ServiceIp.of("2001:db8:ffff:ffff::d5");
+
+  private final HostRouting kernel;
+  private final Map<Integer, Card> cards;
+  private final Card link;
+  private final @Nullable Card vrf;
+
+  ReplyLookup(HostRouting kernel, Map<Integer, Card> cards, Card link) {
+    this.kernel = kernel;
+    this.cards = cards;
+    this.link = link;
+    Card master = cards.get(link.master());
+    vrf = master != null && master.isVrf() ? master : null;
+  }
+
+  /**
+   * Returns {@link ReplyPath#routes}.
+   *
+   * @param withGateway the subnets that have had the default gateway; updated by this call
+   */
+  Map<Subnet, ReplyPath.Route> routes(
+      List<LinkAddress> addresses, SortedSet<ServiceIp> ips, Set<Subnet> withGateway)
+      throws IOException {
+    Map<Subnet, ReplyPath.Route> routes = new TreeMap<>();
+    Set<Subnet> seen = new HashSet<>();
+    for (LinkAddress own : addresses) {
+      Subnet subnet = own.subnet();
+      SortedSet<ServiceIp> from = ips.tailSet(subnet.first());
+      if (from.isEmpty()
+          || !subnet.contains(from.first())
+          || seen.size() == SUBNETS_MAX
+          || !seen.add(subnet)) {
+        continue;
+      }
+      ReplyPath.Route route = toNeighbours(own, from.first());
+      if (!route.fails() && hasLostGateway(own, from.first(), withGateway)) {
+        route = new ReplyPath.NoDefaultRoute();
+      }
+      if (!route.equals(direct())) {
+        routes.put(subnet, route);
+      }
+    }
+    return routes;
+  }
+
+  private ReplyPath.Route toNeighbours(LinkAddress own, ServiceIp ip) throws IOException {
+    ReplyPath.Route found = direct();
+    for (ServiceIp client : neighbours(own)) {
+      Route route = reply(client, own, ip);
+      if (route.type() == HostRouting.Type.UNICAST
+          || route.type() == HostRouting.Type.UNREACHABLE) {
+        found = describe(route);
+        if (!found.fails()) {
+          break;
+        }
+      }
+    }
+    return found;
+  }
+
+  /* Several, because one may be local, a broadcast address, or banned by a blackhole route. */
+  private static List<ServiceIp> neighbours(LinkAddress own) {
+    int bits = own.ip().isIpv6() ? 128 : 32;
+    int prefix = own.subnet().length();
+    return IntStream.of(bits - 1, bits - 2, prefix)
+        .filter(bit -> bit >= prefix)
+        .mapToObj(bit -> flip(own.ip(), bit))
+        .toList();
+  }
+
+  private static ServiceIp flip(ServiceIp ip, int bit) {
+    byte[] bytes = ip.address().getAddress();
+    bytes[bit / Byte.SIZE] ^= (byte) (0x80 >> (bit % Byte.SIZE));
+    return new ServiceIp(ip.isIpv6() ? IpAddresses.ipv6(bytes, 0) : IpAddresses.ipv4(bytes, 0));
+  }
+
+  private boolean hasLostGateway(LinkAddress own, ServiceIp ip, Set<Subnet> withGateway)
+      throws IOException {
+    Route route = reply(ip.isIpv6() ? REMOTE_IPV6 : REMOTE_IPV4, own, ip);
+    if (describe(route).fails()) {
+      return withGateway.contains(own.subnet());
+    }
+    InetAddress gateway = route.gateway();
+    if (gateway != null && own.subnet().contains(new ServiceIp(gateway))) {
+      withGateway.add(own.subnet());
+    } else {
+      withGateway.remove(own.subnet());
+    }
+    return false;
+  }
+
+  /*
+   * Routing rules may select by source, but IPv4 takes the service IP as one only while the host
+   * has it. So that source can only improve the result: a node that yields stays demoted.
+   */
+  private Route reply(ServiceIp client, LinkAddress own, ServiceIp ip) throws IOException {
+    int table = vrf == null ? 0 : vrf.index();
+    Route plain = kernel.route(client.address(), null, table);
+    if (describe(plain).equals(direct())) {
+      return plain;
+    }
+    Route fromIp = kernel.route(client.address(), ip.address(), table);
+    if (!describe(fromIp).fails()) {
+      return fromIp;
+    }
+    // A connected route on another card takes the replies, whatever rule this card's address has.
+    boolean connected = plain.type() == HostRouting.Type.UNICAST && plain.gateway() == null;
+    return connected ? plain : kernel.route(client.address(), own.ip().address(), table);
+  }
+
+  private ReplyPath.Route describe(Route route) {
+    if (route.type() == HostRouting.Type.UNREACHABLE) {
+      return new ReplyPath.NoRoute();
+    }
+    Card egress = cards.get(route.egress());
+    return route.type() != HostRouting.Type.UNICAST || egress == null || egress.equals(link)
+        ? direct()
+        : new ReplyPath.Via(egress.name(), egress.running());
+  }
+
+  private ReplyPath.Route direct() {
+    return new ReplyPath.Via(link.name(), true);
+  }
+
+  /** Returns {@link ReplyPath#vrf}. */
+  ReplyPath.@Nullable Vrf isolatedVrf(SortedSet<ServiceIp> ips) throws IOException {
+    if (vrf == null) {
+      return null;
+    }
+    boolean ipv4 = kernel.isolatesVrfs(false);
+    boolean ipv6 = ips.last().isIpv6() && kernel.isolatesVrfs(true);
+    Set<ServiceIp> lacking = new HashSet<>();
+    Set<ServiceIp> outside = new HashSet<>();
+    for (ServiceIp ip : ips.stream().limit(VRF_IPS_MAX).toList()) {
+      if ((ip.isIpv6() ? ipv6 : ipv4)
+          && kernel.route(ip.address(), null, vrf.index()).type() != HostRouting.Type.LOCAL) {
+        lacking.add(ip);
+        if (kernel.route(ip.address(), null, 0).type() == HostRouting.Type.LOCAL) {
+          outside.add(ip);
+        }
+      }
+    }
+    return lacking.isEmpty() ? null : new ReplyPath.Vrf(vrf.name(), lacking, outside);
+  }
+}

@@ -1,0 +1,149 @@
+package dev.starling.speaker.announce.link;
+
+import dev.starling.arpndp.link.HostRouting;
+import dev.starling.arpndp.link.HostRouting.Card;
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.linkcheck.ReplyPath;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the core where the kernel sends the replies of each link, and which MAC addresses the ports
+ * of the bonds have. It polls the routes, since a router's change too often to follow.
+ */
+final class RoutingWatch implements Ports.Inspector {
+  /** A network manager replaces a route by deleting it first. */
+  static final long CONFIRM_NANOS = 200_000_000L;
+
+  private static final int BOND_PORTS_MAX = 16;
+  private static final Logger LOG = LoggerFactory.getLogger(RoutingWatch.class);
+
+  private final HostRouting kernel;
+  private final Consumer<Event> core;
+  private final Map<String, History> histories = new HashMap<>();
+  private Map<Integer, Card> cards = Map.of();
+  private @Nullable Set<Integer> tentative;
+  private Map<String, ReplyPath> posted = Map.of();
+  private Set<MacAddress> bondPorts = Set.of();
+  private boolean pending;
+  private boolean warned;
+
+  private static final class History {
+    final Set<Subnet> withGateway = new HashSet<>();
+    final Map<Subnet, Long> failsFromNanos = new HashMap<>();
+
+    /** Whether the last inspection covered the link, so that it may have IPs to lose. */
+    boolean inService;
+  }
+
+  RoutingWatch(HostRouting kernel, Consumer<Event> core) {
+    this.kernel = kernel;
+    this.core = core;
+  }
+
+  @Override
+  public boolean inspect(Collection<Port> ports, boolean linksChanged, long nowNanos) {
+    histories.keySet().retainAll(ports.stream().map(Port::name).toList());
+    pending = false;
+    Map<String, ReplyPath> paths = new TreeMap<>();
+    try {
+      if (linksChanged || cards.isEmpty()) {
+        readCards();
+      }
+      for (Port port : ports) {
+        port.responder().bondPorts(bondPorts);
+        paths.put(port.name(), pathOf(port, nowNanos));
+      }
+    } catch (IOException e) {
+      cards = Map.of();
+      if (!warned) {
+        warned = true;
+        LOG.warn("the routes of replies are not checked while netlink fails: {}", e.getMessage());
+      }
+    }
+    paths.values().removeIf(ReplyPath.DIRECT::equals);
+    if (!paths.equals(posted)) {
+      posted = paths;
+      core.accept(new Event.ReplyPathsChanged(paths));
+    }
+    return pending;
+  }
+
+  private void readCards() throws IOException {
+    cards = kernel.cards();
+    tentative = null;
+    Set<MacAddress> macs = new HashSet<>();
+    for (Card card : cards.values()) {
+      Card master = cards.get(card.master());
+      MacAddress mac = card.mac();
+      if (master != null
+          && master.kind().equals("bond")
+          && mac != null
+          && !mac.equals(master.mac())
+          && macs.size() < BOND_PORTS_MAX) {
+        macs.add(mac);
+      }
+    }
+    if (!macs.equals(bondPorts)) {
+      bondPorts = macs;
+      core.accept(new Event.BondPortsChanged(macs));
+    }
+  }
+
+  private ReplyPath pathOf(Port port, long nowNanos) throws IOException {
+    History history = histories.computeIfAbsent(port.name(), _ -> new History());
+    Card card = cards.get(port.info().index());
+    SortedSet<ServiceIp> ips = port.addresses().ownable();
+    List<LinkAddress> own = port.subnetAddresses();
+    // An operator who readdresses a link may leave the gateway out.
+    history.withGateway.retainAll(own.stream().map(LinkAddress::subnet).toList());
+    if (card == null || !port.info().usable() || ips.isEmpty() || own.isEmpty()) {
+      history.inService = false;
+      return ReplyPath.DIRECT;
+    }
+    var lookup = new ReplyLookup(kernel, cards, card);
+    Map<Subnet, ReplyPath.Route> routes = lookup.routes(own, ips, history.withGateway);
+    dropUnconfirmed(routes, history, nowNanos);
+    history.inService = true;
+    return new ReplyPath(routes, ips.last().isIpv6() && isTentative(card), lookup.isolatedVrf(ips));
+  }
+
+  private void dropUnconfirmed(
+      Map<Subnet, ReplyPath.Route> routes, History history, long nowNanos) {
+    List<Subnet> failing =
+        routes.entrySet().stream()
+            .filter(each -> each.getValue().fails())
+            .map(Map.Entry::getKey)
+            .toList();
+    history.failsFromNanos.keySet().retainAll(failing);
+    long fromNanos = nowNanos + (history.inService ? CONFIRM_NANOS : 0);
+    for (Subnet subnet : failing) {
+      pending = true;
+      if (nowNanos - history.failsFromNanos.computeIfAbsent(subnet, _ -> fromNanos) < 0) {
+        routes.remove(subnet);
+      }
+    }
+  }
+
+  private boolean isTentative(Card card) throws IOException {
+    if (tentative == null) {
+      tentative = kernel.tentative();
+    }
+    return tentative.contains(card.index());
+  }
+}

@@ -1,0 +1,121 @@
+package dev.starling.speaker.apps.exec;
+
+import dev.starling.speaker.config.health.Program;
+import dev.starling.speaker.host.CommandLines;
+import java.io.File;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Runs a program on the calling thread, which must be a platform thread. */
+public final class Launcher {
+  private static final long SLICE_MILLIS = 50;
+  private static final Duration KILL_WAIT = Duration.ofSeconds(1);
+  private static final int SIGNALLED = 128;
+  private static final int SIGNAL_MAX = 64;
+
+  /** Variables that are meant for the speaker alone. */
+  private static final Pattern PRIVATE =
+      Pattern.compile(
+          "NOTIFY_SOCKET|JOURNAL_STREAM|MALLOC_ARENA_MAX|(WATCHDOG|LISTEN|STARLING)_.*");
+
+  /** What happens to the background processes of a program that ends in time. */
+  public enum Leftovers {
+    /** All but daemons are killed, since a check would add more with each run. */
+    KILL,
+    KEEP
+  }
+
+  private Launcher() {}
+
+  /**
+   * Runs a program, and kills it with its descendants at the timeout or at an interrupt.
+   *
+   * @param variables additions to the environment
+   */
+  public static Exit run(
+      Program program, Map<String, String> variables, Duration timeout, Leftovers leftovers)
+      throws InterruptedException {
+    try (Output output = new Output()) {
+      Descendants descendants = new Descendants();
+      ProcessBuilder builder = builder(program, variables).redirectOutput(output.target());
+      descendants.mark(builder.environment());
+      Process process = start(builder);
+      boolean ended = false;
+      try {
+        ended = await(process, output, timeout);
+      } finally {
+        if (!ended) {
+          descendants.killAll(process);
+          var _ = process.waitFor(KILL_WAIT);
+        }
+      }
+      if (!ended) {
+        return exit(Exit.Kind.TIMEOUT, "killed after " + timeout.toMillis() + " ms", output);
+      }
+      if (leftovers == Leftovers.KILL) {
+        descendants.killLeftovers(process);
+      } else {
+        output.outlive();
+      }
+      return exit(process.exitValue(), output);
+    } catch (IOException e) {
+      return new Exit(Exit.Kind.ABORTED, "cannot start: " + e.getMessage());
+    }
+  }
+
+  private static ProcessBuilder builder(Program program, Map<String, String> variables)
+      throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(CommandLines.of(program))
+            .directory(new File("/"))
+            .redirectInput(new File("/dev/null"))
+            .redirectErrorStream(true);
+    Map<String, String> environment = builder.environment();
+    environment.keySet().removeIf(name -> PRIVATE.matcher(name).matches());
+    environment.putIfAbsent("PATH", CommandLines.PATH);
+    environment.putAll(CommandLines.variablesOf(program));
+    environment.putAll(variables);
+    return builder;
+  }
+
+  /** A child inherits the scheduling policy and the capabilities of the thread that starts it. */
+  private static Process start(ProcessBuilder builder) throws IOException {
+    Libc.clearAmbientCapabilities();
+    Runnable restore = Libc.leaveRealTime(0);
+    try {
+      Process process = builder.start();
+      // RealTime may have raised this thread in between.
+      var _ = Libc.leaveRealTime((int) process.pid());
+      return process;
+    } finally {
+      restore.run();
+    }
+  }
+
+  /** Counts slices instead of reading the clock, so that a pause of the host uses up only one. */
+  private static boolean await(Process process, Output output, Duration timeout)
+      throws IOException, InterruptedException {
+    boolean ended = false;
+    for (long left = timeout.toMillis(); left > 0 && !ended; left -= SLICE_MILLIS) {
+      ended = process.waitFor(Duration.ofMillis(Math.min(left, SLICE_MILLIS)));
+      output.drain();
+    }
+    return ended;
+  }
+
+  private static Exit exit(int code, Output output) {
+    if (code == 0) {
+      return new Exit(Exit.Kind.SUCCESS, "");
+    }
+    return code > SIGNALLED && code <= SIGNALLED + SIGNAL_MAX
+        ? exit(Exit.Kind.ABORTED, "ended by signal " + (code - SIGNALLED), output)
+        : exit(Exit.Kind.EXIT_CODE, "exit code " + code, output);
+  }
+
+  private static Exit exit(Exit.Kind kind, String cause, Output output) {
+    String text = output.text();
+    return new Exit(kind, text.isEmpty() ? cause : cause + ": " + text);
+  }
+}

@@ -1,0 +1,39 @@
+package dev.starling.speaker.apps.health;
+
+import dev.starling.speaker.core.health.CheckResult;
+import dev.starling.speaker.core.health.Verdict;
+
+/**
+ * What the runs of a check have shown.
+ *
+ * @param sinceNanos when the verdict's state last changed
+ * @param tookNanos the duration of the last run
+ * @param lastError the error of the last failed run; it stays after a pass
+ */
+public record CheckState(
+    Verdict verdict,
+    long sinceNanos,
+    long passes,
+    long failures,
+    long tookNanos,
+    String lastError,
+    long lastErrorNanos) {
+
+  static CheckState untested(long nowNanos) {
+    return new CheckState(Verdict.UNTESTED, nowNanos, 0, 0, 0, "", 0);
+  }
+
+  CheckState with(Verdict next, long nowNanos) {
+    long since = next.state() == verdict.state() ? sinceNanos : nowNanos;
+    return new CheckState(next, since, passes, failures, tookNanos, lastError, lastErrorNanos);
+  }
+
+  /** Counts a run, which has led to the verdict {@code next}. */
+  CheckState after(CheckResult result, Verdict next, long startNanos, long nowNanos) {
+    long since = with(next, nowNanos).sinceNanos;
+    long took = nowNanos - startNanos;
+    return result.kind() == CheckResult.Kind.PASSED
+        ? new CheckState(next, since, passes + 1, failures, took, lastError, lastErrorNanos)
+        : new CheckState(next, since, passes, failures + 1, took, result.error(), nowNanos);
+  }
+}

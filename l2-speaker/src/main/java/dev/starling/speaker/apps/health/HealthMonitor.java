@@ -1,0 +1,199 @@
+package dev.starling.speaker.apps.health;
+
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.health.HealthRange;
+import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.health.Tenure;
+import dev.starling.speaker.core.health.Verdict;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Keeps one worker for each distinct test, and reports each change of a service's health. */
+public final class HealthMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger("dev.starling.speaker");
+  private static final Duration STOP_LIMIT = Duration.ofMillis(200);
+
+  /** One check that many services share must not flood the log. */
+  private static final int LINES_MAX = 20;
+
+  private final Function<Check.Test, Prober> probers;
+  private final Map<Check.Test, CheckWorker> workers = new HashMap<>();
+  private final Map<Check.Test, Verdict.State> logged = new HashMap<>();
+  private final Map<String, Penalty> health = new HashMap<>();
+  private final Map<String, Penalty> posted = new HashMap<>();
+  private SortedMap<String, List<Check>> services = new TreeMap<>();
+  private @Nullable Consumer<Event.HealthChanged> core;
+  private volatile Function<String, Tenure> tenures = _ -> Tenure.NONE;
+  private boolean stopped;
+
+  HealthMonitor(Function<Check.Test, Prober> probers) {
+    this.probers = probers;
+  }
+
+  /** Starts the checks of {@code config}, which was read from {@code settingsFile}. */
+  public static HealthMonitor start(ExtendedConfig config, Path settingsFile) {
+    var monitor = new HealthMonitor(test -> Prober.of(test, config.base().bind(), settingsFile));
+    monitor.configure(config);
+    return monitor;
+  }
+
+  /** Posts the results so far and all later ones. The core must have the plan. */
+  public synchronized void postTo(Consumer<Event.HealthChanged> target) {
+    core = target;
+    evaluate();
+  }
+
+  /** Sets the source of this node's role for each service. It is called without a lock. */
+  public void follow(Function<String, Tenure> source) {
+    tenures = source;
+  }
+
+  /** Applies new settings, after their plan is posted. An unchanged test keeps its state. */
+  public synchronized void configure(ExtendedConfig config) {
+    if (stopped) {
+      return;
+    }
+    services = new TreeMap<>();
+    config.services().forEach((name, options) -> services.put(name, options.checks()));
+    health.keySet().retainAll(services.keySet());
+    posted.keySet().removeIf(name -> services.getOrDefault(name, List.of()).isEmpty());
+    Map<Check.Test, CheckWorker> unused = new HashMap<>(workers);
+    workers.clear();
+    for (List<Check> checks : services.values()) {
+      for (Check check : checks) {
+        CheckWorker kept = unused.remove(check.test());
+        workers.computeIfAbsent(check.test(), test -> kept == null ? startWorker(test) : kept);
+      }
+    }
+    unused.values().forEach(CheckWorker::stop);
+    logged.keySet().retainAll(workers.keySet());
+    evaluate();
+  }
+
+  private CheckWorker startWorker(Check.Test test) {
+    CheckWorker worker =
+        new CheckWorker(
+            test, () -> probers.apply(test), name -> tenures.apply(name), this::evaluate);
+    worker.start();
+    return worker;
+  }
+
+  /** Returns whether no check of a service is known to fail. */
+  public synchronized boolean isHealthy(String service) {
+    return health.getOrDefault(service, Penalty.NONE).equals(Penalty.NONE);
+  }
+
+  /** Returns every check, by service and in the order of the file. */
+  public synchronized List<CheckStatus> status() {
+    List<CheckStatus> status = new ArrayList<>();
+    services.forEach(
+        (service, checks) -> {
+          for (Check check : checks) {
+            status.add(new CheckStatus(service, check.name(), check.onFailure(), stateOf(check)));
+          }
+        });
+    return status;
+  }
+
+  /** Stops all checks, and kills their programs. The health stays as it is. */
+  public void stop() throws InterruptedException {
+    List<CheckWorker> running;
+    synchronized (this) {
+      stopped = true;
+      running = List.copyOf(workers.values());
+    }
+    running.forEach(CheckWorker::stop);
+    long end = System.nanoTime() + STOP_LIMIT.toNanos();
+    for (CheckWorker worker : running) {
+      worker.awaitStop(Duration.ofNanos(end - System.nanoTime()));
+    }
+  }
+
+  private CheckState stateOf(Check check) {
+    return Objects.requireNonNull(workers.get(check.test())).state();
+  }
+
+  private synchronized void evaluate() {
+    if (!stopped) {
+      services.forEach(this::evaluate);
+      log();
+    }
+  }
+
+  private void evaluate(String service, List<Check> checks) {
+    HealthRange range = HealthRange.HEALTHY;
+    for (Check check : checks) {
+      range = range.with(stateOf(check).verdict().state(), check.penalty());
+    }
+    Penalty now = range.resolve(health.get(service));
+    if (now == null) {
+      return;
+    }
+    health.put(service, now);
+    if (core != null && !checks.isEmpty() && !now.equals(posted.put(service, now))) {
+      core.accept(new Event.HealthChanged(service, now.health(), now.weight()));
+    }
+  }
+
+  private void log() {
+    Map<Check.Test, CheckState> changed = new HashMap<>();
+    workers.forEach(
+        (test, worker) -> {
+          CheckState state = worker.state();
+          Verdict.State now = state.verdict().state();
+          if (now != Verdict.State.UNTESTED && logged.put(test, now) != now) {
+            changed.put(test, state);
+          }
+        });
+    Map<Check.Test, Integer> lines = new HashMap<>();
+    services.forEach(
+        (service, checks) -> {
+          for (Check check : checks) {
+            CheckState state = changed.get(check.test());
+            if (state != null && lines.merge(check.test(), 1, Integer::sum) <= LINES_MAX) {
+              log(service, check, state);
+            }
+          }
+        });
+  }
+
+  private static void log(String service, Check check, CheckState state) {
+    boolean passing = state.verdict().state().isGood();
+    String effect =
+        check.onFailure() == ServiceHealth.EXCLUDED
+            ? "this node must not own its IPs"
+            : "this node ranks after the healthy ones";
+    LOG.atLevel(passing ? Level.INFO : Level.WARN)
+        .addKeyValue("event", "check")
+        .addKeyValue("nanos", state.sinceNanos())
+        .addKeyValue("service", service)
+        .addKeyValue("check", check.name())
+        .addKeyValue("state", state.verdict().state().word())
+        .addKeyValue("error", passing ? "" : state.lastError())
+        .log(
+            "check {} of service {} {}",
+            check.name(),
+            service,
+            switch (state.verdict().state()) {
+              case STANDBY -> "waits until this node is the owner";
+              case STARTING -> "waits for the application to start";
+              default -> passing ? "passes" : "fails, so " + effect + ": " + state.lastError();
+            });
+  }
+}

@@ -1,0 +1,46 @@
+package dev.starling.speaker.apps.health;
+
+import dev.starling.speaker.apps.exec.Exit;
+import dev.starling.speaker.apps.exec.Launcher;
+import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.config.health.Probe;
+import dev.starling.speaker.config.health.Program;
+import dev.starling.speaker.core.health.CheckResult;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+
+/** Runs one health check, on one thread at a time. */
+interface Prober {
+  /** Runs the check once, and returns within its timeout. */
+  CheckResult run() throws InterruptedException;
+
+  /**
+   * Creates the prober of a test.
+   *
+   * @param bind this node's address
+   * @param settingsFile the file at whose folder relative paths start
+   */
+  static Prober of(Check.Test test, InetAddress bind, Path settingsFile) {
+    Duration timeout = test.timeout();
+    return switch (test.probe()) {
+      case Probe.Tcp tcp -> {
+        Dialer dialer = new Dialer(tcp.endpoint(), bind);
+        yield () -> dialer.call(timeout, _ -> CheckResult.PASSED);
+      }
+      case Probe.Http http ->
+          new HttpProber(http, new Dialer(http.endpoint(), bind), timeout, settingsFile);
+      case Probe.Exec(Program program) ->
+          () -> result(Launcher.run(program, Map.of(), timeout, Launcher.Leftovers.KILL));
+    };
+  }
+
+  private static CheckResult result(Exit exit) {
+    return switch (exit.kind()) {
+      case SUCCESS -> CheckResult.PASSED;
+      case EXIT_CODE -> CheckResult.down(exit.error());
+      case TIMEOUT, ABORTED -> CheckResult.failed(exit.error());
+    };
+  }
+}

@@ -1,0 +1,236 @@
+package dev.starling.speaker.apps.hooks;
+
+import dev.starling.speaker.apps.exec.Exit;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.health.Hooks;
+import dev.starling.speaker.config.health.Program;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.health.Tenure;
+import dev.starling.speaker.core.health.Transitions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the commands that the {@link CommandScheduler} asks for. The loop only hands over the latest
+ * owners, so no command can delay it and no queue can overflow.
+ */
+public final class HookRunner {
+  /** The longest that a stop waits for commands. */
+  public static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(HookRunner.class);
+  private static final long KILL_NANOS = 300_000_000;
+
+  private final String node;
+  private final BooleanSupplier permitHeld;
+  private final Predicate<String> healthy;
+  private final Function<Invocation, Exit> executor;
+  private final CommandScheduler<Hooks> scheduler;
+
+  /** By service and command. */
+  private final SortedMap<String, SortedMap<String, HookStatus>> status = new TreeMap<>();
+
+  private final Map<Thread, Invocation> running = new HashMap<>();
+  private final AtomicReference<CommandScheduler.Election> election =
+      new AtomicReference<>(CommandScheduler.Election.NONE);
+  private volatile @Nullable Thread thread;
+  private volatile boolean stopping;
+  private volatile LongSupplier stallGraceNanos = () -> 0;
+  private boolean stopped;
+
+  /**
+   * Creates a runner without services.
+   *
+   * @param healthy tests whether the checks of a service pass
+   */
+  public HookRunner(String node, BooleanSupplier permitHeld, Predicate<String> healthy) {
+    this(node, permitHeld, healthy, Invocation::execute);
+  }
+
+  HookRunner(
+      String node,
+      BooleanSupplier permitHeld,
+      Predicate<String> healthy,
+      Function<Invocation, Exit> executor) {
+    this.node = node;
+    this.permitHeld = permitHeld;
+    this.healthy = healthy;
+    this.executor = executor;
+    scheduler = new CommandScheduler<>(node, healthy);
+  }
+
+  /** Returns the services of a file as the scheduler takes them. */
+  public static List<CommandScheduler.Service<Hooks>> services(ExtendedConfig config) {
+    List<CommandScheduler.Service<Hooks>> services = new ArrayList<>();
+    for (SpeakerConfig.Service each : config.base().services()) {
+      Hooks hooks = config.of(each).hooks();
+      services.add(
+          new CommandScheduler.Service<>(
+              each.name(),
+              each.ips(),
+              config.of(each).together(),
+              config.survivesRestart(each),
+              hooks.onClaim() != null,
+              hooks.onRelease() != null,
+              config.of(each).hasOwnerChecks(),
+              hooks));
+    }
+    return services;
+  }
+
+  /** Sets how long the peers wait for this speaker, so that a shorter pause releases nothing. */
+  public void tolerate(LongSupplier graceNanos) {
+    stallGraceNanos = graceNanos;
+  }
+
+  /** Applies new settings. */
+  public synchronized void configure(ExtendedConfig config) {
+    long now = System.nanoTime();
+    List<CommandScheduler.Service<Hooks>> services = services(config);
+    scheduler.configure(services, config.base().settle(), config.restartGrace(), now);
+    for (CommandScheduler.Service<Hooks> each : services) {
+      list(HookStatus.unused(each.name(), Invocation.ON_CLAIM, now), each.hasOnClaim());
+      list(HookStatus.unused(each.name(), Invocation.ON_RELEASE, now), each.hasOnRelease());
+    }
+    status.keySet().retainAll(scheduler.names());
+    if (thread == null && !status.isEmpty()) {
+      thread = Thread.ofPlatform().daemon().name("commands").start(this::follow);
+    }
+    LockSupport.unpark(thread);
+  }
+
+  private void list(HookStatus unused, boolean exists) {
+    if (exists) {
+      statusOf(unused.service()).putIfAbsent(unused.command(), unused);
+    } else {
+      statusOf(unused.service()).remove(unused.command());
+    }
+  }
+
+  private SortedMap<String, HookStatus> statusOf(String service) {
+    return status.computeIfAbsent(service, _ -> new TreeMap<>());
+  }
+
+  /** Takes the owners after a change, on the loop's thread. It never blocks. */
+  public void ownersChanged(Owners latest, boolean settled, boolean standby) {
+    election.updateAndGet(last -> last.next(latest, settled, standby));
+    LockSupport.unpark(thread);
+  }
+
+  /** Returns this node's role for a service. */
+  public synchronized Tenure tenure(String service) {
+    return scheduler.tenure(service, permitHeld.getAsBoolean());
+  }
+
+  /** Returns every command, by service. */
+  public synchronized List<HookStatus> status() {
+    return status.values().stream().flatMap(commands -> commands.values().stream()).toList();
+  }
+
+  /** Returns whether a stop may have to wait for a command. */
+  public boolean hasCommands() {
+    return thread != null;
+  }
+
+  /** Gives each later release the reason {@code stop}. */
+  public void expectStop() {
+    stopping = true;
+  }
+
+  /** Keeps the stop from releasing the services that survive a restart. */
+  public synchronized void expectRestart() {
+    scheduler.expectRestart();
+  }
+
+  /**
+   * Releases every IP and waits for the commands. It kills an {@code onClaim} after half of {@code
+   * limit}, which leaves time for its {@code onRelease}, and every command at the end.
+   */
+  public synchronized void stop(Duration limit) throws InterruptedException {
+    long start = System.nanoTime();
+    stopped = true;
+    scheduler.stop();
+    update();
+    awaitIdle(start + limit.toNanos() / 2);
+    running.forEach((worker, invocation) -> interruptIf(invocation.isClaim(), worker));
+    awaitIdle(start + limit.toNanos());
+    long skipped = scheduler.abandon();
+    if (skipped > 0) {
+      LOG.warn("the stop left no time for onRelease of {} services", skipped);
+    }
+    running.keySet().forEach(Thread::interrupt);
+    awaitIdle(System.nanoTime() + KILL_NANOS);
+  }
+
+  private static void interruptIf(boolean condition, Thread worker) {
+    if (condition) {
+      worker.interrupt();
+    }
+  }
+
+  private void awaitIdle(long endNanos) throws InterruptedException {
+    while (!running.isEmpty() && endNanos - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+    }
+  }
+
+  private void follow() {
+    while (update()) {
+      LockSupport.parkNanos(this, CommandScheduler.TICK_NANOS);
+    }
+  }
+
+  /** Starts the commands that are due; returns false after the stop. */
+  private synchronized boolean update() {
+    // In this order: a permit returns only after the election of its view.
+    boolean held = permitHeld.getAsBoolean();
+    CommandScheduler.Election latest = Objects.requireNonNull(election.get());
+    scheduler
+        .update(latest, held, stallGraceNanos.getAsLong(), System.nanoTime())
+        .forEach(this::start);
+    status.keySet().retainAll(scheduler.names());
+    return !stopped;
+  }
+
+  private void start(CommandScheduler.Start<Hooks> start) {
+    String name = start.service().name();
+    Hooks hooks = start.service().commands();
+    Transitions.Run run = stopping ? start.run().releasedFor(CommandScheduler.STOP) : start.run();
+    Program program =
+        Objects.requireNonNull(run.change().owned() ? hooks.onClaim() : hooks.onRelease());
+    var invocation = new Invocation(node, name, program, hooks.timeout(), run, healthy.test(name));
+    statusOf(name)
+        .computeIfPresent(
+            invocation.command(), (_, it) -> it.started(run.change().reason(), System.nanoTime()));
+    Runnable task = () -> ended(start, invocation, executor.apply(invocation));
+    running.put(Thread.ofPlatform().daemon().name("command").start(task), invocation);
+  }
+
+  private synchronized void ended(
+      CommandScheduler.Start<Hooks> start, Invocation invocation, Exit exit) {
+    running.remove(Thread.currentThread());
+    scheduler.ended(start);
+    statusOf(invocation.service())
+        .computeIfPresent(invocation.command(), (_, it) -> it.ended(exit, System.nanoTime()));
+    update();
+    notifyAll();
+  }
+}

@@ -1,0 +1,59 @@
+package dev.starling.speaker.apps.hooks;
+
+import dev.starling.speaker.apps.exec.Exit;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The runs of one command of one service, for the status and the metrics.
+ *
+ * @param command {@code onClaim} or {@code onRelease}
+ * @param reason why the last run started
+ * @param sinceNanos when the last run started or ended
+ * @param last how the last finished run ended; null before the first
+ */
+public record HookStatus(
+    String service,
+    String command,
+    boolean running,
+    String reason,
+    long sinceNanos,
+    @Nullable Exit last,
+    long successes,
+    long failures) {
+
+  static HookStatus unused(String service, String command, long nowNanos) {
+    return new HookStatus(service, command, false, "", nowNanos, null, 0, 0);
+  }
+
+  HookStatus started(String why, long nowNanos) {
+    return new HookStatus(service, command, true, why, nowNanos, last, successes, failures);
+  }
+
+  HookStatus ended(Exit exit, long nowNanos) {
+    int good = exit.kind() == Exit.Kind.SUCCESS ? 1 : 0;
+    return new HookStatus(
+        service, command, false, reason, nowNanos, exit, successes + good, failures + 1 - good);
+  }
+
+  /** Returns whether the last finished run failed. */
+  public boolean hasFailed() {
+    return last != null && last.kind() != Exit.Kind.SUCCESS;
+  }
+
+  /** Returns the fields of the JSON status. */
+  public Map<String, Object> fields(long nowNanos) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("service", service);
+    fields.put("command", command);
+    String result = last == null ? "not-run" : hasFailed() ? "failed" : "succeeded";
+    fields.put("state", running ? "running" : result);
+    fields.put("ageMillis", (nowNanos - sinceNanos) / 1_000_000);
+    fields.put("reason", reason);
+    fields.put("successes", successes);
+    fields.put("failures", failures);
+    fields.put("error", last == null ? "" : last.error());
+    return fields;
+  }
+}

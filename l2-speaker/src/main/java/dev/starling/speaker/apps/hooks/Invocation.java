@@ -1,0 +1,99 @@
+package dev.starling.speaker.apps.hooks;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.apps.exec.Exit;
+import dev.starling.speaker.apps.exec.Launcher;
+import dev.starling.speaker.config.health.Program;
+import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.core.health.Transitions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** One run of {@code onClaim} or {@code onRelease}: its environment, and its line in the log. */
+record Invocation(
+    String node,
+    String service,
+    Program program,
+    Duration timeout,
+    Transitions.Run run,
+    boolean healthy) {
+  static final String ON_CLAIM = "onClaim";
+  static final String ON_RELEASE = "onRelease";
+
+  private static final Logger LOG = LoggerFactory.getLogger("dev.starling.speaker");
+
+  /** Linux limits one variable to 128 KiB. */
+  private static final int IPS_MAX = 3_000;
+
+  boolean isClaim() {
+    return run.change().owned();
+  }
+
+  String command() {
+    return isClaim() ? ON_CLAIM : ON_RELEASE;
+  }
+
+  Map<String, String> environment() {
+    return Map.of(
+        "STARLING_EVENT", isClaim() ? "claim" : "release",
+        "STARLING_STATE", vrrpState(),
+        "STARLING_NODE", node,
+        "STARLING_SERVICE", service,
+        "STARLING_IP", run.ips().getFirst().text(),
+        "STARLING_IPS", joined(run.ips()),
+        "STARLING_OWNED_IPS", joined(run.owned()),
+        "STARLING_REASON", run.change().reason(),
+        "STARLING_PEER", run.change().peer());
+  }
+
+  /** Returns the word that keepalived gives to a notify script. */
+  private String vrrpState() {
+    if (!run.owned().isEmpty()) {
+      return "MASTER";
+    }
+    return run.change().reason().equals(CommandScheduler.STOP)
+        ? "STOP"
+        : healthy ? "BACKUP" : "FAULT";
+  }
+
+  private static String joined(List<ServiceIp> ips) {
+    return ips.stream().limit(IPS_MAX).map(ServiceIp::text).collect(Collectors.joining(" "));
+  }
+
+  /** Runs the command. An interrupt kills it. */
+  Exit execute() {
+    long start = System.nanoTime();
+    Exit exit;
+    try {
+      exit = Launcher.run(program, environment(), timeout, Launcher.Leftovers.KEEP);
+    } catch (InterruptedException _) {
+      exit = new Exit(Exit.Kind.ABORTED, "killed, because the speaker stops");
+    } catch (RuntimeException e) {
+      // An uncaught exception ends the speaker, and a command is not worth an outage.
+      exit = new Exit(Exit.Kind.ABORTED, "internal error: " + e);
+    }
+    long now = System.nanoTime();
+    long tookMillis = (now - start) / 1_000_000;
+    boolean good = exit.kind() == Exit.Kind.SUCCESS;
+    LOG.atLevel(good ? Level.INFO : Level.WARN)
+        .addKeyValue("event", "command")
+        .addKeyValue("nanos", now)
+        .addKeyValue("service", service)
+        .addKeyValue("command", command())
+        .addKeyValue("reason", run.change().reason())
+        .addKeyValue("tookMillis", tookMillis)
+        .addKeyValue("error", exit.error())
+        .log(
+            "{} of service {} ({}) {}",
+            command(),
+            service,
+            run.change().reason(),
+            good ? "succeeded in " + tookMillis + " ms" : "failed: " + exit.error());
+    return exit;
+  }
+}

@@ -1,0 +1,7 @@
+/** Runs {@code onClaim} and {@code onRelease}, off the loop. */
+@Internal
+@NullMarked
+package dev.starling.speaker.apps.hooks;
+
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.NullMarked;

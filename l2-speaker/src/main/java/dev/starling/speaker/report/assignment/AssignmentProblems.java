@@ -1,0 +1,136 @@
+package dev.starling.speaker.report.assignment;
+
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.ipam.model.Finding;
+import dev.starling.membership.Problem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Diagnoses the allocator. Findings of one kind make one problem. For one thread. */
+public final class AssignmentProblems implements Supplier<List<Problem>> {
+  /** Longer than a new leader's lists take, and than the gap between two edits of the pools. */
+  static final Duration DELAY = Duration.ofSeconds(10);
+
+  private static final int POOLS_MAX = 8;
+
+  private final Supplier<@Nullable AllocatorStatus> source;
+  private final LongSupplier clock;
+  private final Map<String, Long> sinceNanos = new HashMap<>();
+
+  private enum Kind {
+    FAILING(
+        "assign_failing",
+        "cannot be updated",
+        "Check the API server, and that the speakers have the rights of the component assign."),
+    PENDING(
+        "service_pending",
+        "is pending",
+        "Add addresses to a pool, or correct what the Service requests."),
+    CONTESTED(
+        "assign_contested",
+        "is also written by another allocator",
+        "Remove the other allocator, or give each a loadBalancerClass of its own."),
+    KEPT(
+        "ip_kept",
+        "has an IP that the pools do not allow",
+        "Restore the pool, or request another pool or IP on the Service."),
+    UNMET(
+        "request_invalid",
+        "keeps its IP, but its request is invalid",
+        "Correct what the Service requests.");
+
+    private final String cause;
+    private final String predicate;
+    private final String remedy;
+
+    Kind(String cause, String predicate, String remedy) {
+      this.cause = cause;
+      this.predicate = predicate;
+      this.remedy = remedy;
+    }
+  }
+
+  /** {@code source} returns null while the speaker does not assign. */
+  public AssignmentProblems(Supplier<@Nullable AllocatorStatus> source, LongSupplier clock) {
+    this.source = source;
+    this.clock = clock;
+  }
+
+  /** Returns the problems whose cause has lasted for {@link #DELAY}. */
+  @Override
+  public List<Problem> get() {
+    AllocatorStatus status = source.get();
+    List<Problem> found = status == null ? List.of() : diagnose(status);
+    long now = clock.getAsLong();
+    sinceNanos.keySet().retainAll(found.stream().map(Problem::cause).collect(Collectors.toSet()));
+    found.forEach(problem -> sinceNanos.putIfAbsent(problem.cause(), now));
+    return found.stream()
+        .filter(problem -> now - sinceNanos.getOrDefault(problem.cause(), now) >= DELAY.toNanos())
+        .toList();
+  }
+
+  private static List<Problem> diagnose(AllocatorStatus status) {
+    List<Problem> problems = new ArrayList<>();
+    if (!status.waitingFor().isEmpty()) {
+      problems.add(
+          new Problem(
+              "assign_waiting",
+              "",
+              sentence("This speaker assigns no IPs: " + status.waitingFor()),
+              status.waitingFor().contains("MetalLB's controller runs")
+                  ? "Remove MetalLB's controller."
+                  : "Check the API server, and that the speakers have the rights of the component"
+                      + " assign."));
+    }
+    status.poolFaults().entrySet().stream()
+        .limit(POOLS_MAX)
+        .map(pool -> faultyPool(pool.getKey(), pool.getValue()))
+        .forEach(problems::add);
+    Map<Kind, List<Finding>> byKind = new EnumMap<>(Kind.class);
+    for (Finding finding : status.findings()) {
+      Kind kind = kindOf(finding);
+      if (kind != null) {
+        byKind.computeIfAbsent(kind, _ -> new ArrayList<>()).add(finding);
+      }
+    }
+    byKind.forEach((kind, findings) -> problems.add(summary(kind, findings)));
+    return problems;
+  }
+
+  private static Problem faultyPool(String pool, String fault) {
+    return new Problem(
+        "pool_faulty",
+        "",
+        sentence("Pool " + pool + " gives out no IP: " + fault),
+        "Correct the pool. Until then every Service keeps its IPs.");
+  }
+
+  private static @Nullable Kind kindOf(Finding finding) {
+    return switch (finding.cause()) {
+      case NO_ADDRESS, INVALID_REQUEST, CONFLICT -> finding.pending() ? Kind.PENDING : Kind.UNMET;
+      case REQUEST_FAILED -> Kind.FAILING;
+      case CONTESTED -> Kind.CONTESTED;
+      case KEPT -> Kind.KEPT;
+      case FAMILY_MISSING, FOREIGN -> null;
+    };
+  }
+
+  private static Problem summary(Kind kind, List<Finding> findings) {
+    Finding first = findings.getFirst();
+    String more = findings.size() == 1 ? "" : " (and " + (findings.size() - 1) + " more)";
+    String head = "Service " + first.service() + more + " " + kind.predicate + ". ";
+    return new Problem(kind.cause, "", sentence(head + first.text()), kind.remedy);
+  }
+
+  private static String sentence(String text) {
+    return text.endsWith(".") ? text : text + ".";
+  }
+}

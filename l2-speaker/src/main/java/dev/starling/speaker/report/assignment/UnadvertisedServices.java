@@ -1,0 +1,64 @@
+package dev.starling.speaker.report.assignment;
+
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.ipam.Role;
+import dev.starling.membership.Problem;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reports on the leader the Services whose IP no advertisement selects. For one thread. */
+public final class UnadvertisedServices implements Supplier<List<Problem>> {
+  private static final int NAMES_MAX = 5;
+
+  private final Supplier<@Nullable AllocatorStatus> allocator;
+  private final Supplier<List<String>> services;
+  private final LongSupplier clock;
+  private Map<String, Long> sinceNanos = Map.of();
+
+  /** {@code allocator} returns null while the speaker does not assign. */
+  public UnadvertisedServices(
+      Supplier<@Nullable AllocatorStatus> allocator,
+      Supplier<List<String>> services,
+      LongSupplier clock) {
+    this.allocator = allocator;
+    this.services = services;
+    this.clock = clock;
+  }
+
+  /** Returns one problem for all Services that have lacked an advertisement for ten seconds. */
+  @Override
+  public List<Problem> get() {
+    AllocatorStatus status = allocator.get();
+    List<String> found =
+        status != null && status.role() == Role.LEADER ? services.get() : List.of();
+    long now = clock.getAsLong();
+    Map<String, Long> since = new HashMap<>();
+    found.forEach(name -> since.put(name, sinceNanos.getOrDefault(name, now)));
+    sinceNanos = since;
+    List<String> lasting =
+        found.stream()
+            .filter(
+                name -> now - since.getOrDefault(name, now) >= AssignmentProblems.DELAY.toNanos())
+            .toList();
+    return lasting.isEmpty() ? List.of() : List.of(problem(lasting));
+  }
+
+  private static Problem problem(List<String> services) {
+    int more = services.size() - NAMES_MAX;
+    return new Problem(
+        "service_unadvertised",
+        "",
+        "No advertisement selects "
+            + (services.size() == 1 ? "Service " : "the Services ")
+            + String.join(", ", services.stream().limit(NAMES_MAX).toList())
+            + (more > 0 ? " and " + more + " more" : "")
+            + ", so no node announces "
+            + (services.size() == 1 ? "its IP." : "their IPs."),
+        "Create an L2Advertisement (with BGP, a BGPAdvertisement) in the namespace of the"
+            + " IPAddressPool, or correct the ipAddressPools and selectors of the existing one.");
+  }
+}

@@ -1,0 +1,27 @@
+package dev.starling.speaker.report.node;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.restart.Grace;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/** Hides the silence of a peer within its restart grace, which the verdict explains better. */
+@Internal
+public final class GraceFilter implements Supplier<List<Problem>> {
+  private final Supplier<List<Problem>> problems;
+  private final Supplier<List<Grace>> graces;
+
+  public GraceFilter(Supplier<List<Problem>> problems, Supplier<List<Grace>> graces) {
+    this.problems = problems;
+    this.graces = graces;
+  }
+
+  @Override
+  public List<Problem> get() {
+    List<String> absent = graces.get().stream().map(Grace::node).toList();
+    return problems.get().stream()
+        .filter(each -> !(each.cause().equals("peer_silent") && absent.contains(each.peer())))
+        .toList();
+  }
+}

@@ -1,0 +1,141 @@
+package dev.starling.speaker.report.overview;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Membership;
+import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.http.Query;
+import dev.starling.speaker.http.Reply;
+import dev.starling.speaker.http.Route;
+import dev.starling.speaker.report.overview.peers.PeerExchange;
+import dev.starling.speaker.report.overview.peers.PeerReport;
+import dev.starling.speaker.status.json.JsonObject;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the cluster's overview. All clients share one state, which is renewed at most five times a
+ * second, so ten pages cost the event loop no more than one.
+ */
+public final class Overview {
+  private static final long FRESH_NANOS = 200_000_000L;
+
+  /** The overview takes at most a tenth of a core, as long as it stays under a second old. */
+  private static final int REST_FACTOR = 10;
+
+  private static final long FRESH_MAX_NANOS = 450_000_000L;
+
+  private final MemberId self;
+  private final Supplier<@Nullable ElectionSnapshot> election;
+  private final Supplier<NodeReporter.Facts> facts;
+  private final PeerExchange peers;
+  private final NodeReporter reporter = new NodeReporter();
+  private final Object simulating = new Object();
+  private volatile @Nullable Cached cached;
+
+  private record Cached(
+      ClusterAssembler assembler, ClusterState state, Reply cluster, long untilNanos) {}
+
+  /** {@code election} returns null while the event loop does not answer. */
+  public Overview(
+      MemberId self,
+      Supplier<@Nullable ElectionSnapshot> election,
+      Supplier<NodeReporter.Facts> facts,
+      PeerExchange peers) {
+    this.self = self;
+    this.election = election;
+    this.facts = facts;
+    this.peers = peers;
+  }
+
+  /** Starts to answer the other members, through {@code membership}. */
+  public void start(Membership membership) {
+    peers.start(
+        new PeerExchange.Local(
+            self,
+            membership::send,
+            election,
+            snapshot -> reporter.report(snapshot, facts.get()),
+            () -> cached = null));
+  }
+
+  /** Returns the HTTP routes, by path. */
+  public Map<String, Route> routes() {
+    return Map.of(
+        "/api/cluster", _ -> answer(Cached::cluster),
+        "/api/ips", query -> answer(now -> Reply.json(IpPage.of(now.state(), query))),
+        "/api/simulate", query -> answer(now -> simulate(now.state(), query)));
+  }
+
+  /** Asks the members, and returns the IPs that none of them announces. */
+  public Set<ServiceIp> unannounced() {
+    Cached now = current();
+    return now == null
+        ? Set.of()
+        : now.state().ips().rows().stream()
+            .filter(IpTable.Row::problem)
+            .map(IpTable.Row::ip)
+            .collect(Collectors.toSet());
+  }
+
+  /* One at a time: the lists of 5,000 IPs take megabytes until they are written. */
+  private Reply simulate(ClusterState state, Query query) {
+    synchronized (simulating) {
+      return Reply.json(Simulation.of(state, query));
+    }
+  }
+
+  private Reply answer(Function<Cached, Reply> route) {
+    Cached now = current();
+    return now == null
+        ? Reply.unavailable(
+            "the speaker's event loop does not answer; its node may be short of CPU time")
+        : route.apply(now);
+  }
+
+  private synchronized @Nullable Cached current() {
+    Cached last = cached;
+    if (last != null && System.nanoTime() - last.untilNanos() < 0) {
+      return last;
+    }
+    ElectionSnapshot snapshot = election.get();
+    if (snapshot == null) {
+      return null;
+    }
+    Map<MemberId, PeerReport> received = peers.reports(PeerExchange.peers(snapshot, self));
+    long began = System.nanoTime();
+    Instant time = Instant.now();
+    NodeReporter.Facts local = facts.get();
+    Map<String, PeerReport> reports = new HashMap<>();
+    snapshot
+        .reporters()
+        .forEach(each -> reports.compute(each.node(), (_, _) -> received.get(each.member())));
+    JsonObject own = reporter.report(snapshot, local).with("timeMillis", time.toEpochMilli());
+    reports.put(snapshot.status().node(), new PeerReport(NodeReporter.read(own), began, 0L));
+    ClusterAssembler assembler = last == null ? new ClusterAssembler() : last.assembler();
+    ClusterState state =
+        assembler.assemble(
+            snapshot,
+            local.membership(),
+            reports,
+            reporter.routes(local.findings().bgp()),
+            peers.failovers(began),
+            time);
+    Reply cluster = Reply.json(ClusterJson.of(state).with("droppedMessages", peers.dropped()));
+    long ended = System.nanoTime();
+    Cached next =
+        new Cached(
+            assembler,
+            state,
+            cluster,
+            ended + Math.clamp((ended - began) * REST_FACTOR, FRESH_NANOS, FRESH_MAX_NANOS));
+    cached = next;
+    return next;
+  }
+}

@@ -1,0 +1,159 @@
+package dev.starling.speaker.report.overview.peers;
+
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.log.FlightStory;
+import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.JsonTree;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The recent failovers of the whole cluster. The node that takes over sends its record to all
+ * members, and a member that joins gets the history, so a record outlives the speaker that made it.
+ * Records carry ages, not times, so clocks need not agree. Pure, and for one thread.
+ */
+final class FailoverHistory {
+  static final int KEPT = 200;
+
+  /** Keeps these messages out of the failover that they describe. */
+  static final long SHARE_NANOS = 200_000_000L;
+
+  /** After a view, by when the members have declared their capabilities. */
+  static final long GREET_NANOS = 2_000_000_000L;
+
+  private static final int PER_MESSAGE = 20;
+  private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long AGE_MAX_MILLIS = Duration.ofDays(3_650).toMillis();
+
+  private record Entry(String id, long startNanos, JsonObject fields) {
+    JsonObject at(long nowNanos) {
+      JsonObject copy = new JsonObject().with("id", id);
+      fields.forEach(copy::with);
+      return copy.with("agoMillis", (nowNanos - startNanos) / NANOS_PER_MILLI);
+    }
+  }
+
+  private final MemberId self;
+  private final Outbox outbox;
+  private final List<Entry> entries = new ArrayList<>();
+  private final List<FlightRecord> unshared = new ArrayList<>();
+  private final Set<MemberId> greeted = new HashSet<>();
+  private long shareNanos = Instants.NEVER;
+  private long greetNanos = Instants.NEVER;
+  private long count;
+  private boolean established;
+
+  FailoverHistory(MemberId self, Outbox outbox) {
+    this.self = self;
+    this.outbox = outbox;
+  }
+
+  /** This node has taken IPs over. The work waits, since the first clients are arriving now. */
+  void tookOver(FlightRecord flight, long nowNanos) {
+    if (!flight.from().isEmpty() && unshared.size() < KEPT) {
+      unshared.add(flight);
+      shareNanos = Instants.earlier(shareNanos, nowNanos + SHARE_NANOS);
+    }
+  }
+
+  private Entry entryOf(FlightRecord flight, long nowNanos) {
+    FlightStory story = FlightStory.of(flight);
+    JsonObject fields =
+        new JsonObject()
+            .with("cause", flight.cause().name())
+            .with("from", flight.from())
+            .with("to", flight.to())
+            .with("epoch", flight.epoch())
+            .with("ips", flight.ips())
+            .with("ipCount", flight.ipCount())
+            .with(
+                "totalMillis",
+                story.totalMillis().isEmpty() ? null : story.totalMillis().getAsDouble())
+            .with(
+                "phases",
+                story.phases().stream()
+                    .map(
+                        phase ->
+                            new JsonObject()
+                                .with("name", phase.key())
+                                .with("millis", phase.millis()))
+                    .toList());
+    return new Entry(
+        self + "-" + ++count, story.phases().isEmpty() ? nowNanos : story.startNanos(), fields);
+  }
+
+  void viewInstalled(List<MemberId> members, long nowNanos) {
+    greeted.retainAll(members);
+    greetNanos = nowNanos + GREET_NANOS;
+  }
+
+  void received(OverviewMessage message, long nowNanos) {
+    JsonTree json = message.json();
+    for (JsonTree each : json == null ? List.<JsonTree>of() : json.objects("failovers")) {
+      long ageMillis = Math.clamp(each.whole("agoMillis"), 0, AGE_MAX_MILLIS);
+      keep(new Entry(each.text("id"), nowNanos - ageMillis * NANOS_PER_MILLI, each.json()));
+    }
+  }
+
+  private void keep(Entry entry) {
+    if (entries.stream().noneMatch(each -> each.id().equals(entry.id()))) {
+      int index = 0;
+      while (index < entries.size() && entries.get(index).startNanos() - entry.startNanos() > 0) {
+        index++;
+      }
+      entries.add(index, entry);
+      if (entries.size() > KEPT) {
+        entries.removeLast();
+      }
+    }
+  }
+
+  long deadlineNanos() {
+    return Instants.earlier(shareNanos, greetNanos);
+  }
+
+  /** Sends what is due. {@code members} exchange reports; they include this one, oldest first. */
+  void tick(List<MemberId> members, long nowNanos) {
+    List<MemberId> peers = members.stream().filter(each -> !each.equals(self)).toList();
+    if (Instants.hasCome(shareNanos, nowNanos)) {
+      List<Entry> own = unshared.stream().map(flight -> entryOf(flight, nowNanos)).toList();
+      own.forEach(this::keep);
+      send(peers, own, nowNanos);
+      unshared.clear();
+      shareNanos = Instants.NEVER;
+    }
+    if (Instants.hasCome(greetNanos, nowNanos)) {
+      // One sender for each group that existed before, so both sides of a merge are heard.
+      // A speaker that has just joined would only repeat what it was sent.
+      boolean senior =
+          members.stream().takeWhile(each -> !each.equals(self)).noneMatch(greeted::contains);
+      if (senior && established) {
+        send(peers.stream().filter(each -> !greeted.contains(each)).toList(), entries, nowNanos);
+      }
+      greeted.addAll(peers);
+      established = true;
+      greetNanos = Instants.NEVER;
+    }
+  }
+
+  private void send(List<MemberId> recipients, List<Entry> records, long nowNanos) {
+    for (int from = 0; from < records.size() && !recipients.isEmpty(); from += PER_MESSAGE) {
+      List<JsonObject> part =
+          records.stream().skip(from).limit(PER_MESSAGE).map(each -> each.at(nowNanos)).toList();
+      var message =
+          new OverviewMessage(
+              OverviewMessage.FAILOVERS, 0, new JsonObject().with("failovers", part).text());
+      recipients.forEach(each -> outbox.add(each, message));
+    }
+  }
+
+  /** Returns the records, newest first. */
+  List<JsonObject> at(long nowNanos) {
+    return entries.stream().map(each -> each.at(nowNanos)).toList();
+  }
+}

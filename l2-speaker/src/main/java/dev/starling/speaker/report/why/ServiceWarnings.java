@@ -1,0 +1,58 @@
+package dev.starling.speaker.report.why;
+
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.loop.GuardedExecutor;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives each Service that no node announces the answer of {@code why}, for a Warning Event. */
+public final class ServiceWarnings implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceWarnings.class);
+  private static final long POLL_MILLIS = 2_000;
+
+  private final GuardedExecutor thread = new GuardedExecutor("kube-warnings", this::failed);
+  private final WarningSchedule schedule = new WarningSchedule();
+  private volatile @Nullable Owners owners;
+  private Map<String, String> published = Map.of();
+  private boolean failureLogged;
+
+  /** Starts to poll. {@code writer} receives all texts by Service, after each change. */
+  public void start(Suspects suspects, WhyRoute why, Consumer<Map<String, String>> writer) {
+    thread.repeat(() -> poll(suspects, why, writer), POLL_MILLIS);
+  }
+
+  /** Does not block. */
+  public void ownersChanged(Owners next) {
+    owners = next;
+  }
+
+  private void poll(Suspects suspects, WhyRoute why, Consumer<Map<String, String>> writer) {
+    Owners now = owners;
+    if (now == null) {
+      return;
+    }
+    long nowNanos = System.nanoTime();
+    Map<String, String> texts =
+        schedule.update(suspects.find(now, nowNanos), why.examiner(), nowNanos);
+    if (!texts.equals(published)) {
+      published = texts;
+      writer.accept(texts);
+    }
+  }
+
+  /* A diagnosis is not worth an outage. */
+  private void failed(Throwable cause) {
+    if (!failureLogged) {
+      failureLogged = true;
+      LOG.error("a diagnosis failed, so a Service may lack its Warning", cause);
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

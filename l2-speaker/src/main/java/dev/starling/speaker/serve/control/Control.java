@@ -1,0 +1,153 @@
+package dev.starling.speaker.serve.control;
+
+import dev.starling.speaker.control.ControlRequest;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.restart.RestartState;
+import dev.starling.speaker.status.json.JsonObject;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The speaker's side of {@code starling drain}, and the files that outlast the speaker. */
+public final class Control implements AutoCloseable {
+  /** Names a folder that outlasts a reboot. Without it a drain is stored beside the socket. */
+  static final String STATE_VARIABLE = "STARLING_STATE_DIR";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Control.class);
+  private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+  private final Identity self;
+  private final DrainSwitch plans;
+  private final @Nullable Path folder;
+  private final @Nullable DrainFile file;
+  private final @Nullable RestartFile restartFile;
+  private @Nullable ControlSocket socket;
+
+  /** What a client needs to find this speaker's HTTP port, and to recognize the speaker there. */
+  public record Identity(String node, String cluster, InetSocketAddress http) {}
+
+  /** Reads the stored drain, so that it applies to the first plan. */
+  public Control(Map<String, String> environment, Identity self, Consumer<Event.PlanChanged> loop) {
+    this.self = self;
+    plans = new DrainSwitch(loop);
+    String control = environment.getOrDefault(ControlRequest.FOLDER_VARIABLE, "");
+    String state = environment.getOrDefault(STATE_VARIABLE, "");
+    String stored = state.isEmpty() ? control : state;
+    folder = control.isEmpty() ? null : Path.of(control);
+    file = stored.isEmpty() ? null : new DrainFile(Path.of(stored), self.cluster());
+    restartFile =
+        stored.isEmpty() ? null : new RestartFile(Path.of(stored), self.cluster(), BOOT_ID);
+    if (file != null && file.exists()) {
+      plans.set(true);
+      LOG.info("drained until 'starling undrain', because {} exists", file.path());
+    } else if (file != null && !Files.notExists(file.path())) {
+      LOG.warn("cannot look for a stored drain at {}; the speaker starts undrained", file.path());
+    }
+  }
+
+  /** Passes a plan on to the loop, with the drain if there is one. */
+  public void post(Event.PlanChanged plan) {
+    plans.post(plan);
+  }
+
+  /** Posts what the previous speaker left at its restart, if anything. */
+  public void restore(Consumer<Event> loop) {
+    if (restartFile == null) {
+      return;
+    }
+    try {
+      RestartState state = restartFile.take();
+      if (state != null) {
+        loop.accept(new Event.Restored(state));
+      }
+    } catch (IOException e) {
+      LOG.warn("ignoring the owners in {}: {}", restartFile.path(), cause(e));
+    }
+  }
+
+  /** Stores the owners for the next speaker. Without them it depends on a running peer. */
+  public void save(RestartState state) {
+    if (restartFile == null) {
+      LOG.info(
+          "{} is not set, so only a running peer can tell the next speaker the owners",
+          STATE_VARIABLE);
+      return;
+    }
+    try {
+      restartFile.save(state);
+    } catch (IOException e) {
+      LOG.warn("cannot store the owners in {}: {}", restartFile.path(), cause(e));
+    }
+  }
+
+  /** Opens the socket. A speaker that cannot open it logs the cause and runs on. */
+  public void listen() {
+    DrainFile stored = file;
+    if (folder == null || stored == null) {
+      LOG.info(
+          "no control socket for 'starling drain': {} is not set", ControlRequest.FOLDER_VARIABLE);
+      return;
+    }
+    try {
+      socket = ControlSocket.bind(folder);
+      socket.serve(request -> answer(request, stored));
+    } catch (IOException e) {
+      LOG.warn("no control socket for 'starling drain' in {}: {}", folder, cause(e));
+    }
+  }
+
+  private JsonObject answer(ControlRequest request, DrainFile stored) {
+    try {
+      if (request != ControlRequest.IDENTIFY) {
+        change(request == ControlRequest.DRAIN, stored);
+      }
+    } catch (IOException e) {
+      String error = "the speaker cannot update " + stored.path() + ": " + cause(e);
+      LOG.warn("{}", error);
+      return new JsonObject().with("error", error + "; use 'drain: true' in the settings instead");
+    }
+    return new JsonObject()
+        .with("node", self.node())
+        .with("cluster", self.cluster())
+        .with("httpAddress", self.http().getAddress().getHostAddress())
+        .with("httpPort", self.http().getPort());
+  }
+
+  /* The file comes first: a drain that a restart would end must not be reported as done. */
+  private void change(boolean drain, DrainFile stored) throws IOException {
+    if (drain) {
+      stored.create(Instant.now());
+    } else {
+      stored.delete();
+    }
+    if (plans.set(drain)) {
+      LOG.info("'starling {}' was run", drain ? "drain" : "undrain");
+    }
+  }
+
+  private static String cause(IOException e) {
+    return switch (e) {
+      case AccessDeniedException _ -> "permission denied for " + e.getMessage();
+      case NoSuchFileException _ -> "cannot create " + e.getMessage();
+      case FileAlreadyExistsException _ -> e.getMessage() + " is not a folder";
+      default -> String.valueOf(e.getMessage());
+    };
+  }
+
+  @Override
+  public void close() {
+    if (socket != null) {
+      socket.close();
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.starling.speaker.source.deadnode;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
+import dev.starling.speaker.kube.deadnode.rules.Scope;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Diagnoses what would keep the Pods of a dead node from being marked. */
+final class DeadNodeProblems {
+  private static final int NAMES_MAX = 5;
+
+  private DeadNodeProblems() {}
+
+  static Problem ended(String cause) {
+    return new Problem(
+        "dead_node_marking_ended",
+        "",
+        "An internal error has ended the marking of dead nodes' Pods: " + cause + ".",
+        "Restart this speaker, and report the error with its log.");
+  }
+
+  static List<Problem> of(MarkerStatus status, List<String> misspelt, String home) {
+    List<Problem> problems = new ArrayList<>();
+    if (!misspelt.isEmpty()) {
+      problems.add(
+          new Problem(
+              "dead_node_annotation_invalid",
+              "",
+              "The annotation "
+                  + Scope.ANNOTATION
+                  + " of "
+                  + listed(misspelt)
+                  + " is neither true nor false, and is ignored.",
+              "Set it to true or false."));
+    }
+    if (!status.denied().isEmpty()) {
+      problems.add(
+          new Problem(
+              "dead_node_right_missing",
+              "",
+              "A Service opts in to marking, but the speakers may not patch pods/status in "
+                  + listed(status.denied())
+                  + ".",
+              "Install the component dead-nodes, and run: kubectl -n "
+                  + status.denied().getFirst()
+                  + " create rolebinding starling-speaker-dead-nodes"
+                  + " --clusterrole=starling-speaker-dead-nodes --serviceaccount="
+                  + home
+                  + ":starling-speaker"));
+    } else if (!status.refusal().isEmpty()) {
+      problems.add(
+          new Problem(
+              "dead_node_mark_refused",
+              "",
+              "The API server has refused to mark a Pod: " + status.refusal() + ".",
+              "Check the RoleBinding, and the admission policies and webhooks for pods/status."));
+    }
+    if (!status.unprobed().isEmpty()) {
+      problems.add(
+          new Problem(
+              "dead_node_probe_unanswered",
+              "",
+              "No probe is answered by "
+                  + listed(status.unprobed())
+                  + ", so Pods there are never marked.",
+              "Allow TCP port " + HostProber.KUBELET_PORT + " between the nodes."));
+    }
+    return problems;
+  }
+
+  private static String listed(List<String> names) {
+    String first = String.join(", ", names.subList(0, Math.min(names.size(), NAMES_MAX)));
+    return names.size() > NAMES_MAX
+        ? first + " and " + (names.size() - NAMES_MAX) + " more"
+        : first;
+  }
+}

@@ -1,7 +1,0 @@
-/** The notification protocol of systemd, {@code sd_notify(3)}. */
-@Internal
-@NullMarked
-package dev.starling.speaker.systemd;
-
-import org.jetbrains.annotations.ApiStatus.Internal;
-import org.jspecify.annotations.NullMarked;

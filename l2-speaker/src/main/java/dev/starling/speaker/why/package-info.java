@@ -1,7 +1,0 @@
-/** Explains in sentences which node announces an IP, or why none does. */
-@Internal
-@NullMarked
-package dev.starling.speaker.why;
-
-import org.jetbrains.annotations.ApiStatus.Internal;
-import org.jspecify.annotations.NullMarked;

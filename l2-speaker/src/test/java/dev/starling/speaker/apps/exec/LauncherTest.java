@@ -1,0 +1,124 @@
+package dev.starling.speaker.apps.exec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.starling.speaker.apps.exec.Launcher.Leftovers;
+import dev.starling.speaker.config.health.Program;
+import dev.starling.speaker.host.Account;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LauncherTest {
+  private static final Duration LONG = Duration.ofSeconds(30);
+
+  @TempDir Path folder;
+
+  @Test
+  void aFailureHasItsCodeAndTheEndOfTheOutputInOneLine() throws InterruptedException {
+    Exit exit = run("seq 50000; printf 'no\\033\\n%s\\n' $DIR >&2; exit 3", LONG, Leftovers.KILL);
+    assertThat(exit.kind()).isEqualTo(Exit.Kind.EXIT_CODE);
+    assertThat(exit.error())
+        .startsWith("exit code 3: ")
+        .endsWith("49999 50000 no " + folder)
+        .hasSizeLessThan(320);
+  }
+
+  @Test
+  void aTimeoutKillsChildrenOrphansAndDaemons() throws IOException, InterruptedException {
+    String script =
+        """
+        env -i sleep 60 & echo $! >>$DIR/pids
+        (sleep 60 & echo $! >>$DIR/pids)
+        (setsid sleep 60 & echo $! >>$DIR/pids)
+        echo $$ >>$DIR/pids; trap '' TERM; yes
+        """;
+    Exit exit = run(script, Duration.ofSeconds(1), Leftovers.KEEP);
+    assertThat(exit.error()).startsWith("killed after 1000 ms: y y");
+    List<String> pids = Files.readAllLines(folder.resolve("pids"));
+    assertThat(pids).hasSize(4);
+    await().until(() -> pids.stream().noneMatch(LauncherTest::runs));
+  }
+
+  @Test
+  void aCheckLeavesOnlyDaemonsBehind() throws IOException, InterruptedException {
+    String script =
+        """
+        yes & echo $! >$DIR/job
+        setsid sh -c 'echo $$ >$DIR/daemon; exec sleep 60' &
+        until [ -s $DIR/daemon ]; do sleep 0.01; done
+        """;
+    assertThat(run(script, LONG, Leftovers.KILL).kind()).isEqualTo(Exit.Kind.SUCCESS);
+    String daemon = Files.readString(folder.resolve("daemon")).strip();
+    try {
+      await().until(() -> !runs(Files.readString(folder.resolve("job")).strip()));
+      assertThat(runs(daemon)).isTrue();
+    } finally {
+      ProcessHandle.of(Long.parseLong(daemon)).ifPresent(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  @Test
+  void aBackgroundJobOfACommandCanStillWrite() throws InterruptedException {
+    run("(sleep 0.3; seq 30000 && touch $DIR/done) &", LONG, Leftovers.KEEP);
+    await().until(() -> Files.exists(folder.resolve("done")));
+  }
+
+  @Test
+  void aProgramInheritsNoDescriptorAndRunsLeakNone() throws IOException, InterruptedException {
+    assertThat(run("ls /proc/$$/fd; exit 1", LONG, Leftovers.KILL).error())
+        .isEqualTo("exit code 1: 0 1 2");
+    int before = descriptors();
+    for (int i = 0; i < 30; i++) {
+      run("true", LONG, i % 2 == 0 ? Leftovers.KILL : Leftovers.KEEP);
+    }
+    await().until(() -> descriptors() < before + 10);
+  }
+
+  @Test
+  void aProgramThatCannotStartSaysWhy() throws IOException, InterruptedException {
+    String plain = Files.createFile(folder.resolve("plain")).toString();
+    assertThat(error(new Program(List.of(plain), null))).contains("chmod +x");
+    assertThat(error(new Program(List.of(plain + " a"), null))).contains("is missing", "element");
+    assertThat(error(new Program(List.of("no-such-program"), null))).contains("is not on PATH");
+    assertThat(error(new Program(List.of("true"), "no-such-user"))).contains("/etc/passwd");
+  }
+
+  @Test
+  void onlyRootChangesTheUser() throws IOException, InterruptedException {
+    Program program = new Program(List.of("sh", "-c", "id -un; echo $USER; exit 1"), "nobody");
+    assertThat(error(program))
+        .contains(Account.currentUid() == 0 ? "exit code 1: nobody nobody" : "runs as root");
+  }
+
+  private static String error(Program program) throws InterruptedException {
+    return Launcher.run(program, Map.of(), LONG, Leftovers.KILL).error();
+  }
+
+  private Exit run(String script, Duration timeout, Leftovers leftovers)
+      throws InterruptedException {
+    Program program = new Program(List.of("sh", "-c", script), null);
+    return Launcher.run(program, Map.of("DIR", folder.toString()), timeout, leftovers);
+  }
+
+  private static int descriptors() throws IOException {
+    try (var files = Files.list(Path.of("/proc/self/fd"))) {
+      return (int) files.count();
+    }
+  }
+
+  /** A zombie has ended; it only waits for an init process that may never collect it. */
+  private static boolean runs(String pid) {
+    try {
+      return !Files.readString(Path.of("/proc", pid, "stat")).contains(") Z ");
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package dev.starling.speaker.apps.health;
+
+import static dev.starling.speaker.ServiceFiles.config;
+import static dev.starling.speaker.ServiceFiles.web;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.config.health.Probe;
+import dev.starling.speaker.core.health.CheckResult;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TransferQueue;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class HealthMonitorTest {
+  private static final CheckResult DOWN = CheckResult.down("refused");
+  private static final String ONE = "{tcp: 1, interval: 50ms}";
+  private static final String TWO = "{tcp: 2, interval: 50ms, onFailure: exclude}";
+
+  private final Map<Integer, TransferQueue<CheckResult>> results = new ConcurrentHashMap<>();
+  private final BlockingQueue<String> posted = new LinkedBlockingQueue<>();
+  private final HealthMonitor monitor =
+      new HealthMonitor(test -> queue(((Probe.Tcp) test.probe()).endpoint().port())::take);
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    monitor.stop();
+  }
+
+  @Test
+  void theFirstHealthWaitsForThePlanAndForEveryCheck() throws InterruptedException {
+    monitor.configure(config(web("checks: [" + ONE + ", " + TWO + "]")));
+    give(1, CheckResult.PASSED, CheckResult.PASSED);
+    connect();
+    assertThat(posted).isEmpty();
+    give(2, CheckResult.PASSED);
+    assertThat(next()).isEqualTo("web HEALTHY");
+    give(1, DOWN);
+    assertThat(next()).isEqualTo("web DEMOTED");
+    give(2, DOWN);
+    assertThat(next()).isEqualTo("web EXCLUDED");
+    assertThat(monitor.status().getLast().fields(System.nanoTime()))
+        .containsEntry("state", "failing")
+        .containsEntry("lastError", "refused")
+        .containsEntry("passes", 1L);
+  }
+
+  @Test
+  void aReloadKeepsStateAndANewCheckCountsOnlyOnceItHasRun() throws InterruptedException {
+    connect();
+    monitor.configure(config(web("checks: " + ONE)));
+    give(1, CheckResult.PASSED);
+    assertThat(next()).isEqualTo("web HEALTHY");
+    monitor.configure(config(web("checks: [" + ONE + ", " + TWO + "]")));
+    assertThat(posted).isEmpty();
+    assertThat(monitor.status()).extracting(each -> each.state().passes()).containsExactly(1L, 0L);
+    give(2, DOWN);
+    assertThat(next()).isEqualTo("web EXCLUDED");
+    monitor.configure(config(web("checks: " + ONE)));
+    assertThat(next()).isEqualTo("web HEALTHY");
+  }
+
+  @Test
+  void servicesShareTheRunsOfEqualChecks() throws InterruptedException {
+    connect();
+    monitor.configure(
+        config(web("checks: " + ONE), "{name: x, ips: 10.0.0.9, checks: " + ONE + "}"));
+    give(1, DOWN);
+    assertThat(new String[] {next(), next()}).containsExactlyInAnyOrder("web DEMOTED", "x DEMOTED");
+  }
+
+  private void connect() {
+    monitor.postTo(event -> posted.add(event.service() + " " + event.health()));
+  }
+
+  private TransferQueue<CheckResult> queue(int port) {
+    return results.computeIfAbsent(port, _ -> new LinkedTransferQueue<>());
+  }
+
+  private void give(int port, CheckResult... each) throws InterruptedException {
+    for (CheckResult result : each) {
+      assertThat(queue(port).tryTransfer(result, 10, TimeUnit.SECONDS)).isTrue();
+    }
+  }
+
+  private @Nullable String next() throws InterruptedException {
+    return posted.poll(10, TimeUnit.SECONDS);
+  }
+}

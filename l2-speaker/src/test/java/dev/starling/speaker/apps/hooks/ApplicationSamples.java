@@ -1,0 +1,28 @@
+package dev.starling.speaker.apps.hooks;
+
+import dev.starling.speaker.apps.exec.Exit;
+import dev.starling.speaker.apps.health.CheckState;
+import dev.starling.speaker.apps.health.CheckStatus;
+import dev.starling.speaker.core.health.Verdict;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import java.util.List;
+
+/** A status to try the reports on. */
+public final class ApplicationSamples {
+  private ApplicationSamples() {}
+
+  /** One failing check, and one failed command. */
+  public static ApplicationStatus failing() {
+    long now = System.nanoTime();
+    var state =
+        new CheckState(
+            new Verdict(Verdict.State.FAILING, 0), now, 7, 2, 0, "connection refused", now);
+    HookStatus command =
+        HookStatus.unused("web", "onClaim", now)
+            .started("failover", now)
+            .ended(new Exit(Exit.Kind.EXIT_CODE, "exit code 1"), now);
+    return new ApplicationStatus(
+        List.of(new CheckStatus("web", "tcp localhost:80", ServiceHealth.DEMOTED, state)),
+        List.of(command));
+  }
+}

@@ -1,0 +1,22 @@
+package dev.starling.speaker.apps.hooks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.apps.exec.Exit;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ApplicationStatusTest {
+  private final HookStatus claim = HookStatus.unused("db", "onClaim", 9);
+  private final HookStatus failed =
+      HookStatus.unused("db", "onRelease", 0).ended(new Exit(Exit.Kind.ABORTED, "killed"), 5);
+
+  @Test
+  void aFailedCommandIsAWarningUntilALaterOneOfTheServiceRuns() {
+    assertThat(new ApplicationStatus(List.of(), List.of(claim, failed)).failedCommands())
+        .singleElement()
+        .matches(problem -> problem.message().contains("onRelease of db failed"));
+    HookStatus later = claim.ended(new Exit(Exit.Kind.SUCCESS, ""), 10);
+    assertThat(new ApplicationStatus(List.of(), List.of(later, failed)).failedCommands()).isEmpty();
+  }
+}

@@ -1,0 +1,50 @@
+package dev.starling.speaker.report.assignment;
+
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.ipam.Role;
+import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.model.Usage;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** States of an allocator, for tests. */
+public final class AllocatorSamples {
+  private AllocatorSamples() {}
+
+  /** A leader with a full pool, a faulty pool, a pending Service and a kept IP. */
+  public static AllocatorStatus troubled() {
+    return new AllocatorStatus(
+        Role.LEADER,
+        "",
+        new TreeMap<>(
+            Map.of(
+                "dual", new Usage(3, 2, 7, Long.MAX_VALUE - 2),
+                "lan", new Usage(21, 0, 0, 0),
+                "typo", new Usage(0, 0, 0, 0))),
+        new TreeMap<>(Map.of("typo", "it has no addresses")),
+        List.of(
+            finding("db", Cause.KEPT, false, "The Service keeps [192.0.2.9]"),
+            finding("web", Cause.NO_ADDRESS, true, "Pool lan has no free IPv4 address")),
+        24,
+        1,
+        2);
+  }
+
+  /** A leader without pools. */
+  public static AllocatorStatus leader(List<Finding> findings) {
+    return new AllocatorStatus(
+        Role.LEADER, "", new TreeMap<>(), new TreeMap<>(), findings, 0, 0, 0);
+  }
+
+  public static AllocatorStatus idle(Role role, String waitingFor) {
+    return new AllocatorStatus(
+        role, waitingFor, new TreeMap<>(), new TreeMap<>(), List.of(), 0, 0, 0);
+  }
+
+  public static Finding finding(String name, Cause cause, boolean pending, String text) {
+    return new Finding(new ServiceKey("shop", name), cause, pending, text);
+  }
+}

@@ -1,0 +1,38 @@
+package dev.starling.speaker.report.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.membership.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ProblemMonitorTest {
+  private static final Problem LAST = new Problem("last", "", "Last.", "None.");
+
+  @Test
+  void aSourceWithManyProblemsOrAnExceptionHidesNoOther() {
+    List<Problem> many =
+        IntStream.range(0, 500).mapToObj(i -> new Problem("many", "n" + i, "", "")).toList();
+    Supplier<List<Problem>> failing =
+        () -> {
+          throw new IllegalStateException("expected by the test");
+        };
+    var monitor = new ProblemMonitor(List.of(() -> many, failing, () -> List.of(LAST)));
+    monitor.poll(0);
+    assertThat(monitor.current()).hasSize(ProblemMonitor.MAX_PER_SOURCE + 1).endsWith(LAST);
+  }
+
+  @Test
+  void aProblemEndsWhenItsSourceDropsIt() {
+    List<Problem> source = new ArrayList<>(List.of(LAST, LAST));
+    var monitor = new ProblemMonitor(List.of(() -> source));
+    monitor.poll(0);
+    assertThat(monitor.current()).containsExactly(LAST);
+    source.clear();
+    monitor.poll(1);
+    assertThat(monitor.current()).isEmpty();
+  }
+}

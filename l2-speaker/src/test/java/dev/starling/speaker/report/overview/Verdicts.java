@@ -1,0 +1,60 @@
+package dev.starling.speaker.report.overview;
+
+import dev.starling.membership.MembershipStatus;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.report.overview.peers.PeerReport;
+import dev.starling.speaker.status.json.JsonTree;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Gives a simulation the verdict of {@code starling status}, from the members' real reports. */
+public final class Verdicts {
+  private static final MembershipStatus MEMBERSHIP =
+      new MembershipStatus(
+          "test",
+          "",
+          false,
+          List.of(),
+          List.of(),
+          new MembershipStatus.Counts(0, 0, 0, 0, 0, 0, 0, 0),
+          new TreeMap<>());
+
+  /** What a running speaker knows. */
+  public record Member(ElectionSnapshot election, SpeakerConfig config, Findings findings) {}
+
+  private Verdicts() {}
+
+  /**
+   * Returns the verdict of {@code asked}, which hears from those of {@code running} in its view.
+   */
+  public static JsonTree of(Member asked, List<Member> running) {
+    Map<String, PeerReport> reports = new HashMap<>();
+    for (Member each : running) {
+      var facts =
+          new NodeReporter.Facts(
+              "",
+              Instant.EPOCH,
+              "",
+              each.config,
+              List.of(),
+              MEMBERSHIP,
+              each.findings,
+              Map.of(),
+              "",
+              List.of());
+      JsonTree report = NodeReporter.read(new NodeReporter().report(each.election, facts));
+      reports.put(each.config.node(), new PeerReport(report, 0, 0L));
+    }
+    reports.keySet().retainAll(asked.election.facts().keySet());
+    RouteTable routes = new NodeReporter().routes(asked.findings.bgp());
+    return NodeReporter.read(
+        ClusterVerdict.of(
+            new ClusterAssembler()
+                .assemble(asked.election, MEMBERSHIP, reports, routes, List.of(), Instant.EPOCH)));
+  }
+}

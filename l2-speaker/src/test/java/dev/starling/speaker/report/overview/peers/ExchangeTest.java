@@ -1,0 +1,226 @@
+package dev.starling.speaker.report.overview.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.status.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The pure parts of the exchange, with a network that the test drives. */
+class ExchangeTest {
+  private static final long MILLI = 1_000_000;
+
+  private final List<Node> members = new ArrayList<>();
+  private long now = 1_000 * MILLI;
+  private int sent;
+
+  private final class Node {
+    final MemberId id;
+    final Outbox outbox = new Outbox();
+    final Subscriptions subscriptions = new Subscriptions(outbox);
+    final FailoverHistory history;
+    List<Node> view = members;
+    String state = "ACTIVE";
+    long clockMillis;
+
+    Node(String name) {
+      id = MemberId.of(name, now);
+      history = new FailoverHistory(id, outbox);
+    }
+
+    List<MemberId> ids() {
+      return view.stream().map(each -> each.id).toList();
+    }
+
+    long wall() {
+      return now / MILLI + clockMillis;
+    }
+
+    void turn() {
+      if (Instants.hasCome(
+          Instants.earlier(subscriptions.deadlineNanos(), history.deadlineNanos()), now)) {
+        history.tick(ids(), now);
+        subscriptions.tick(
+            ids().stream().filter(each -> !each.equals(id)).toList(),
+            () -> new JsonObject().with("state", state),
+            now,
+            wall());
+      }
+      for (Outbox.Letter letter : outbox.take(now)) {
+        sent++;
+        OverviewMessage message =
+            Objects.requireNonNull(OverviewMessage.parse(letter.message().encode()));
+        view.stream()
+            .filter(each -> each.id.equals(letter.to()))
+            .forEach(to -> to.receive(id, message));
+      }
+    }
+
+    void receive(MemberId from, OverviewMessage message) {
+      switch (message.kind()) {
+        case OverviewMessage.WATCH -> subscriptions.watchedBy(from, message.number(), now);
+        case OverviewMessage.REPORT -> subscriptions.reported(from, message, now, wall());
+        default -> history.received(message, now);
+      }
+    }
+
+    PeerReport reportOf(Node other) {
+      return Objects.requireNonNull(subscriptions.reports().get(other.id));
+    }
+
+    void takeOver(String from) {
+      history.tookOver(
+          new FlightRecord(
+              FlightRecord.Cause.DEATH,
+              from,
+              "x",
+              "1",
+              List.of("192.0.2.1"),
+              1,
+              now - 200 * MILLI,
+              now - MILLI,
+              now,
+              now,
+              now),
+          now);
+    }
+
+    List<Object> failoversFrom() {
+      return history.at(now).stream()
+          .map(each -> Objects.requireNonNull(each.get("from")))
+          .toList();
+    }
+  }
+
+  private Node join(String name) {
+    Node node = new Node(name);
+    members.add(node);
+    installView();
+    return node;
+  }
+
+  private void installView() {
+    members.forEach(each -> each.history.viewInstalled(each.ids(), now));
+  }
+
+  private void runMillis(int millis) {
+    for (int i = 0; i < millis; i += 5) {
+      now += 5 * MILLI;
+      members.forEach(Node::turn);
+    }
+  }
+
+  @Test
+  void reportsFlowOnlyWhileAClientAsks() {
+    Node asked = join("n1");
+    Node peer = join("n2");
+    runMillis(10_000);
+    assertThat(sent).isZero();
+
+    asked.subscriptions.want(now);
+    runMillis(20);
+    assertThat(asked.reportOf(peer).fields().text("state")).isEqualTo("ACTIVE");
+    peer.state = "DRAINING";
+    runMillis(260);
+    assertThat(asked.reportOf(peer).fields().text("state")).isEqualTo("DRAINING");
+
+    runMillis(13_000);
+    assertThat(sent).isLessThan(10);
+    assertThat(asked.subscriptions.reports()).isEmpty();
+    assertThat(members).allMatch(each -> each.subscriptions.deadlineNanos() == Instants.NEVER);
+  }
+
+  @Test
+  void aReplyShowsTheClockOffsetAndALateReportReplacesNoNewerOne() {
+    Node asked = join("n1");
+    Node peer = join("n2");
+    peer.clockMillis = -30_000;
+    asked.subscriptions.want(now);
+    runMillis(20);
+
+    asked.receive(peer.id, new OverviewMessage(OverviewMessage.REPORT, 0, "{\"sequence\":0}"));
+
+    assertThat(asked.reportOf(peer).clockOffsetMillis()).isBetween(-30_010L, -29_990L);
+    assertThat(asked.reportOf(peer).fields().text("state")).isEqualTo("ACTIVE");
+  }
+
+  @Test
+  void aHundredMembersAreAskedInBatchesWithinAFifthOfASecond() {
+    IntStream.range(0, 100).forEach(i -> join("n" + i));
+    members.getFirst().subscriptions.want(now);
+
+    runMillis(20);
+    assertThat(members.getFirst().subscriptions.reports()).hasSize(Outbox.BATCH);
+    runMillis(180);
+    assertThat(members.getFirst().subscriptions.reports()).hasSize(99);
+  }
+
+  @Test
+  void aFailoverOutlivesEverySpeakerThatSawIt() {
+    join("n1");
+    join("n2").takeOver("n3");
+    runMillis(3_000);
+    for (String name : List.of("n1", "n2")) {
+      members.removeFirst();
+      join(name);
+      runMillis(3_000);
+    }
+
+    for (Node node : members) {
+      assertThat(node.failoversFrom()).containsExactly("n3");
+      assertThat((Long) node.history.at(now).getFirst().get("agoMillis")).isBetween(9_150L, 9_250L);
+    }
+  }
+
+  @Test
+  void bothSidesOfAPartitionShareTheirFailoversAfterTheMerge() {
+    List<Node> all = Stream.of("n1", "n2", "n3", "n4").map(this::join).toList();
+    runMillis(3_000);
+    all.forEach(each -> each.view = all.indexOf(each) < 2 ? all.subList(0, 2) : all.subList(2, 4));
+    installView();
+    all.get(1).takeOver("n4");
+    runMillis(10);
+    all.get(3).takeOver("n1");
+    runMillis(3_000);
+
+    all.forEach(each -> each.view = all);
+    installView();
+    runMillis(3_000);
+
+    assertThat(all)
+        .allSatisfy(each -> assertThat(each.failoversFrom()).containsExactly("n1", "n4"));
+  }
+
+  @Test
+  void aFailoverIsRecordedOnlyAfterItsFirstClientsWereServed() {
+    Node node = join("n1");
+    node.takeOver("n2");
+
+    runMillis(195);
+    assertThat(node.failoversFrom()).isEmpty();
+    runMillis(5);
+    assertThat(node.failoversFrom()).containsExactly("n2");
+  }
+
+  @Test
+  void theHistoryKeepsTheNewestRecords() {
+    Node node = join("n1");
+    for (int i = 0; i <= FailoverHistory.KEPT; i++) {
+      node.takeOver("n" + i);
+      runMillis(5);
+    }
+    runMillis(200);
+
+    assertThat(node.failoversFrom())
+        .hasSize(FailoverHistory.KEPT)
+        .startsWith("n200")
+        .endsWith("n1");
+  }
+}

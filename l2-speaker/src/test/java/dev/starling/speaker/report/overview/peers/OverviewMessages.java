@@ -1,0 +1,26 @@
+package dev.starling.speaker.report.overview.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.status.json.JsonTree;
+import org.jspecify.annotations.Nullable;
+
+/** Gives tests of the parent package a peer's message. */
+public final class OverviewMessages {
+  private OverviewMessages() {}
+
+  /** Checks that the history and the encoder take whatever is accepted, and returns its JSON. */
+  public static @Nullable JsonTree receive(byte[] payload) {
+    OverviewMessage message = OverviewMessage.parse(payload);
+    assertThat(message != null).isEqualTo(payload.length >= 10 && payload[0] == 'R');
+    if (message == null) {
+      return null;
+    }
+    assertThat(OverviewMessage.parse(message.encode())).isEqualTo(message);
+    FailoverHistory history = new FailoverHistory(new MemberId(1, 1), new Outbox());
+    history.received(message, 1);
+    assertThat(history.at(2)).hasSizeLessThanOrEqualTo(FailoverHistory.KEPT);
+    return message.json();
+  }
+}

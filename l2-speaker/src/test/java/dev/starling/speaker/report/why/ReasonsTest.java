@@ -1,0 +1,88 @@
+package dev.starling.speaker.report.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.Exclusion;
+import dev.starling.ipam.model.Finding;
+import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.kube.model.NodeExclusion;
+import dev.starling.speaker.kube.model.WithheldReason;
+import dev.starling.speaker.kube.plan.Absence;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReasonsTest {
+  @Test
+  void everySilenceIsExplained() {
+    assertExplained(Stream.of(Silence.values()).map(Silence::name), ElectionReasons::silence);
+  }
+
+  @Test
+  void everyExclusionOfANodeIsExplained() {
+    Function<String, Reason> explain = ElectionReasons::exclusion;
+    assertExplained(Stream.of(Exclusion.values()).map(Exclusion::name), explain);
+    assertExplained(Stream.of(NodeExclusion.values()).map(NodeExclusion::name), explain);
+    assertExplained(Stream.of(Absence.values()).map(Absence::word), explain);
+  }
+
+  @Test
+  void everyPlacementWordIsExplained() throws IOException {
+    String core = "speaker-core/src/main/java/dev/starling/speaker/core/";
+    for (String file : List.of("IpWriter.java", "placement/Standings.java")) {
+      assertExplained(literals(core + file, "\"([A-Z_]{4,})\""), ElectionReasons::exclusion);
+    }
+  }
+
+  @Test
+  void everyReasonOfAServiceIsExplained() {
+    assertExplained(
+        Stream.of(WithheldReason.values()).map(WithheldReason::word), KubernetesReasons::service);
+    assertExplained(
+        Stream.of("tooManyInterfaces", "ipOfLink", "ipOfGateway"), KubernetesReasons::service);
+  }
+
+  @Test
+  void everyFindingOfTheAllocatorIsExplained() {
+    assertExplained(
+        Stream.of(Finding.Cause.values()).map(Finding.Cause::word), KubernetesReasons::finding);
+  }
+
+  @Test
+  void everyReasonOfARouteIsExplained() throws IOException {
+    for (String file :
+        List.of(
+            "speaker-core/src/main/java/dev/starling/speaker/core/bgp/RouteSelection.java",
+            "l2-speaker/src/main/java/dev/starling/speaker/announce/bgp/observe/Reasons.java")) {
+      assertExplained(literals(file, "\"([a-z][a-zA-Z]+)\""), RouteReasons::withheld);
+    }
+  }
+
+  @Test
+  void aCodeOfANewerReleaseIsNamed() {
+    assertThat(RouteReasons.withheld("later").clause()).isEqualTo("the reason is later");
+  }
+
+  /** These codes are string literals, so only the source lists them all. */
+  private static Stream<String> literals(String file, String pattern) throws IOException {
+    String source = Files.readString(Path.of("..", file));
+    return Pattern.compile(pattern).matcher(source).results().map(match -> match.group(1));
+  }
+
+  private static void assertExplained(Stream<String> codes, Function<String, Reason> explain) {
+    assertThat(codes)
+        .isNotEmpty()
+        .allSatisfy(
+            code -> {
+              Reason reason = explain.apply(code);
+              assertThat(reason).as(code).isNotEqualTo(Reason.unknown(code));
+              assertThat(reason.clause()).as(code).matches("[a-z].*[^.]");
+              assertThat(reason.remedy()).as(code).matches("[A-Z].*\\.");
+            });
+  }
+}

@@ -1,0 +1,208 @@
+package dev.starling.speaker.report.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.Samples;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.kube.model.WithheldReason;
+import dev.starling.speaker.source.ClusterService;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** From a speaker's state to the texts of its Warnings. */
+class ServiceWarningsTest {
+  private static final String WEB = "shop/web";
+  private static final ServiceIp IP = ServiceIp.of("10.0.0.9");
+
+  private final WarningSchedule schedule = new WarningSchedule();
+  private String withheld = "";
+  private List<SpeakerStatus.IpStatus> elected = List.of();
+  private BgpReport bgp = BgpReport.NONE;
+  private String peer = "{}";
+  private boolean leader = true;
+  private int questions;
+  private long nowNanos;
+  private final WhyRoute why =
+      new WhyRoute(
+          this::state,
+          _ -> {
+            questions++;
+            return Map.of("n3", peer.replace('\'', '"'));
+          });
+  private final Suspects suspects =
+      new Suspects(
+          () -> withheld.isEmpty() ? Map.of() : Map.of(WEB, withheld),
+          () -> state().status(),
+          () -> bgp,
+          () -> Set.of(IP));
+
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"NOT_LOAD_BALANCER", "OTHER_CLASS"})
+  void eachReasonOfThePlanHasTheCauseAndRemedyOfWhy(WithheldReason reason) {
+    withheld = reason.word();
+    assertWarned(KubernetesReasons.service(withheld));
+    leader = false;
+    assertThat(after(2)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"ANSWERED_ELSEWHERE", "STALE_PLAN"})
+  void eachSilenceHasTheCauseAndRemedyOfWhy(Silence silence) {
+    elect(silence);
+    leader = silence != Silence.IP_OF_GATEWAY && silence != Silence.IP_OF_LINK;
+    assertWarned(ElectionReasons.silence(silence.name()));
+  }
+
+  @Test
+  void anIpThatMayBeAnsweredHasNoWarning() {
+    elect(Silence.STALE_PLAN);
+    assertThat(after(200)).isEmpty();
+    elect(Silence.ANSWERED_ELSEWHERE);
+    assertThat(after(200)).isEmpty();
+    elect(null);
+    assertThat(after(200)).isEmpty();
+  }
+
+  @Test
+  void aNewServiceHasTimeToStartItsPodsAndItsWarningIsRenewedWithinAnHour() {
+    withheld = "noServableEndpoint";
+    assertThat(after(118)).isEmpty();
+    String first = after(4);
+    assertThat(first).contains("no ready endpoint");
+    assertThat(after(40 * 60)).isEqualTo(first);
+    assertThat(after(15 * 60)).isEqualTo(first + " This has lasted for over 45 min.");
+  }
+
+  @Test
+  void aServiceWhoseIpIsAnnouncedForAnotherIsNotAnnounced() {
+    elect(null);
+    withheld = "ipTaken";
+    assertWarned(KubernetesReasons.service(withheld));
+    assertThat(why.explain(Subject.of(WEB))).containsEntry("announced", false);
+    assertThat(why.explain(Subject.of(IP.text()))).containsEntry("announced", true);
+  }
+
+  @Test
+  void aRoutedServiceHasAWarningOnlyIfNoMemberReachesARouter() {
+    var service =
+        new RoutedService(WEB, new TreeSet<>(Set.of(IP)), List.of(), false, false, false, "");
+    var routes = List.of(new BgpStatus.Route(service, IP, "nodeExcludeLabel"));
+    bgp =
+        new BgpReport(
+            new BgpStatus(BgpPlan.NONE, routes, BgpStatus.FastWithdrawal.OFF, List.of()),
+            bgp.routing(),
+            bgp.frr());
+    String answer = "{'services':[{'name':'shop/web'}],'ips':[{'ip':'10.0.0.9','route':{%s}}]}";
+    peer = answer.formatted("'down':['10.0.0.1']");
+    assertThat(after(28)).isEmpty();
+    assertThat(after(4)).contains("n3 sends no route because no BGP session with 10.0.0.1");
+    peer = answer.formatted("'delivered':true");
+    assertThat(after(30)).isEmpty();
+    assertThat(questions).isEqualTo(2);
+  }
+
+  @Test
+  void manyIdleServicesAreLimitedAndHideNoFault() {
+    Map<String, Suspect> all = new HashMap<>(Map.of(WEB, new Suspect("ipTaken", false)));
+    for (int i = 0; i < 2_000; i++) {
+      all.put("idle/s" + i, new Suspect("noServableEndpoint", false));
+    }
+    Map<String, String> texts = Map.of();
+    for (int i = 0; i < 130; i++) {
+      int before = texts.size();
+      texts = schedule.update(all, (_, it) -> it.code(), i * 2_000_000_000L);
+      assertThat(texts.size() - before).isLessThanOrEqualTo(WarningSchedule.EXAMINED_MAX);
+    }
+    assertThat(texts).hasSize(WarningSchedule.SERVICES_MAX).containsKey(WEB);
+  }
+
+  private void assertWarned(Reason reason) {
+    assertThat(after(122)).contains(reason.clause(), reason.remedy());
+    assertThat(questions).isZero();
+    assertThat(why.explain(Subject.of(WEB)).text()).contains(reason.clause(), reason.remedy());
+  }
+
+  private void elect(@Nullable Silence silence) {
+    boolean owned = silence == null;
+    elected =
+        List.of(
+            new SpeakerStatus.IpStatus(
+                IP.text(),
+                WEB,
+                "AVAILABLE",
+                owned ? "n1" : null,
+                owned,
+                owned,
+                silence,
+                List.of(),
+                new TreeMap<>(),
+                new TreeSet<>(),
+                0));
+  }
+
+  private String after(int seconds) {
+    var nodes = new TreeSet<>(Set.of("n1"));
+    var owners =
+        new Owners(
+            new TreeMap<>(), new TreeSet<>(), new Plan(nodes, state().services()), nodes, leader);
+    Map<String, String> texts = Map.of();
+    for (int i = 0; i < seconds; i += 2) {
+      nowNanos += 2_000_000_000L;
+      texts = schedule.update(suspects.find(owners, nowNanos), why.examiner(), nowNanos);
+    }
+    return texts.getOrDefault(WEB, "");
+  }
+
+  private LocalState state() {
+    SpeakerStatus it = Samples.status();
+    var status =
+        new SpeakerStatus(
+            "n1",
+            0,
+            it.state(),
+            0,
+            "",
+            true,
+            2,
+            true,
+            it.permit(),
+            it.view(),
+            it.links(),
+            elected,
+            List.of());
+    var plan =
+        ServicePlan.alike(
+            WEB, new TreeSet<>(Set.of(IP)), new TreeSet<>(Set.of("eth0")), null, false);
+    var none = new Findings(List.of(), Map.of());
+    return new LocalState(
+        status,
+        elected.isEmpty() ? List.of() : List.of(plan),
+        List.of(),
+        new Findings(
+            List.of(), Map.of(), none.addresses(), none.applications(), bgp, null, List.of()),
+        List.of(new ClusterService(WEB, List.of(IP.text()), withheld, "", Map.of())),
+        null);
+  }
+}

@@ -1,0 +1,50 @@
+package dev.starling.speaker.report.why;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.Samples;
+import dev.starling.speaker.core.LinkState;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.source.ClusterService;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** The route of n1, which owns web and has no candidate for mail. The member n3 never answers. */
+public final class WhySamples {
+  private static final LinkState ETH0 =
+      new LinkState(
+          "eth0", true, true, true, true, "02:00:00:00:00:01", 2, true, 0, true, List.of());
+
+  private static final String FAR =
+      """
+      {"services": [{"name": "far"}], "ips": [{"ip": "10.0.0.99", "elected": true, "owner": "n3"}]}
+      """;
+
+  private WhySamples() {}
+
+  /** Returns the route with one more service, far, that only n2 knows and n3 owns. */
+  public static WhyRoute route() {
+    LocalState state = state(List.of());
+    return new WhyRoute(() -> state, asked -> asked.equals("far") ? Map.of("n2", FAR) : Map.of());
+  }
+
+  static LocalState state(List<ClusterService> cluster) {
+    return new LocalState(
+        Samples.status(),
+        List.of(service("web", "10.0.0.80"), service("mail", "10.0.0.81")),
+        List.of(ETH0),
+        new Findings(List.of(), Map.of()),
+        cluster,
+        null);
+  }
+
+  private static ServicePlan service(String name, String ip) {
+    return ServicePlan.alike(
+        name,
+        new TreeSet<>(List.of(ServiceIp.of(ip))),
+        new TreeSet<>(List.of("eth0")),
+        null,
+        false);
+  }
+}

@@ -1,0 +1,178 @@
+package dev.starling.speaker.serve.control;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.speaker.control.ControlClient;
+import dev.starling.speaker.control.ControlRequest;
+import dev.starling.speaker.control.Lines;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.status.json.JsonTree;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ControlTest {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+  private final List<String> reasons = new CopyOnWriteArrayList<>();
+  private final List<Control> started = new ArrayList<>();
+  @TempDir private Path root;
+
+  @AfterEach
+  void close() {
+    started.forEach(Control::close);
+  }
+
+  @Test
+  void aDrainIsIdempotentAndJoinsTheReasonOfEachPlan() throws IOException {
+    Control control = start("a");
+    control.post(plan(""));
+    send(ControlRequest.DRAIN);
+    send(ControlRequest.DRAIN);
+    control.post(plan("drain: true"));
+    send(ControlRequest.UNDRAIN);
+    send(ControlRequest.UNDRAIN);
+    assertThat(reasons)
+        .containsExactly("", "starling drain", "drain: true, starling drain", "drain: true");
+  }
+
+  @Test
+  void aStoredDrainAppliesToTheFirstPlanOfItsClusterOnly() throws IOException {
+    Control first = start("a/b");
+    send(ControlRequest.DRAIN);
+    first.close();
+    assertThat(socket()).doesNotExist();
+    assertThat(root.resolve("state/drain-a%2Fb")).content().startsWith("version: 1\nsince: ");
+    start("a/b").post(plan(""));
+    start("other").post(plan(""));
+    assertThat(reasons).containsExactly("starling drain", "");
+  }
+
+  @Test
+  void aStoredDrainCountsWhateverItHoldsAndWithoutASocket() throws IOException {
+    Files.write(root.resolve("drain-a"), new byte[] {-1, 0});
+    start("a", Map.of(Control.STATE_VARIABLE, root.toString())).post(plan(""));
+    assertThat(reasons).containsExactly("starling drain");
+  }
+
+  @Test
+  void withoutAStateFolderTheDrainIsStoredBesideTheSocket() throws IOException {
+    start("a", Map.of(ControlRequest.FOLDER_VARIABLE, root.resolve("run").toString()));
+    send(ControlRequest.DRAIN);
+    assertThat(root.resolve("run/drain-a")).exists();
+  }
+
+  @Test
+  void aDrainThatCannotBeStoredIsNotMade() throws IOException {
+    Files.createFile(root.resolve("state"));
+    start("a").post(plan(""));
+    assertThat(send(ControlRequest.DRAIN).text("error")).contains("is not a folder");
+    assertThat(reasons).containsExactly("");
+  }
+
+  @Test
+  void aSecondSpeakerLeavesTheSocketToTheFirst() throws IOException {
+    start("first");
+    start("second").close();
+    assertThat(send(ControlRequest.IDENTIFY).text("cluster")).isEqualTo("first");
+  }
+
+  @Test
+  void theSocketOfAKilledSpeakerIsReplacedByAPrivateOne() throws IOException {
+    start("a").close();
+    try (var stale = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      stale.bind(UnixDomainSocketAddress.of(socket()));
+    }
+    start("a");
+    assertThat(send(ControlRequest.IDENTIFY).text("node")).isEqualTo("n1");
+    assertThat(mode(root.resolve("run"))).isEqualTo("rwx------");
+    assertThat(mode(socket())).isEqualTo("rw-------");
+  }
+
+  @Test
+  void anUnusableFolderCostsOnlyTheSocket() throws IOException {
+    Path open = Files.createDirectory(root.resolve("open"));
+    Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxr-xr-x"));
+    assertThatThrownBy(() -> ControlSocket.bind(open)).hasMessageContaining("mode 0700");
+    Path file = Files.createFile(root.resolve("file"));
+    for (Path folder : List.of(open, file, file.resolve("below"), root.resolve("x".repeat(200)))) {
+      start("a", Map.of(ControlRequest.FOLDER_VARIABLE, folder.toString())).post(plan(""));
+      assertThat(Files.exists(folder.resolve(ControlRequest.SOCKET_NAME))).isFalse();
+    }
+    assertThat(reasons).containsExactly("", "", "", "");
+  }
+
+  @Test
+  void badAndSilentClientsChangeNothingAndBlockNoOther() throws IOException {
+    start("a").post(plan(""));
+    for (String bad : List.of("\n", "DRAIN\n", "drain \n", "drain\ndrain\n", "drain".repeat(99))) {
+      try (var client = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
+        Lines.write(client, bad.getBytes(UTF_8));
+        assertThat(Lines.read(client, 999, Duration.ofSeconds(10)))
+            .asString(UTF_8)
+            .contains("does not know this request");
+      }
+    }
+    try (var silent = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
+      Lines.write(silent, "drain".getBytes(UTF_8));
+      assertThat(send(ControlRequest.IDENTIFY).text("node")).isEqualTo("n1");
+    }
+    assertThat(reasons).containsExactly("");
+  }
+
+  private Control start(String cluster) {
+    return start(
+        cluster,
+        Map.of(
+            ControlRequest.FOLDER_VARIABLE, root.resolve("run").toString(),
+            Control.STATE_VARIABLE, root.resolve("state").toString()));
+  }
+
+  private Control start(String cluster, Map<String, String> environment) {
+    var self = new Control.Identity("n1", cluster, new InetSocketAddress(LOOPBACK, 1));
+    var control = new Control(environment, self, change -> reasons.add(change.plan().drain()));
+    started.add(control);
+    control.listen();
+    return control;
+  }
+
+  private Path socket() {
+    return root.resolve("run").resolve(ControlRequest.SOCKET_NAME);
+  }
+
+  private JsonTree send(ControlRequest request) throws IOException {
+    return ControlClient.send(socket(), request);
+  }
+
+  private static String mode(Path path) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+  }
+
+  private static Event.PlanChanged plan(String drain) {
+    return new Event.PlanChanged(
+        new Plan(new TreeSet<>(Set.of("n1")), List.of(), drain),
+        new LinkPolicy("n1", LOOPBACK, new LinkPolicy.BindLink(), List.of(), Set.of(), false),
+        /* asked= */ true);
+  }
+}

@@ -1,0 +1,83 @@
+package dev.starling.speaker.host;
+
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.ServiceOptions;
+import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.config.health.Probe;
+import dev.starling.speaker.config.health.Program;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Tests the programs that a settings file names, without running them. */
+public final class ProgramAudit {
+  private ProgramAudit() {}
+
+  /**
+   * Returns the fault of a settings file that names a program and that others can write, or null.
+   */
+  public static @Nullable String fault(Path file, ExtendedConfig config) {
+    Map<Program, String> programs = programs(config);
+    if (programs.isEmpty()) {
+      return null;
+    }
+    String access;
+    try {
+      access = WriteAccess.ofOthers(file);
+    } catch (IOException e) {
+      access = "its permissions cannot be read (" + e.getMessage() + "); mend the path";
+    }
+    String first = programs.values().iterator().next();
+    return access == null
+        ? null
+        : first + ": programs are refused from a file that others can change: " + access;
+  }
+
+  /** Warns of each program that cannot run here, that others can change, or that lacks a shell. */
+  public static List<String> warnings(ExtendedConfig config) {
+    List<String> warnings = new ArrayList<>();
+    programs(config)
+        .forEach(
+            (program, setting) -> {
+              try {
+                String access = WriteAccess.ofOthers(CommandLines.find(program.file()));
+                if (access != null) {
+                  warnings.add(setting + ": others can change the program: " + access);
+                }
+                var _ = CommandLines.of(program);
+              } catch (IOException e) {
+                warnings.add(setting + ": " + e.getMessage());
+              }
+            });
+    warnings.addAll(ArgumentWarnings.about(config));
+    return warnings;
+  }
+
+  /** Returns each distinct program, with the first setting that names it. */
+  static Map<Program, String> programs(ExtendedConfig config) {
+    Map<Program, String> programs = new LinkedHashMap<>();
+    for (int i = 0; i < config.base().services().size(); i++) {
+      ServiceOptions options = config.of(config.base().services().get(i));
+      String path = "services[" + i + "].";
+      List<Check> checks = options.checks();
+      for (int k = 0; k < checks.size(); k++) {
+        if (checks.get(k).test().probe() instanceof Probe.Exec(Program program)) {
+          programs.putIfAbsent(program, path + "checks[" + k + "].exec");
+        }
+      }
+      Program onClaim = options.hooks().onClaim();
+      if (onClaim != null) {
+        programs.putIfAbsent(onClaim, path + "onClaim");
+      }
+      Program onRelease = options.hooks().onRelease();
+      if (onRelease != null) {
+        programs.putIfAbsent(onRelease, path + "onRelease");
+      }
+    }
+    return programs;
+  }
+}

@@ -1,0 +1,179 @@
+package dev.starling.speaker.plan;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.ServiceOptions;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.bgp.Announce;
+import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.Plan;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.bgp.plan.Advertisement;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.bgp.plan.BgpSettings;
+import dev.starling.speaker.core.bgp.plan.PeerMerge;
+import dev.starling.speaker.core.bgp.plan.Peering;
+import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.Preference;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.placement.ServiceRule;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Turns a settings file into the plan that the core follows. */
+public final class FilePlan {
+  private FilePlan() {}
+
+  /**
+   * Returns the plan of a file. The plan is equal on all nodes with the same services, whatever
+   * their interfaces with the bind address are called.
+   */
+  public static Event.PlanChanged of(ExtendedConfig extended) {
+    return of(extended, Peering.NONE);
+  }
+
+  /** As {@link #of(ExtendedConfig)}, after a plan with the BGP peers {@code before}. */
+  public static Event.PlanChanged of(ExtendedConfig extended, Peering before) {
+    SpeakerConfig config = extended.base();
+    SortedSet<String> expected = new TreeSet<>();
+    expected.add(config.node());
+    Set<InetAddress> speakers = new HashSet<>();
+    for (SpeakerConfig.Peer peer : config.peers()) {
+      expected.add(peer.name());
+      speakers.add(peer.address().getAddress());
+    }
+    List<ServicePlan> services =
+        config.services().stream()
+            .filter(service -> extended.of(service).announce().hasOwner())
+            .map(service -> service(service, extended))
+            .toList();
+    Map<ServiceIp, SortedSet<String>> ipLinks = new HashMap<>();
+    Map<ServiceIp, Integer> cardPrefixes = new HashMap<>();
+    for (SpeakerConfig.Service service : config.services()) {
+      ipLinks.putAll(ipLinks(service, extended));
+      cardPrefixes.putAll(extended.of(service).cardPrefixes());
+    }
+    var policy =
+        new LinkPolicy(
+            config.node(),
+            config.bind(),
+            new LinkPolicy.BindLink(),
+            config.witness(),
+            speakers,
+            /* reservesHostAddresses= */ false,
+            ipLinks,
+            cardPrefixes);
+    var plan = new Plan(expected, services, config.drain() ? "drain: true" : "");
+    return new Event.PlanChanged(
+        plan,
+        policy,
+        /* asked= */ true,
+        /* fromFile= */ true,
+        placement(extended),
+        addresses(extended),
+        bgp(extended, before));
+  }
+
+  private static BgpPlan bgp(ExtendedConfig extended, Peering before) {
+    BgpSettings settings = extended.bgp();
+    if (!settings.enabled()) {
+      return BgpPlan.NONE;
+    }
+    SpeakerConfig config = extended.base();
+    return new BgpPlan(
+        new PeerMerge(config.node(), config.bind()).merge(settings, List.of(), List.of(), before),
+        config.services().stream()
+            .filter(service -> extended.of(service).announce().isRouted())
+            .map(service -> routed(service, extended.of(service).announce(), config.node()))
+            .toList(),
+        settings.fastWithdrawal(),
+        settings.announceDelay());
+  }
+
+  private static RoutedService routed(
+      SpeakerConfig.Service service, Announce announce, String node) {
+    Advertisement advertisement = announce.advertisement();
+    SortedSet<String> nodes = service.nodes();
+    return new RoutedService(
+        service.name(),
+        new TreeSet<>(service.ips()),
+        advertisement == null ? List.of() : List.of(advertisement),
+        announce.staticRoutes(),
+        announce.ownerOnly(),
+        service.policy() == SpeakerConfig.Policy.UNIQUE,
+        nodes == null || nodes.contains(node) ? "" : "nodeNotListed");
+  }
+
+  private static Map<String, AddressMode> addresses(ExtendedConfig config) {
+    Map<String, AddressMode> modes = new TreeMap<>();
+    config.services().forEach((name, options) -> modes.put(name, options.address()));
+    modes.values().removeIf(AddressMode.NONE::equals);
+    return modes;
+  }
+
+  private static PlacementRules placement(ExtendedConfig config) {
+    SortedMap<String, ServiceRule> rules = new TreeMap<>();
+    for (SpeakerConfig.Service service : config.base().services()) {
+      ServiceOptions options = config.of(service);
+      // The first IP leads, so that an IP which is appended later moves nothing.
+      ServiceIp leader = options.together() ? service.ips().getFirst() : null;
+      var rule = new ServiceRule(preference(options, config.defaults()), leader, untested(options));
+      if (!rule.equals(ServiceRule.NONE)) {
+        rules.put(service.name(), rule);
+      }
+    }
+    return new PlacementRules(config.defaults(), rules);
+  }
+
+  /** A node that cannot test its application must not take the IPs from one that works. */
+  private static Preference preference(ServiceOptions options, Preference defaults) {
+    return options.hasOwnerChecks() && defaults.failback() == null
+        ? options.preference().orElse(new Preference(null, Preference.NEVER))
+        : options.preference();
+  }
+
+  private static ServiceHealth untested(ServiceOptions options) {
+    return options.checks().stream()
+        .map(Check::onFailure)
+        .reduce(ServiceHealth.HEALTHY, ServiceHealth::worst);
+  }
+
+  private static Map<ServiceIp, SortedSet<String>> ipLinks(
+      SpeakerConfig.Service service, ExtendedConfig config) {
+    Map<ServiceIp, SortedSet<String>> links = new HashMap<>();
+    if (!config.of(service).ipInterfaces().isEmpty()) {
+      service.ips().forEach(ip -> links.put(ip, links(service, ip, config)));
+    }
+    return links;
+  }
+
+  private static SortedSet<String> links(
+      SpeakerConfig.Service service, ServiceIp ip, ExtendedConfig config) {
+    SortedSet<String> named = config.interfacesOf(service, ip);
+    String link = config.of(service).announce().l2() ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
+    return named.isEmpty() ? new TreeSet<>(List.of(link)) : named;
+  }
+
+  private static ServicePlan service(SpeakerConfig.Service service, ExtendedConfig config) {
+    SortedSet<String> links = new TreeSet<>();
+    service.ips().forEach(ip -> links.addAll(links(service, ip, config)));
+    return ServicePlan.alike(
+        service.name(),
+        new TreeSet<>(service.ips()),
+        links,
+        service.nodes(),
+        service.policy() == SpeakerConfig.Policy.UNIQUE);
+  }
+}

@@ -1,0 +1,63 @@
+package dev.starling.speaker;
+
+import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.ConfigResult;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.plan.FilePlan;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Configurations for tests. */
+public final class Configs {
+  /** Node n1 of three, and one service of both families on eth0. */
+  public static final String THREE =
+      """
+      node: n1
+      bind: 192.0.2.1
+      peers:
+        - {name: n2, address: 192.0.2.2}
+        - {name: n3, address: 192.0.2.3}
+      keyFile: key
+      services:
+        - name: web
+          ips: ["192.0.2.80", "2001:db8::80"]
+          interfaces: [eth0]
+      """;
+
+  private Configs() {}
+
+  public static SpeakerConfig of(String text) {
+    return switch (ConfigFile.parse(text, Surroundings.named("host"))) {
+      case ConfigResult.Good(SpeakerConfig config) -> config;
+      case ConfigResult.Bad bad -> throw new IllegalArgumentException(bad.toString());
+    };
+  }
+
+  /** Returns what the core asks of the links for a settings file. */
+  public static Effect.ConfigureLinks links(String text) {
+    Event.PlanChanged change = FilePlan.of(extended(text));
+    return new Effect.ConfigureLinks(change.plan(), change.linkPolicy());
+  }
+
+  /** Returns the link policy of node n1 in a Kubernetes cluster. */
+  public static LinkPolicy clusterPolicy(String... excluded) {
+    var anyLink = new LinkPolicy.AllExcept(List.of(excluded));
+    InetAddress bind = InetAddress.ofLiteral("192.0.2.1");
+    return new LinkPolicy("n1", bind, anyLink, List.of(), Set.of(), true);
+  }
+
+  /** All settings of a good file. */
+  public static ExtendedConfig extended(String text) {
+    var reading =
+        ConfigFile.read(text.getBytes(StandardCharsets.UTF_8), Surroundings.named("host"));
+    return Objects.requireNonNull(reading.config(), () -> reading.result().toString());
+  }
+}

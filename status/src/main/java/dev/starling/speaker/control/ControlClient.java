@@ -1,0 +1,30 @@
+package dev.starling.speaker.control;
+
+import dev.starling.speaker.status.json.JsonTree;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Sends a request to a speaker's control socket. */
+public final class ControlClient {
+  private static final int MAX_REPLY_BYTES = 16_384;
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private ControlClient() {}
+
+  /** Returns the reply: the speaker's identity, or else {@code error}. */
+  public static JsonTree send(Path socket, ControlRequest request) throws IOException {
+    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      // A blocking connect would wait without limit for a frozen speaker whose backlog is full.
+      channel.configureBlocking(false);
+      if (!channel.connect(UnixDomainSocketAddress.of(socket)) && !channel.finishConnect()) {
+        throw new IOException("the speaker accepts no connection");
+      }
+      Lines.write(channel, request.bytes());
+      return JsonTree.read(Lines.read(channel, MAX_REPLY_BYTES, LIMIT));
+    }
+  }
+}
