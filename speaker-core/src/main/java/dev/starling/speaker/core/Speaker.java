@@ -38,22 +38,17 @@ import dev.starling.speaker.core.stall.StallGrace;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A step handles the event, and then derives all state from what is known and from the time, always
- * in this order:
- *
- *   merge hold-down -> link checks -> isolation -> service lists -> settling -> own description
- *   -> election -> advertisers -> state
- *
- * Effects are ordered too: answer tables, announcements, messages, notes. So a speaker releases an
+ * Effects are ordered: answer tables, announcements, messages, notes. So a speaker releases an
  * IP before it informs its peers, and announces a claim before it acknowledges anything.
  */
 
@@ -96,6 +91,9 @@ public final class Speaker {
   private final StallGrace stalls;
   private final StalePlans stale;
   private final StateClock clock;
+  private final DescriptionFields fields;
+  private final MembershipChanges membership;
+  private final List<Part> parts = new ArrayList<>();
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
 
@@ -138,10 +136,10 @@ public final class Speaker {
     bgp = new BgpAdvertiser(memberTable, exchange, placement.health());
     var table = new OwnerTable();
     linkChecks = new LinkChecks(node, memberTable, table);
-    var parts = new RestartGrace.Parts(memberTable, drainState, linkChecks, placement, listening);
-    restarts = new RestartGrace(node, patience.leaseNanos(), parts, table, bgp::keptRoutesOf);
+    var shared = new RestartGrace.Parts(memberTable, drainState, linkChecks, placement, listening);
+    restarts = new RestartGrace(node, patience.leaseNanos(), shared, table, bgp::keptRoutesOf);
     bgp.restartsBy(restarts::isAwaited);
-    stalls = new StallGrace(node, patience.leaseNanos(), parts, links, table, guard);
+    stalls = new StallGrace(node, patience.leaseNanos(), shared, links, table, guard);
     var proxies = new ProxyAdvertiser(node, restarts, links, listening, stalls::heldIps);
     advertisers = List.of(stalls, proxies, l2, bgp);
     ownership = new OwnershipReconciler(node, patience.leaseNanos(), table, advertisers);
@@ -149,25 +147,66 @@ public final class Speaker {
     stale = new StalePlans(node, memberTable, exchange, ownership);
     quorums = new QuorumTracker(memberTable, own, isolation, holdDown, patience.leaseNanos());
     clock = new StateClock(nowNanos);
+    fields =
+        new DescriptionFields(linkChecks, serviceLists, placement, bgp, restarts, stalls, stale);
+    membership =
+        new MembershipChanges(
+            memberTable,
+            quorums,
+            own,
+            settling,
+            holdDown,
+            isolation,
+            listening,
+            restarts,
+            stalls,
+            placement,
+            ownership);
+    registerParts();
+  }
+
+  /**
+   * Each step passes the event to all parts in this order, and then advances them in this order.
+   */
+  private void registerParts() {
+    Collections.addAll(
+        parts,
+        Part.due(holdDown::deadlineNanos).advances((now, _) -> holdDown.update(now)),
+        Part.UNTIMED.handles(restarts::handle).advances(this::followRestarts),
+        Part.due(guard::deadlineNanos)
+            .handles((event, now, _) -> guard.handle(event, now))
+            .advances((now, _) -> guard.update(now)),
+        Part.due(stale::deadlineNanos).handles((event, now, _) -> stale.handle(event, now)),
+        // This installs views, so the parts above still see the previous members.
+        Part.UNTIMED.handles(this::handle),
+        Part.due(placement::deadlineNanos).handles((event, now, _) -> placement.handle(event, now)),
+        Part.due(addresses::deadlineNanos).handles((event, now, _) -> addresses.handle(event, now)),
+        Part.due(() -> listening.when(linkChecks.deadlineNanos()))
+            .handles((event, now, _) -> recordLinks(event, now))
+            .advances(this::checkLinks),
+        Part.due(() -> listening.when(isolation.deadlineNanos())).advances(this::checkIsolation),
+        Part.due(serviceLists::deadlineNanos).advances((now, _) -> compareServices(now)),
+        Part.due(settling::deadlineNanos).advances(this::describe),
+        Part.due(this::electionDeadlineNanos).advances(this::elect),
+        Part.due(own::deadlineNanos).advances(this::describeOutcome),
+        Part.due(drainState::deadlineNanos).advances(this::finishDrain),
+        Part.UNTIMED.advances(this::reportState));
+    advertisers.forEach(advertiser -> parts.add(Part.of(advertiser)));
   }
 
   /** Takes in one event, and returns what to do about it, in this order. */
   public List<Effect> step(Event event, long nowNanos) {
     StepEffects out = new StepEffects();
-    restarts.handle(event, nowNanos, out);
-    guard.handle(event, nowNanos);
-    stale.handle(event, nowNanos);
-    handle(event, nowNanos, out);
-    placement.handle(event, nowNanos);
-    addresses.handle(event, nowNanos);
-    if (linkChecks.handle(event)) {
-      // The capture reports a witness once in 100 ms, and may have spent that on this reply.
-      isolation.witnessHeard(listening.at(nowNanos));
+    for (Part part : parts) {
+      part.handler().handle(event, nowNanos, out);
     }
-    for (Advertiser advertiser : advertisers) {
-      advertiser.handle(event, nowNanos, out);
+    if (isRunning()) {
+      for (Part part : parts) {
+        part.stage().advance(nowNanos, out);
+      }
+    } else if (!drainState.hasLeft()) {
+      leaveIfAsked(nowNanos, out);
     }
-    advance(nowNanos, out);
     return guard.finish(addresses.finish(out.all(), nowNanos), ownership.ownsUnique());
   }
 
@@ -185,19 +224,22 @@ public final class Speaker {
 
   /** When to step with {@link Event.TimePassed} at the latest; {@link Long#MAX_VALUE} for never. */
   public long nextDeadlineNanos() {
-    if (plan == null || memberTable.view() == null || drainState.hasLeft()) {
+    if (!isRunning()) {
       return addresses.deadlineNanos();
     }
-    long next = Instants.earlier(settling.deadlineNanos(), addresses.deadlineNanos());
-    next = Instants.earlier(next, own.deadlineNanos());
-    next = Instants.earlier(next, guard.deadlineNanos());
-    next = Instants.earlier(next, holdDown.deadlineNanos());
-    next = Instants.earlier(next, stale.deadlineNanos());
-    next = Instants.earlier(next, listening.when(isolation.deadlineNanos()));
-    next = Instants.earlier(next, drainState.deadlineNanos());
-    next = Instants.earlier(next, listening.when(linkChecks.deadlineNanos()));
-    next = Instants.earlier(next, serviceLists.deadlineNanos());
-    next = Instants.earlier(next, placement.deadlineNanos());
+    long next = Instants.NEVER;
+    for (Part part : parts) {
+      next = Instants.earlier(next, part.deadline().getAsLong());
+    }
+    return next;
+  }
+
+  private boolean isRunning() {
+    return plan != null && memberTable.view() != null && !drainState.hasLeft();
+  }
+
+  private long electionDeadlineNanos() {
+    long next = ownership.deadlineNanos();
     if (ownership.waitsForDescriptions() || awaitsReports) {
       next = Instants.earlier(next, quorums.viewNanos() + DESCRIBE_NANOS);
     }
@@ -207,10 +249,7 @@ public final class Speaker {
     if (ownership.mustAskSoon()) {
       next = Instants.earlier(next, quorums.assumeUntilNanos());
     }
-    for (Advertiser advertiser : advertisers) {
-      next = Instants.earlier(next, advertiser.deadlineNanos());
-    }
-    return Instants.earlier(next, ownership.deadlineNanos());
+    return next;
   }
 
   /** Whether this speaker has settled: the readiness that a person or a probe asks for. */
@@ -295,12 +334,15 @@ public final class Speaker {
         configured(changed.plan(), changed.bgp(), changed.asked(), out);
         serviceLists.plan(changed, nowNanos);
       }
-      case Event.ViewInstalled(View view) -> viewInstalled(view, nowNanos, out);
-      case Event.Suspected suspected -> suspected(suspected, nowNanos, out);
+      case Event.ViewInstalled(View view) -> {
+        membership.viewInstalled(view, plan, nowNanos, out);
+        viewIsNew = true;
+      }
+      case Event.Suspected suspected -> membership.suspected(suspected, nowNanos, out);
       case Event.Unsuspected(MemberId member) -> ownership.unsuspected(memberTable.nameOf(member));
       case Event.MessageReceived(MemberId from, PeerMessage message) ->
           exchange.received(from, message, out);
-      case Event.OutsiderHeard heard -> outsiderHeard(heard, nowNanos);
+      case Event.OutsiderHeard heard -> membership.outsiderHeard(heard, nowNanos);
       case Event.PermitChanged(boolean held) -> isolation.permitChanged(held);
       case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos);
       case Event.WitnessHeard _ -> isolation.witnessHeard(listening.at(nowNanos));
@@ -323,70 +365,6 @@ public final class Speaker {
     }
   }
 
-  private void viewInstalled(View view, long nowNanos, StepEffects out) {
-    List<MemberId> before = memberTable.members();
-    SortedMap<String, Description> leavers = new TreeMap<>();
-    for (MemberId member : before) {
-      if (!view.members().contains(member)) {
-        leavers.put(memberTable.nameOf(member), memberTable.descriptionOf(member));
-      }
-    }
-    // A majority that has kept this speaker through a stall has not replaced it.
-    boolean kept = stalls.isActive() && !view.isMerge() && quorums.isMajority(view);
-    quorums.beforeView(view, kept, nowNanos);
-    boolean mustSettle = memberTable.install(view);
-    boolean drained =
-        leavers.entrySet().stream()
-            .allMatch(each -> each.getValue().draining() || restarts.isRestarting(each.getKey()));
-    // A view that lacks only restarting peers is no sign that this speaker is cut off.
-    boolean restarting =
-        !view.isMerge()
-            && view.members().size() > 1
-            && !leavers.isEmpty()
-            && leavers.keySet().stream().allMatch(restarts::isRestarting);
-    boolean doubts = !isolation.permitHeld() && !restarting && !kept;
-    if (doubts) {
-      placement.doubt(view, nowNanos);
-    }
-    isolation.viewInstalled(drained);
-    if (drained && !leavers.isEmpty()) {
-      isolation.peersDrained(listening.at(nowNanos));
-    }
-    holdDown.viewInstalled();
-    settling.viewInstalled(nowNanos);
-    if (mustSettle) {
-      settling.begin(nowNanos);
-      own.startOver();
-    } else if (!view.isMerge() && doubts) {
-      settling.doubt(nowNanos);
-    }
-    boolean complete = plan != null && memberTable.covers(plan.expected());
-    ownership.viewInstalled(view, leavers, complete, memberTable.names(view.members()), nowNanos);
-    memberTable.notesOf(view, before, leavers.keySet()).forEach(out::note);
-    viewIsNew = true;
-  }
-
-  private void suspected(Event.Suspected suspected, long nowNanos, StepEffects out) {
-    String name = memberTable.nameOf(suspected.member());
-    long lastHeardNanos = suspected.lastHeardNanos();
-    isolation.suspected(listening.at(nowNanos));
-    ownership.suspected(name, suspected, nowNanos);
-    long silent = lastHeardNanos == 0 ? -1 : Instants.millisBetween(lastHeardNanos, nowNanos);
-    out.note(new Note.Suspected(name, silent));
-  }
-
-  private void outsiderHeard(Event.OutsiderHeard heard, long nowNanos) {
-    View view = memberTable.view();
-    if (view == null
-        || memberTable.nodeOf(heard.outsider().member()) == null
-        || memberTable.isPast(heard.outsider().view())) {
-      return;
-    }
-    settling.outsiderHeard();
-    boolean majority = quorum(nowNanos).majority();
-    holdDown.outsiderHeard(heard.outsider(), view, majority, nowNanos);
-  }
-
   private void linkSeen(LinkState link, long nowNanos) {
     // A node without links may have missed anything, so it settles again.
     if (links.isFirstToRecover(link) && memberTable.view() != null) {
@@ -394,40 +372,41 @@ public final class Speaker {
     }
   }
 
-  private void advance(long nowNanos, StepEffects out) {
-    View view = memberTable.view();
-    if (drainState.hasLeft()) {
-      return;
+  private void leaveIfAsked(long nowNanos, StepEffects out) {
+    if (drainState.isLeaving() && drainState.leaveAtOnce()) {
+      out.leave();
+    } else if (restarts.leaveAtOnce()) {
+      out.restart(restarts.state(nowNanos));
     }
-    if (plan == null || view == null) {
-      if (drainState.isLeaving() && drainState.leaveAtOnce()) {
-        out.leave();
-      } else if (restarts.leaveAtOnce()) {
-        out.restart(restarts.state(nowNanos));
-      }
-      return;
-    }
-    holdDown.update(nowNanos);
+  }
+
+  private void followRestarts(long nowNanos, StepEffects out) {
     restarts.forEachHeard((name, heardNanos) -> ownership.held(name, heardNanos, nowNanos));
     restarts.update(own, stalls.isAnyPeerSilent(), nowNanos, out);
-    guard.update(nowNanos);
-    checkLinks(nowNanos, out);
-    checkIsolation(nowNanos, out);
-    compareServices(nowNanos);
-    describe(plan, view, nowNanos, out);
-    reconcile(plan, nowNanos, out);
+  }
+
+  private void describeOutcome(long nowNanos, StepEffects out) {
     place(nowNanos);
     if (own.updateAttributes(
         ownership.isCutShort(), links.macs(), memberTable.others(), nowNanos)) {
-      sendDescription(view.id(), out);
-    } else if (exchange.isNews(fields())) {
+      sendDescription(out);
+    } else if (exchange.isNews(fields.all())) {
       own.resend(memberTable.others(), nowNanos);
-      sendDescription(view.id(), out);
+      sendDescription(out);
     }
-    finishDrain(nowNanos, out);
+  }
+
+  private void reportState(long nowNanos, StepEffects out) {
     clock.permit(isolation.permitHeld(), own.effective().settled(), nowNanos).forEach(out::note);
     Situation now = situation(nowNanos);
     clock.update(now.state(), now.why(), nowNanos).forEach(out::note);
+  }
+
+  private void recordLinks(Event event, long nowNanos) {
+    if (linkChecks.handle(event)) {
+      // The capture reports a witness once in 100 ms, and may have spent that on this reply.
+      isolation.witnessHeard(listening.at(nowNanos));
+    }
   }
 
   private void checkLinks(long nowNanos, StepEffects out) {
@@ -458,26 +437,7 @@ public final class Speaker {
   }
 
   private void place(long nowNanos) {
-    int used = linkChecks.field().size() + size(serviceLists.field()) + size(bgp.field());
-    used += size(stale.field());
-    int room = restarts.fit(ExtensionFields.BYTES_MAX - used - size(stalls.field()));
-    placement.update(ownership.table().owners(), room, nowNanos);
-  }
-
-  private static int size(@Nullable List<Byte> field) {
-    return field == null ? 0 : field.size();
-  }
-
-  private SortedMap<Integer, List<Byte>> fields() {
-    SortedMap<Integer, List<Byte>> fields = new TreeMap<>();
-    fields.put(FieldCodec.LINK_REPORTS, linkChecks.field());
-    fields.compute(FieldCodec.SERVICE_LIST, (_, _) -> serviceLists.field());
-    fields.compute(FieldCodec.STANDING, (_, _) -> placement.field());
-    fields.compute(FieldCodec.ROUTES, (_, _) -> bgp.field());
-    fields.compute(FieldCodec.RESTART, (_, _) -> restarts.field());
-    fields.compute(FieldCodec.STALL, (_, _) -> stalls.field());
-    fields.compute(FieldCodec.SOURCE, (_, _) -> stale.field());
-    return fields;
+    placement.update(ownership.table().owners(), fields.fit(), nowNanos);
   }
 
   private void checkIsolation(long nowNanos, StepEffects out) {
@@ -492,7 +452,8 @@ public final class Speaker {
     links.doubt(isolation.doubtedLinks());
   }
 
-  private void describe(Plan current, View view, long nowNanos, StepEffects out) {
+  private void describe(long nowNanos, StepEffects out) {
+    Plan current = Objects.requireNonNull(plan);
     boolean complete =
         knowsAll(nowNanos) && isolation.permitHeld() && memberTable.covers(current.expected());
     boolean assured = isolation.witnessAnswers() || quorum(nowNanos).majority();
@@ -513,17 +474,19 @@ public final class Speaker {
       own.restartConfirmation(memberTable.others(), nowNanos);
     }
     if (viewIsNew || changed) {
-      sendDescription(view.id(), out);
+      sendDescription(out);
     } else if (own.isRepeatDue(nowNanos)) {
-      exchange.relayToUnconfirmed(sendDescription(view.id(), out), out);
+      exchange.relayToUnconfirmed(sendDescription(out), out);
     }
     viewIsNew = false;
     own.applyIfConfirmed(ownership.requiredAcks(memberTable, own), nowNanos);
   }
 
-  private PeerMessage sendDescription(ViewId view, StepEffects out) {
+  private PeerMessage sendDescription(StepEffects out) {
+    ViewId view = Objects.requireNonNull(memberTable.view()).id();
     PeerMessage said =
-        exchange.withFields(own.message(view, ownership.isEstablished(), links.macs()), fields());
+        exchange.withFields(
+            own.message(view, ownership.isEstablished(), links.macs()), fields.all());
     // Before any confirmation of ours in this step, so that a newcomer knows us when it counts.
     out.sendFirst(new Effect.Broadcast(said));
     return said;
@@ -534,7 +497,8 @@ public final class Speaker {
         || nowNanos - quorums.viewNanos() >= DESCRIBE_NANOS;
   }
 
-  private void reconcile(Plan current, long nowNanos, StepEffects out) {
+  private void elect(long nowNanos, StepEffects out) {
+    Plan current = Objects.requireNonNull(plan);
     SortedMap<String, NodeFacts> facts = memberTable.facts(own.effective());
     if (memberTable.isReplaced()) {
       // What the others elect under our name is the younger speaker, and not us.

@@ -1,0 +1,50 @@
+package dev.starling.speaker.core;
+
+import dev.starling.speaker.core.bgp.BgpAdvertiser;
+import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.placement.Placement;
+import dev.starling.speaker.core.restart.RestartGrace;
+import dev.starling.speaker.core.servicelist.ServiceLists;
+import dev.starling.speaker.core.stale.StalePlans;
+import dev.starling.speaker.core.stall.StallGrace;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The parts that add a field to this speaker's description, and share its limited size. */
+record DescriptionFields(
+    LinkChecks linkChecks,
+    ServiceLists serviceLists,
+    Placement placement,
+    BgpAdvertiser bgp,
+    RestartGrace restarts,
+    StallGrace stalls,
+    StalePlans stale) {
+  /** Shortens the restart field if need be, and returns the bytes that remain for the standing. */
+  int fit() {
+    int used =
+        size(linkChecks.field())
+            + size(serviceLists.field())
+            + size(bgp.field())
+            + size(stale.field())
+            + size(stalls.field());
+    return restarts.fit(ExtensionFields.BYTES_MAX - used);
+  }
+
+  private static int size(@Nullable List<Byte> field) {
+    return field == null ? 0 : field.size();
+  }
+
+  SortedMap<Integer, List<Byte>> all() {
+    SortedMap<Integer, List<Byte>> fields = new TreeMap<>();
+    fields.put(FieldCodec.LINK_REPORTS, linkChecks.field());
+    fields.compute(FieldCodec.SERVICE_LIST, (_, _) -> serviceLists.field());
+    fields.compute(FieldCodec.STANDING, (_, _) -> placement.field());
+    fields.compute(FieldCodec.ROUTES, (_, _) -> bgp.field());
+    fields.compute(FieldCodec.RESTART, (_, _) -> restarts.field());
+    fields.compute(FieldCodec.STALL, (_, _) -> stalls.field());
+    fields.compute(FieldCodec.SOURCE, (_, _) -> stale.field());
+    return fields;
+  }
+}
