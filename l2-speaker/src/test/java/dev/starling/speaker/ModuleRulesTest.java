@@ -36,6 +36,9 @@ final class ModuleRulesTest {
   private static final String IPAM = "dev.starling.ipam..";
   private static final String MEMBERSHIP = "dev.starling.membership..";
 
+  private static final String[] TOOLS = {
+    "dev.starling.speaker.cli..", "dev.starling.speaker.doctor.."
+  };
   private static final String[] PURE = {
     ELECTION,
     IPAM,
@@ -358,6 +361,18 @@ final class ModuleRulesTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("dev.starling.speaker.app");
+
+  /** The poms keep the tools from the daemon; this keeps the daemon from the tools. */
+  @ArchTest
+  static final ArchRule ONLY_THE_ENTRY_POINTS_USE_THE_COMMAND_LINE =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(TOOLS)
+          .and()
+          .haveNameNotMatching(".*\\.(Main|SpeakerRun)")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(TOOLS);
 
   @ArchTest
   static final ArchRule PLAN_SOURCES_DO_NOT_REACH_THE_LINK_THREAD =

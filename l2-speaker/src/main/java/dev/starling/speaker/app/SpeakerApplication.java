@@ -2,8 +2,6 @@ package dev.starling.speaker.app;
 
 import dev.starling.arpndp.link.Interfaces;
 import dev.starling.membership.KeyText;
-import dev.starling.speaker.cli.SpeakerOptions;
-import dev.starling.speaker.cli.SpeakerProcess;
 import dev.starling.speaker.config.KubernetesConfig;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.host.SettingsFiles;
@@ -12,6 +10,7 @@ import dev.starling.speaker.log.Logging;
 import dev.starling.speaker.report.node.NoteReporter;
 import dev.starling.speaker.source.FirstKey;
 import dev.starling.speaker.source.KubernetesPlanSource;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * it, leaves the group and closes the rest, within five seconds whatever hangs. Commands add at
  * most ten. With {@code restartGrace}, SIGUSR1 ends it in the same way but keeps its IPs.
  */
-public final class SpeakerApplication implements SpeakerProcess {
+public final class SpeakerApplication {
   private static final Logger LOG = LoggerFactory.getLogger(SpeakerApplication.class);
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_BAD_FILE = 2;
@@ -61,11 +60,10 @@ public final class SpeakerApplication implements SpeakerProcess {
     this.version = version;
   }
 
-  @Override
-  public int run(SpeakerOptions options) {
-    Logging.configure(options.logFormat(), options.logLevel());
+  /** Runs until the speaker is told to end, and returns the exit code. */
+  public int run(Path settingsFile) {
     FileSource source =
-        new FileSource(options.config(), SettingsFiles.surroundings(), InstantSource.system());
+        new FileSource(settingsFile, SettingsFiles.surroundings(), InstantSource.system());
     try {
       return switch (source.poll(true)) {
         case FileSource.Outcome.Applied first ->

@@ -4,6 +4,7 @@ import dev.starling.speaker.app.SpeakerApplication;
 import dev.starling.speaker.cli.SpeakerOptions;
 import dev.starling.speaker.cli.SpeakerProcess;
 import dev.starling.speaker.jvm.WarmUps;
+import dev.starling.speaker.log.Logging;
 
 /**
  * The entry point of {@code starling speaker}. Exit codes: 0 after a requested stop; 1 if a file or
@@ -29,6 +30,7 @@ public final class SpeakerRun implements SpeakerProcess {
 
   @Override
   public int run(SpeakerOptions options) {
-    return application.run(options);
+    Logging.configure(options.logFormat(), options.logLevel());
+    return application.run(options.config());
   }
 }
