@@ -95,7 +95,7 @@ spec:
               hostPort: 7473
               protocol: TCP
           # Root without what makes it root: an added capability would not reach another user
-          # (docs/decisions/0017-image-and-user.md).
+          # (docs/explanation/design-kubernetes.md).
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

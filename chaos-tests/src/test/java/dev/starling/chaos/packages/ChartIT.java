@@ -309,13 +309,13 @@ final class ChartIT {
             .isNotNull();
       }
     }
-    String page = Files.readString(KubernetesPages.INSTALL);
+    String page = Files.readString(KubernetesPages.REFERENCE);
     JsonNode values = PackageFiles.documents(CHART.resolve("values.yaml")).getFirst();
     values
         .fieldNames()
         .forEachRemaining(key -> assertThat(page).containsPattern("`" + key + "[`.]"));
     List<String> examples =
-        Blocks.of(KubernetesPages.INSTALL, "yaml").stream()
+        Blocks.of(KubernetesPages.REFERENCE, "yaml").stream()
             .filter(block -> block.startsWith("# values.yaml"))
             .toList();
     assertThat(examples).isNotEmpty();

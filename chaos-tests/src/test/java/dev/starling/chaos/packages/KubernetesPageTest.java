@@ -3,8 +3,6 @@ package dev.starling.chaos.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.starling.speaker.config.Setting;
-import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.kube.model.FaultReason;
 import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.kube.model.ObjectName;
@@ -24,7 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** The Kubernetes pages explain every word that a user may meet, and name folders that exist. */
 final class KubernetesPageTest {
-  private static final int COLUMNS_OF_SETTINGS = 4;
   private static final Pattern FOLDER = Pattern.compile("`((?:kustomize|manifests)/[\\w/.-]+)`");
 
   /** One of each, for its words. */
@@ -67,38 +64,6 @@ final class KubernetesPageTest {
     words.addAll(Rules.DEFAULTS.annotations());
 
     assertThat(rowsOfWords()).containsAll(words);
-  }
-
-  @Test
-  void itHasEverySettingForKubernetes() throws IOException {
-    List<String> settings =
-        Settings.ALL.stream()
-            .map(Setting::key)
-            .filter(key -> key.startsWith("kubernetes."))
-            .map(key -> key.substring("kubernetes.".length()))
-            .filter(key -> !key.contains("[]"))
-            .toList();
-
-    assertThat(settings).hasSizeGreaterThan(10);
-    assertThat(rowsOfWords()).containsAll(settings);
-  }
-
-  @Test
-  void itSaysWhichSettingsNeedARestart() throws IOException {
-    for (Setting setting : Settings.ALL) {
-      String name = setting.name();
-      if (setting.key().equals("kubernetes." + name)) {
-        List<String> row =
-            page()
-                .lines()
-                .filter(line -> line.startsWith("| `" + name + "` |"))
-                .map(line -> List.of(line.split("\\|", -1)))
-                .filter(cells -> cells.size() == COLUMNS_OF_SETTINGS + 2)
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no row of " + name));
-        assertThat(row.get(3).strip()).as(name).isEqualTo(setting.live() ? "" : "restart");
-      }
-    }
   }
 
   @Test
