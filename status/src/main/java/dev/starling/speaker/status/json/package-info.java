@@ -1,4 +1,4 @@
-/** Reads and builds small JSON objects without a class for each. */
+/** Maps records to JSON and back. */
 @Internal
 @NullMarked
 package dev.starling.speaker.status.json;
