@@ -40,6 +40,7 @@ class HostPackagesIT {
   private Network network;
   private SystemdHost deb;
   private SystemdHost archive;
+  private HostsTutorial tutorial;
 
   @BeforeAll
   void buildAndBoot(@TempDir Path folder) throws IOException {
@@ -61,6 +62,7 @@ class HostPackagesIT {
     }
     deb = hosts.get(0);
     archive = hosts.get(1);
+    tutorial = new HostsTutorial(plan, deb, archive, network.client());
   }
 
   private static Path build(Path home, Path folder) {
@@ -78,22 +80,19 @@ class HostPackagesIT {
 
   @Test
   @Order(1)
-  void aFreshInstallationStartsNothing() {
+  void aFreshInstallationStartsNothing() throws IOException {
     assertThat(Shell.in(packages).run("sha256sum --check SHA256SUMS")).hasLineCount(2);
     assertThat(deb.attempt("java -version").code()).isEqualTo(127);
-    assertThat(deb.run("dpkg --install /mnt/*.deb")).contains("systemctl enable --now starling");
+    assertThat(tutorial.installPackage()).contains("systemctl enable --now starling");
     assertThat(deb.unit("ActiveState")).isEqualTo("inactive");
     assertThat(deb.unit("UnitFileState")).isEqualTo("disabled");
     assertThat(deb.run("dpkg --verify starling; systemd-analyze verify --man=no starling.service"))
         .isEmpty();
+    tutorial.installArchive();
     archive.run(
         """
-        mkdir "$1" /etc/starling
-        tar -C "$1" -xf /mnt/*.tar.gz
-        ln -s "$1"/starling-* /opt/starling
-        ln -s /opt/starling/bin/starling /usr/local/bin/
-        cp /opt/starling/share/starling/starling.service /etc/systemd/system/
-        systemctl daemon-reload
+        mkdir "$1"; mv /opt/starling-* "$1"
+        ln -sfnT "$1"/starling-* /opt/starling
         """,
         UNPACKED);
   }
@@ -159,68 +158,74 @@ class HostPackagesIT {
 
   @Test
   @Order(5)
-  void theExampleServesTheIpAndFailsOverBetweenTheInstallations() {
-    String key = deb.run("starling keygen");
-    String settings =
-        deb.run("cat /usr/share/starling/starling.example.yaml")
-            .replace("192.0.2.11", Plan.ipv4Of("n1"))
-            .replace("192.0.2.12", Plan.ipv4Of("n2"))
-            .replace("192.0.2.100", plan.ipv4())
-            .replace("# checks:", "checks:")
-            .replace(
-                "#   - {exec: [/usr/bin/pgrep, haproxy", "  - {exec: [/usr/bin/pgrep, journal");
+  void theTutorialFailsOverBetweenTheInstallations() {
     for (SystemdHost host : List.of(deb, archive)) {
       host.run(
           """
           # The lab prepares its nodes for `address: none`, which a new host is not.
           ip address flush dev lo scope global
           for each in arp_ignore arp_announce; do echo 0 >/proc/sys/net/ipv4/conf/all/$each; done
-          (umask 077; echo "$1" >/etc/starling/key)
-          printf '%s\\nwitness: %s\\n' "$2" "$3" >/etc/starling/starling.yaml
-          starling check && systemctl enable --now starling
+          ip route add default via $1
           """,
-          key, settings, Plan.CLIENT_IPV4);
-      assertThat(host.unit("ActiveState")).isEqualTo("active");
+          Plan.CLIENT_IPV4);
+    }
+
+    tutorial.followToTheEnd();
+
+    awaitServedBy(plan.nextOwner());
+  }
+
+  @Test
+  @Order(6)
+  void theExampleServesTheIpAndADrainMovesIt() {
+    String example = deb.run("cat /usr/share/starling/starling.example.yaml");
+    String settings =
+        HostsTutorial.withAddressesOf(plan, example)
+            .replace("# checks:", "checks:")
+            .replace(
+                "#   - {exec: [/usr/bin/pgrep, haproxy", "  - {exec: [/usr/bin/pgrep, journal");
+    for (SystemdHost host : List.of(deb, archive)) {
+      host.run("echo \"$1\" >/etc/starling/starling.yaml; systemctl reload starling", settings);
     }
     awaitServedBy(plan.firstOwner());
     deb.await("systemctl show -P StatusText starling | grep 'members: 2 of 2, IPs answered: 1 of'");
-    deb.run("systemctl stop starling");
-    assertThat(deb.unit("Result")).isEqualTo("success");
-    awaitServedBy(plan.nextOwner());
-    deb.run("systemctl start starling");
-    awaitServedBy(plan.firstOwner());
+
     assertThat(deb.run("starling drain")).contains("1 IP moved");
     awaitServedBy(plan.nextOwner());
     assertThat(deb.run("starling undrain")).contains("1 IP returned");
   }
 
   @Test
-  @Order(6)
-  void aCommandCanStartAUnitAndAReloadReportsABadFile() {
+  @Order(7)
+  void aReloadReportsABadFileAndCommandsStartAndStopAUnit() {
+    deb.run("echo 'typo: 1' >>/etc/starling/starling.yaml");
+    assertThat(deb.attempt("systemctl reload starling").code()).isNotZero();
+
     deb.run(
         """
         printf '[Service]\\nExecStart=sleep 600\\n' >/etc/systemd/system/app.service
-        sed -i -e 's/# onClaim: .*/onClaim: [systemctl, start, app]/' \\
+        systemctl daemon-reload
+        sed -i -e /^typo/d -e 's/# onClaim: .*/onClaim: [systemctl, start, app]/' \\
           -e 's/# onRelease: .*/onRelease: [systemctl, stop, app]/' /etc/starling/starling.yaml
-        systemctl daemon-reload; systemctl reload starling; systemctl restart starling
+        systemctl reload starling
         """);
     deb.await("systemctl is-active app");
+
     deb.run("systemctl stop starling");
+    assertThat(deb.unit("Result")).isEqualTo("success");
     assertThat(deb.attempt("systemctl is-active app").output()).isEqualTo("inactive");
-    deb.run("systemctl start starling; echo 'typo: 1' >>/etc/starling/starling.yaml");
-    assertThat(deb.attempt("systemctl reload starling").code()).isNotZero();
-    deb.run("sed -i /^typo/d /etc/starling/starling.yaml; systemctl reload starling");
+    awaitServedBy(plan.nextOwner());
     assertThat(deb.journal()).doesNotContain("Got notification message from PID");
   }
 
   @Test
-  @Order(7)
+  @Order(8)
   void theWatchdogReplacesAFrozenSpeakerAndNoOther() {
     deb.run(
         """
         mkdir /etc/systemd/system/starling.service.d
         printf '[Service]\\nWatchdogSec=4\\n' >/etc/systemd/system/starling.service.d/short.conf
-        systemctl daemon-reload; systemctl restart starling
+        systemctl daemon-reload; systemctl start starling
         """);
     String pid = deb.unit("MainPID");
     Patience.pause(5_000);
@@ -236,7 +241,7 @@ class HostPackagesIT {
   }
 
   @Test
-  @Order(8)
+  @Order(9)
   void theSpeakerAlsoServesWithoutRoot() {
     // The steps in the file's own comment.
     archive.run(
@@ -271,7 +276,7 @@ class HostPackagesIT {
   }
 
   @Test
-  @Order(9)
+  @Order(10)
   void anUpgradeRestartsOnlyARunningSpeakerAndKeepsTheIpAndTheFiles() {
     // Other tests and dpkg may delay the meeting of a new speaker with its peer.
     String patient = "echo 'settle: 5s' >>/etc/starling/starling.yaml";
@@ -282,7 +287,7 @@ class HostPackagesIT {
         """
         dpkg-deb --raw-extract /mnt/*.deb /tmp/next
         sed -i 's/^Version: .*/&+1/' /tmp/next/DEBIAN/control
-        dpkg-deb -Znone --build /tmp/next /tmp/next.deb; rm -r /tmp/next
+        dpkg-deb -Znone --build /tmp/next /tmp/next.deb
         dpkg --install /tmp/next.deb
         """);
     assertThat(deb.unit("ActiveState")).isEqualTo("inactive");
@@ -313,7 +318,7 @@ class HostPackagesIT {
   }
 
   @Test
-  @Order(10)
+  @Order(11)
   void aSpeakerRunsItsCommandsAfterDpkgHasReplacedEveryFile() {
     assertThat(deb.run("ls /usr/lib/starling/snapshots")).as("one, and its link").hasLineCount(2);
     String pid = deb.unit("MainPID");
@@ -321,7 +326,7 @@ class HostPackagesIT {
     String output =
         deb.run(
             """
-        dpkg-deb --raw-extract /tmp/next.deb /tmp/other
+        mv /tmp/next /tmp/other
         find /tmp/other/usr/lib/starling/{lib,native,runtime/{conf,lib}} -type f \\
           -exec truncate --size=0 {} +
         dpkg-deb -Znone --build /tmp/other /tmp/other.deb; rm -r /tmp/other
@@ -339,7 +344,7 @@ class HostPackagesIT {
   }
 
   @Test
-  @Order(11)
+  @Order(12)
   void removalAndPurgeHandOverAndKeepTheFiles() {
     String files = deb.run(FILES);
     deb.run("dpkg --remove starling");
@@ -354,7 +359,7 @@ class HostPackagesIT {
 
   @Test
   @Tag("long")
-  @Order(12)
+  @Order(13)
   void thePackageLeavesAManualInstallationRunning() {
     String pid = archive.unit("MainPID");
     assertThat(archive.run("dpkg --install /mnt/*.deb")).contains("still runs /opt/starling");
@@ -365,7 +370,7 @@ class HostPackagesIT {
 
   @Test
   @Tag("long")
-  @Order(13)
+  @Order(14)
   void theManualsStepsReplaceAManualInstallation() throws IOException {
     String page = Files.readString(Needs.home().resolve("docs/guides/upgrading.md"));
     String steps =

@@ -48,6 +48,10 @@ final class SystemdHost {
     await("systemctl is-active multi-user.target");
   }
 
+  Shell shell() {
+    return shell;
+  }
+
   String run(String script, Object... arguments) {
     return shell.run(script, arguments);
   }
