@@ -32,21 +32,21 @@ final class KubernetesSettings {
           "`STARLING_NAMESPACE`, then the service account's",
           63,
           false,
-          "Where the speakers' Pods and the Secret with the key are.");
+          "Namespace of the speakers' Pods and the key's Secret.");
   static final Setting KUBECONFIG =
       text(
           "kubeconfig",
           "as a Pod does",
           4_096,
           false,
-          "File that tells how to reach the API server, and as whom.");
+          "A kubeconfig file, used in place of the service account.");
   static final Setting METALLB_NAMESPACE =
       text(
           "metallbNamespace",
           "`namespace`",
           63,
           false,
-          "Where MetalLB's pools and advertisements are.");
+          "Namespace of MetalLB's pools and advertisements.");
   static final Setting POD_SELECTOR =
       optional(
           "podSelector",
@@ -54,8 +54,7 @@ final class KubernetesSettings {
           "app.kubernetes.io/name=starling,app.kubernetes.io/component=speaker",
           1_000,
           false,
-          "Labels of the speakers' Pods. Their nodes are the ones that a start waits for, and a"
-              + " majority is counted against.");
+          "Selects the speakers' Pods, whose nodes define the quorum.");
   static final Setting SECRET =
       optional(
           "secret",
@@ -63,35 +62,31 @@ final class KubernetesSettings {
           "memberlist",
           253,
           false,
-          "Secret whose `secretkey` is the key. It is watched beside `keyFile`, which the kubelet"
-              + " may update a minute later; empty: only the file counts.");
+          "Secret whose `secretkey` is the key. The speaker watches it, because the"
+              + " kubelet may update `keyFile` a minute late. If empty, only the file counts.");
   static final Setting LOAD_BALANCER_CLASS =
       text(
           "loadBalancerClass",
           "Services without one",
           253,
           true,
-          "Announce the Services of this class, and no others. With `assign` it selects the Services to assign to as well, and a change needs a restart.");
+          "Class of the Services to handle. With `assign`, a change needs a restart.");
   static final Setting IGNORE_EXCLUDE_LABEL =
       flag(
           "ignoreExcludeLabel",
-          "Let nodes announce that have the label"
-              + " `node.kubernetes.io/exclude-from-external-load-balancers`.");
-  static final Setting NOT_READY =
-      flag("notReady", "Let no node announce whose condition `Ready` is other than true.");
+          "Ignores the label `node.kubernetes.io/exclude-from-external-load-balancers`.");
+  static final Setting NOT_READY = flag("notReady", "Excludes nodes that are not Ready.");
   static final Setting OUT_OF_SERVICE =
-      flag(
-          "outOfService",
-          "Let no node announce that has the taint `node.kubernetes.io/out-of-service`.");
-  static final Setting CORDONED = flag("cordoned", "Let no node announce that is cordoned.");
+      flag("outOfService", "Excludes nodes with the taint `node.kubernetes.io/out-of-service`.");
+  static final Setting CORDONED = flag("cordoned", "Excludes cordoned nodes.");
   static final Setting DRAIN_ANNOTATION =
       text(
           "drainAnnotation",
           "none",
           317,
           false,
-          "Annotation of a Node that keeps it from announcing, unless its value is `false`: for a"
-              + " planned move, `starling.dev/drain` for example.");
+          "Drains Nodes with this annotation, such as `starling.dev/drain`, unless its"
+              + " value is `false`.");
   static final Setting EXCLUDE_INTERFACES =
       new Setting(
           KUBERNETES + "excludeInterfaces",
@@ -101,8 +96,8 @@ final class KubernetesSettings {
           0,
           64,
           true,
-          "Regular expressions. Interfaces that match one are not meant where an advertisement"
-              + " names no interfaces.");
+          "Regular expressions for interfaces to skip when an advertisement names none."
+              + " At most 63 others are used, those with an address first.");
   static final Setting POOLS =
       new Setting(
           KUBERNETES + "pools",
@@ -112,8 +107,8 @@ final class KubernetesSettings {
           1,
           1_000,
           true,
-          "Addresses to announce, and with `assign` to give out, in a cluster without an"
-              + " IPAddressPool of MetalLB; without effect in one that has any.");
+          "Addresses to announce and, with `assign`, to assign. They are ignored if any"
+              + " IPAddressPool exists.");
   static final Setting POOL_NAME =
       new Setting(
           POOLS.key() + "[].name", Kind.TEXT, null, "required", 1, 253, true, "Name of the pool.");
@@ -154,8 +149,8 @@ final class KubernetesSettings {
           "true",
           0,
           false,
-          "Write a ServiceL2Status or ServiceBGPStatus for each Service that this node announces,"
-              + " if the cluster knows that kind.");
+          "Writes a ServiceL2Status or ServiceBGPStatus for each announced Service, if"
+              + " that CRD exists.");
   static final Setting EVENTS =
       optional(
           "events",
@@ -163,7 +158,7 @@ final class KubernetesSettings {
           "true",
           0,
           false,
-          "Write an Event when a Service changes its owner.");
+          "Writes an Event when a Service changes its owner.");
   static final Setting CACHE_FILE =
       text(
           "cacheFile",
@@ -181,8 +176,8 @@ final class KubernetesSettings {
           600_000,
           366L * 24 * 3_600_000,
           false,
-          "How old a key gets before one speaker writes a new random one into the Secret. Needs"
-              + " the right to patch it. Empty: never.");
+          "Age at which a speaker replaces the key in the Secret. Needs the right to"
+              + " patch it. An empty value turns rotation off.");
 
   static final List<Setting> ALL =
       List.of(

@@ -29,8 +29,7 @@ final class PlacementSettings {
       prefer(
           "services[].prefer",
           "`prefer`",
-          "Nodes that own the IPs before all others, best first. The others follow in the order of"
-              + " the hash.");
+          "Preferred owners, best first. The other nodes follow in hash order.");
   static final Setting SERVICE_FAILBACK =
       failback(
           "services[].failback",

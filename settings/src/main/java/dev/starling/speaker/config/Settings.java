@@ -32,7 +32,7 @@ public final class Settings {
           1,
           253,
           false,
-          "Name of this node. The election hashes it: a node under a new name owns other IPs.");
+          "Name of this node. The election hashes it, so a renamed node owns other IPs.");
   static final Setting BIND =
       new Setting(
           "bind",
@@ -42,13 +42,13 @@ public final class Settings {
           0,
           0,
           false,
-          "Address of this node that the other speakers reach it at.");
+          "This node's address for traffic between speakers.");
   static final Setting PORT =
       optional("port", Kind.INTEGER, "7946", 1, 65_535, false)
-          .saying("UDP port that speakers talk on.");
+          .saying("UDP port for traffic between speakers.");
   static final Setting CLUSTER =
       optional("cluster", Kind.NAME, "starling", 1, 64, false)
-          .saying("Name of the group. Speakers of another name are not heard.");
+          .saying("Name of the cluster. A speaker ignores other clusters.");
   static final Setting PEERS =
       new Setting(
           "peers",
@@ -58,8 +58,8 @@ public final class Settings {
           1,
           1_024,
           true,
-          "The speakers that a start waits for, and that a majority is counted against. A node skips"
-              + " its own entry, so one list serves all hosts.");
+          "The expected speakers, which define the quorum. A node skips its own entry, so"
+              + " one list serves all hosts.");
   static final Setting PEER_NAME =
       required("peers[].name", Kind.NAME, 1, 253, true).saying("The peer's `node`.");
   static final Setting PEER_ADDRESS =
@@ -77,7 +77,7 @@ public final class Settings {
           "The peer's `port`.");
   static final Setting ONE_NODE_CLUSTER =
       optional("oneNodeCluster", Kind.FLAG, "false", 0, 0, false)
-          .saying("Says that there are no peers, so that an empty list is no mistake.");
+          .saying("Allows an empty `peers` list.");
   static final Setting KEY_FILE =
       required("keyFile", Kind.TEXT, 1, 4_096, true)
           .saying(
@@ -85,7 +85,7 @@ public final class Settings {
                   + " at the folder of this file.");
   static final Setting SERVICES =
       optional("services", Kind.SECTIONS, "[]", 0, 10_000, true)
-          .saying("What the cluster answers for. The same on every node.");
+          .saying("The services. Use the same list on every node.");
   static final Setting SERVICE_NAME =
       required("services[].name", Kind.NAME, 1, 253, true)
           .saying("Name of the service, for people. It may have spaces.");
@@ -104,7 +104,7 @@ public final class Settings {
           1,
           16,
           true,
-          "[Links for this IP](gateways.md#cards-for-each-ip) of a `together` service.");
+          "[Links for this IP](../guides/gateways.md#cards-for-each-ip) of a `together` service.");
   static final Setting SERVICE_INTERFACES =
       new Setting(
           "services[].interfaces",
@@ -128,14 +128,13 @@ public final class Settings {
   static final Setting SERVICE_POLICY =
       optional("services[].policy", Kind.CHOICE, "available", 0, 0, true)
           .saying(
-              "In a split, `available` lets each side serve its own clients; `unique` keeps every"
-                  + " side without a majority of all speakers silent.");
+              "In a partition, `available` lets each side serve its own clients, and `unique`"
+                  + " only the side with a quorum.");
   static final Setting SERVICE_ADDRESS =
       optional("services[].address", Kind.ADDRESS_MODE, "none", 0, 0, true)
           .saying(
-              "Where the speaker [keeps the IPs on `lo`](addresses.md): nowhere, on the `owner`, or also on every"
-                  + " node that is `healthy`; `link` puts them on the owner's card instead. All but"
-                  + " `none` need CAP_NET_ADMIN.");
+              "Where the speaker [adds the IPs to the host](../guides/addresses.md). All"
+                  + " modes but `none` need CAP_NET_ADMIN.");
   static final Setting WITNESS =
       new Setting(
           "witness",
@@ -145,21 +144,23 @@ public final class Settings {
           1,
           16,
           true,
-          "Neighbours that a speaker probes to [test its links](link-checks.md), and to learn"
-              + " whether it is cut off when it hears no peer. One reply is enough. A speaker or a"
-              + " service IP is never a witness, not even as the gateway.");
+          "Neighbours that the speaker probes to [test its"
+              + " links](../explanation/link-checks.md). One reply is enough. A speaker or a"
+              + " service IP never counts as a witness.");
   static final Setting DRAIN =
       optional("drain", Kind.FLAG, "false", 0, 0, true)
-          .saying("Hands every IP over to the other nodes, and claims none, for as long as true.");
+          .saying("[Drains](../guides/drain.md) this node.");
   static final Setting DETECTION_INTERVAL =
       optional("detection.interval", Kind.DURATION, "50ms", 5, 5_000, false)
-          .saying("Between two probes of a member. Shorter: steadier permits, more datagrams.");
+          .saying(
+              "Time between heartbeats. A shorter time tolerates more loss, and costs more"
+                  + " datagrams.");
   static final Setting DETECTION_TIMEOUT =
       optional("detection.timeout", Kind.DURATION, "200ms", 20, 60_000, false)
           .saying(
-              "Silence after which an observer reports a member. Shorter: faster failover, more"
-                  + " false ones on busy nodes. The same on every node: while it differs, a node that"
-                  + " is cut off may answer until the longest has passed.");
+              "Silence after which an observer suspects a member. A shorter time speeds up"
+                  + " failover, and risks false ones. Use one value on all nodes, or a node that is"
+                  + " cut off may answer until the longest has passed.");
   static final Setting DETECTION_OBSERVERS =
       new Setting(
           "detection.observers",
@@ -169,14 +170,13 @@ public final class Settings {
           1,
           16,
           false,
-          "How many members watch each member, at most all others. More: surer, more datagrams."
-              + " The same on every node. The policy `unique` needs 3, or all peers.");
+          "How many peers monitor each member. Use one value on all nodes. The policy"
+              + " `unique` needs 3, or all peers.");
   static final Setting DETECTION_HOST_PROBE =
       optional("detection.hostProbe", Kind.FLAG, "false", 0, 0, false)
           .saying(
-              "Probes a peer's kernel when its heartbeat is late, and fails over before the timeout"
-                  + " if the kernel is silent. A short pause of a switch or virtual machine then"
-                  + " moves IPs.");
+              "Fails over before the timeout if [a late peer's kernel is"
+                  + " silent](../guides/host-probe.md). A short network pause can then move IPs.");
   static final Setting DETECTION_STALL_GRACE =
       optional(
               "detection.stallGrace",
@@ -186,15 +186,15 @@ public final class Settings {
               8_000,
               true)
           .saying(
-              "How long a node keeps its IPs while its speaker is silent and its kernel answers. A"
-                  + " host whose user space hangs is left after this time. `0s`, or a time within"
-                  + " the timeout, turns it off. The shortest value of all nodes applies.");
+              "How long a node [keeps its IPs](../explanation/stalls.md) while its speaker is"
+                  + " silent and its kernel answers. A time within the timeout turns it off. The"
+                  + " shortest value of all nodes applies.");
 
   static final Setting SETTLE =
       optional("settle", Kind.DURATION, "1s", 100, 60_000, false)
           .saying(
-              "How long a start waits for peers that it does not hear. Longer: surer that it takes"
-                  + " no IP from a living owner, slower start without them.");
+              "How long a starting speaker waits for missing peers. A longer time lowers the"
+                  + " risk that it takes an IP from a live owner.");
   static final Setting RESTART_GRACE =
       new Setting(
           "restartGrace",
@@ -209,8 +209,8 @@ public final class Settings {
   static final Setting REALTIME =
       optional("realtime", Kind.FLAG, "false", 0, 0, false)
           .saying(
-              "Asks the kernel for real-time priority (SCHED_RR), so that a busy node delays the"
-                  + " speaker less. Needs CAP_SYS_NICE; without it all goes on as before.");
+              "Requests real-time priority (SCHED_RR), so that a busy node delays the speaker"
+                  + " less. It has no effect without CAP_SYS_NICE.");
   static final Setting HTTP_ADDRESS =
       new Setting(
           "http.address",
@@ -220,13 +220,15 @@ public final class Settings {
           0,
           0,
           false,
-          "Where health, status and metrics are served, without a password.");
+          "Address of the unauthenticated [HTTP API](http-api.md).");
   static final Setting HTTP_PORT =
-      optional("http.port", Kind.INTEGER, "7473", 1, 65_535, false).saying("Its TCP port.");
+      optional("http.port", Kind.INTEGER, "7473", 1, 65_535, false)
+          .saying("TCP port of the HTTP API.");
   static final Setting HTTP_HOSTS =
       optional("http.hosts", Kind.NAMES, "none", 0, 64, true)
           .saying(
-              "More host names under which a browser may open the [status page](status-page.md#host-names)."
+              "More host names under which a browser may open the"
+                  + " [status page](../guides/status-page.md#host-names)."
                   + " IP addresses, `localhost` and the node's name always work.");
 
   /** Every setting, in the order of the page's table. */

@@ -64,7 +64,8 @@ public final class BgpTable {
           "`500ms`, or the stall grace while that is in force",
           200,
           60_000,
-          "How long the routes outlive a frozen speaker. Shorter: more false withdrawals on busy nodes.");
+          "How long the routes outlive a frozen speaker. A shorter time risks false"
+              + " withdrawals on busy nodes.");
 
   static final Setting PEERS =
       row(
@@ -188,7 +189,7 @@ public final class BgpTable {
           "`3`",
           2,
           255,
-          "Lost packets after which the router takes the node for dead.");
+          "Lost packets after which the router declares the session down.");
   static final Setting ECHO =
       flag("bfdProfiles[].echo", "Uses echo mode. Not with `multihop`. Over IPv4 it needs zebra.");
   static final Setting ECHO_INTERVAL =

@@ -28,7 +28,8 @@ public enum DeadNodeMode {
           0,
           0,
           false,
-          "With `mark`, the Pods on a [dead node](dead-nodes.md) are set to not ready, for Services"
+          "With `mark`, the Pods on a [dead node](../guides/dead-nodes.md) are set to not"
+              + " ready, for Services"
               + " that opt in. `log` only logs which Pods that would be.");
 
   private static final List<String> WORDS = List.of("ignore", "log", "mark");

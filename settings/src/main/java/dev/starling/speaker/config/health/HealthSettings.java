@@ -21,7 +21,8 @@ public final class HealthSettings {
   static final Setting CHECKS =
       row("services[].checks", Kind.SECTIONS, "none", 0, 16)
           .saying(
-              "[Health checks](health-checks.md) that each node runs. A check has one of `tcp`,"
+              "[Health checks](../guides/health-checks.md) that each node runs."
+                  + " A check has one of `tcp`,"
                   + " `http` and `exec`. At most "
                   + TESTS_MAX
                   + " different checks in all services together.");
@@ -65,11 +66,12 @@ public final class HealthSettings {
       row(PREFIX + "weight", Kind.INTEGER, "`255`", 1, ServiceHealth.FULL_WEIGHT)
           .saying(
               "For `demote`: if no node is healthy, the one whose failing checks"
-                  + " [weigh least](health-checks.md#weights) comes first.");
+                  + " [weigh least](../guides/health-checks.md#weights) comes first.");
   static final Setting WHEN =
       row(PREFIX + "when", Kind.CHECK_SCOPE, "`always`", 0, 0)
           .saying(
-              "`owner` runs the check [only on the owner](health-checks.md#only-on-the-owner), for"
+              "`owner` runs the check"
+                  + " [only on the owner](../guides/health-checks.md#only-on-the-owner), for"
                   + " an application that `onClaim` starts.");
   static final Setting STARTUP =
       duration(PREFIX + "startup", "30s", "`30s`", 100, HOUR_MILLIS)
@@ -103,7 +105,8 @@ public final class HealthSettings {
   public static final Setting ON_CLAIM =
       row("services[].onClaim", Kind.ARGUMENTS, "none", 1, ARGUMENTS_MAX)
           .saying(
-              "[Command](commands.md) that runs after this node has claimed IPs of the service.");
+              "[Command](../guides/commands.md) that runs after this node has claimed"
+                  + " IPs of the service.");
   public static final Setting ON_RELEASE =
       row("services[].onRelease", Kind.ARGUMENTS, "none", 1, ARGUMENTS_MAX)
           .saying("Command that runs after this node has released them, or starts as a standby.");

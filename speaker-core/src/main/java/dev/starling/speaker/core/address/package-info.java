@@ -1,6 +1,6 @@
 /**
- * Decides which service IPs this node keeps on its loopback interface, and when (decision 41).
- * Pure.
+ * Decides which service IPs this node keeps on its loopback interface, and when
+ * (docs/explanation/design-hosts.md). Pure.
  */
 @Internal
 @NullMarked

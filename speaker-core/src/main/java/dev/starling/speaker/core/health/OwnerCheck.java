@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * The verdict of a check with {@code when: owner}. A standby cannot test an application that it
- * does not run, so it counts as healthy, except during the back-off after a failure (decision 68).
+ * does not run, so it counts as healthy, except during the back-off after a failure.
  */
 public final class OwnerCheck {
   /** An application that has worked this long starts again with the shortest back-off. */

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /**
  * The services that name cards for their IPs. A node needs a card for each of those IPs, and yields
- * the whole service without one (decision 67).
+ * the whole service without one.
  */
 final class IpCards {
   static final IpCards NONE = new IpCards(List.of(), Map.of());

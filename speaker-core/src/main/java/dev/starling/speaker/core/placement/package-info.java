@@ -1,6 +1,6 @@
 /**
  * Ranks the nodes for an IP by health, failback and preference. Each node declares its own rank, so
- * members whose settings differ still elect one owner (decision 39). Pure.
+ * members whose settings differ still elect one owner (docs/explanation/design-hosts.md). Pure.
  */
 @Internal
 @NullMarked

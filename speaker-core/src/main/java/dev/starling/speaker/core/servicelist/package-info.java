@@ -1,6 +1,6 @@
 /**
  * Compares the service lists of the members' settings files, so that no IP is given to a node whose
- * own file does not let it answer (decision 35). Pure.
+ * own file does not let it answer (docs/explanation/design-hosts.md). Pure.
  */
 @Internal
 @NullMarked
