@@ -60,6 +60,13 @@ public final class Json {
   @Target(ElementType.RECORD_COMPONENT)
   public @interface Ignore {}
 
+  /** Writes only the first elements of a list. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.RECORD_COMPONENT)
+  public @interface Limit {
+    int value();
+  }
+
   /** Names a field whose name is no Java identifier. */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.RECORD_COMPONENT)
@@ -84,7 +91,8 @@ public final class Json {
     }
   }
 
-  private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
+  /** Writes {@code value} as a part of a larger document. */
+  public static void write(JsonGenerator json, @Nullable Object value) throws IOException {
     switch (value) {
       case null -> json.writeNull();
       case String text -> json.writeString(text);
@@ -126,6 +134,20 @@ public final class Json {
         write(json, value);
       }
     }
+  }
+
+  /** Returns the fields that {@code record} is written with, in a new map. */
+  public static Map<String, @Nullable Object> fields(Record record) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    for (RecordType.Field field : RecordType.of(record.getClass()).fields()) {
+      Object value = field.valueIn(record);
+      if (field.inline() && value instanceof Record part) {
+        fields.putAll(fields(part));
+      } else if (!field.omits(value)) {
+        fields.put(field.name(), value);
+      }
+    }
+    return fields;
   }
 
   /** Returns what {@link #write} writes. */

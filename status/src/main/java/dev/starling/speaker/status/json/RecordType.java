@@ -6,6 +6,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
   record Field(
       String name,
       Method accessor,
+      int limit,
       boolean nullable,
       boolean inline,
       boolean ignored,
@@ -37,10 +39,12 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
 
     static Field of(RecordComponent component) {
       Json.Name name = component.getAnnotation(Json.Name.class);
+      Json.Limit limit = component.getAnnotation(Json.Limit.class);
       component.getAccessor().setAccessible(true);
       return new Field(
           name == null ? component.getName() : name.value(),
           component.getAccessor(),
+          limit == null ? 0 : limit.value(),
           component.getAnnotatedType().isAnnotationPresent(Nullable.class),
           component.isAnnotationPresent(Json.Inline.class),
           component.isAnnotationPresent(Json.Ignore.class),
@@ -50,7 +54,10 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
 
     @Nullable Object valueIn(Record record) {
       try {
-        return accessor.invoke(record);
+        Object value = accessor.invoke(record);
+        return limit > 0 && value instanceof List<?> list
+            ? list.subList(0, Math.min(limit, list.size()))
+            : value;
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot call " + accessor, e);
       }
@@ -168,7 +175,7 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
       return "";
     } else if (type == boolean.class || type == Boolean.class) {
       return false;
-    } else if (type == List.class) {
+    } else if (type == List.class || type == Collection.class) {
       return List.of();
     } else if (type == Map.class || type == Object.class) {
       return Map.of();

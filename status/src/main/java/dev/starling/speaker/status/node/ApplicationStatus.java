@@ -1,0 +1,84 @@
+package dev.starling.speaker.status.node;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.status.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The state of all health checks and commands. */
+public record ApplicationStatus(
+    @Json.OmitEmpty List<Check> checks, @Json.OmitEmpty List<Command> commands) {
+
+  /** The status of a speaker that has neither. */
+  public static final ApplicationStatus NONE = new ApplicationStatus(List.of(), List.of());
+
+  /** Returns the services whose latest command failed, and so may be in the wrong role. */
+  public List<Problem> failedCommands() {
+    Map<String, Command> latest = new TreeMap<>();
+    commands.stream()
+        .filter(each -> !each.state().equals("not-run"))
+        .forEach(
+            each ->
+                latest.merge(
+                    each.service(), each, (a, b) -> b.sinceNanos() - a.sinceNanos() > 0 ? b : a));
+    return latest.values().stream()
+        .filter(each -> each.state().equals("failed"))
+        .map(
+            each ->
+                new Problem(
+                    "command_failed",
+                    "",
+                    "The command %s of %s failed, so the application may be in the wrong role."
+                        .formatted(each.command(), each.service()),
+                    "`starling status` on that node shows the error. Correct it; a restart of the speaker"
+                        + " runs the command again."))
+        .toList();
+  }
+
+  /**
+   * One health check of one service.
+   *
+   * @param state untested, passing, failing, standby or starting
+   * @param good whether that state leaves the node healthy
+   * @param onFailure exclude or demote
+   * @param lastErrorAgoMillis -1 if no run has failed
+   */
+  public record Check(
+      String service,
+      String name,
+      String state,
+      @Json.Ignore boolean good,
+      long ageMillis,
+      String onFailure,
+      long passes,
+      long failures,
+      long tookMillis,
+      @Json.Ignore long tookNanos,
+      String lastError,
+      long lastErrorAgoMillis) {
+
+    public boolean isFailing() {
+      return state.equals("failing");
+    }
+  }
+
+  /**
+   * The runs of {@code onClaim} or {@code onRelease} of one service.
+   *
+   * @param state not-run, running, succeeded or failed
+   * @param reason why the last run started
+   * @param failed whether the last finished run failed
+   */
+  public record Command(
+      String service,
+      String command,
+      String state,
+      long ageMillis,
+      @Json.Ignore long sinceNanos,
+      String reason,
+      long successes,
+      long failures,
+      @Json.Ignore boolean failed,
+      String error) {}
+}

@@ -1,0 +1,73 @@
+package dev.starling.speaker.status.node;
+
+import dev.starling.speaker.status.json.Json;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection to the API server.
+ *
+ * @param problem why the cluster has no place for this speaker, or empty
+ * @param requests by verb
+ * @param synced whether every kind has been listed
+ * @param writes null if this speaker writes nothing
+ */
+public record KubernetesStatus(
+    boolean connected,
+    List<Kind> kinds,
+    @Json.Limit(200) List<NotAnnounced> notAnnounced,
+    int notAnnouncedCount,
+    String problem,
+    Map<String, Long> requests,
+    long snapshots,
+    boolean synced,
+    @Json.OmitNull @Nullable Writes writes) {
+
+  /** Why the cluster is not known yet, or has no place for this speaker; empty if all is well. */
+  public String obstacle() {
+    if (synced) {
+      return problem;
+    }
+    return "the API server has not told yet who else there is"
+        + kinds.stream()
+            .filter(kind -> !kind.isWatched() && !kind.lastError().isEmpty())
+            .map(kind -> ": " + kind.name() + ": " + kind.lastError())
+            .findFirst()
+            .orElse("");
+  }
+
+  /** Like {@link #obstacle}, and also reports a connection that was lost later. */
+  public String trouble() {
+    boolean lost = synced && !connected && problem.isEmpty();
+    return lost ? "the connection to the API server is lost" : obstacle();
+  }
+
+  /** The watch of one kind of object; {@code leftOut} counts from the start. */
+  public record Kind(
+      String name,
+      String state,
+      String since,
+      long objects,
+      long leftOut,
+      @Json.Ignore long leftOutNow,
+      long lists,
+      long watches,
+      String lastError) {
+
+    public boolean isWatched() {
+      return state.equals("watching");
+    }
+  }
+
+  public record NotAnnounced(String what, String reason, String detail) {}
+
+  /** The writes: {@code attempts} by "kind/result", and {@code dropped} by reason. */
+  public record Writes(
+      Map<String, Long> attempts,
+      Map<String, Long> dropped,
+      int waiting,
+      boolean failing,
+      String lastError,
+      String rotation) {}
+}

@@ -1,0 +1,141 @@
+package dev.starling.speaker.status.node;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.status.json.Json;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one speaker at one moment. {@link SpeakerStatus} explains the core's fields.
+ *
+ * @param warnings like problems, but they raise no alert
+ * @param ips in order; in a speaker the list ranks an IP each time that it is read
+ * @param bgp null without BGP and static BFD
+ * @param assignment null without {@code kubernetes.assign}
+ * @param failovers newest last
+ * @param scheduling normal, realtime, or why that was refused
+ */
+public record NodeStatus(
+    String version,
+    long uptimeMillis,
+    String time,
+    String node,
+    State state,
+    boolean majority,
+    int expected,
+    boolean witnessed,
+    List<Problem> problems,
+    @Json.OmitEmpty List<Problem> warnings,
+    Permit permit,
+    @Nullable View view,
+    @Json.OmitEmpty List<Restart> restarts,
+    List<Link> links,
+    List<Ip> ips,
+    @Json.OmitNull @Nullable RoutingStatus bgp,
+    @Json.OmitNull @Nullable AssignmentStatus assignment,
+    @Json.Inline ApplicationStatus applications,
+    List<Failover> failovers,
+    GroupStatus membership,
+    @Json.OmitNull @Nullable KubernetesStatus kubernetes,
+    Config config,
+    String scheduling) {
+
+  /** Returns the members of the view, oldest first; none before the first view. */
+  public List<Member> members() {
+    return view == null ? List.of() : view.members();
+  }
+
+  /** Returns the routed IPs; none without BGP. */
+  public List<RoutingStatus.Route> routes() {
+    return bgp == null ? List.of() : bgp.routes();
+  }
+
+  public record State(String name, long ageMillis, String why) {
+    public boolean is(SpeakerState state) {
+      return name.equals(state.name());
+    }
+  }
+
+  /** The lease; {@code remainingMillis} is null if it has no end. */
+  public record Permit(boolean held, @Nullable Long remainingMillis) {}
+
+  public record View(String epoch, long ageMillis, List<Member> members) {}
+
+  public record Member(
+      String node,
+      String member,
+      boolean self,
+      boolean known,
+      boolean settled,
+      boolean draining,
+      Collection<String> usableLinks) {}
+
+  /** A peer in its restart grace. This node is {@code answering} for some of its {@code ips}. */
+  public record Restart(
+      String node, boolean planned, long remainingMillis, int ips, int answering) {}
+
+  /** A link. It {@code reaches} a witness, a peer or none; null if it is not checked. */
+  public record Link(
+      String name,
+      boolean present,
+      boolean up,
+      boolean carrier,
+      boolean usable,
+      @Nullable String mac,
+      int index,
+      boolean witness,
+      String obstacle,
+      @Nullable String reaches,
+      boolean dead) {}
+
+  /**
+   * A service IP.
+   *
+   * @param address the service's setting {@code address}; only on hosts
+   * @param addressOn this host's links that have the IP; only on hosts
+   */
+  public record Ip(
+      String ip,
+      String service,
+      String policy,
+      @Nullable String owner,
+      boolean owned,
+      boolean answering,
+      @Nullable String silence,
+      List<String> candidates,
+      Map<String, String> excluded,
+      Collection<String> links,
+      long sinceMillis,
+      @Json.OmitEmpty String address,
+      @Json.OmitNull @Nullable List<String> addressOn) {
+
+    /** Whether the IP has no owner, or this node owns it and does not answer. */
+    public boolean isSilent() {
+      return owner == null || (owned && !answering);
+    }
+  }
+
+  public record Failover(
+      String cause,
+      String from,
+      String to,
+      String epoch,
+      List<String> ips,
+      int ipCount,
+      @Nullable Long agoMillis,
+      @Nullable Double totalMillis,
+      List<Phase> phases) {}
+
+  public record Phase(String name, double millis) {}
+
+  /** The settings in force, and the {@code faults} for which a later change is refused. */
+  public record Config(String file, String loadedAt, boolean good, List<String> faults) {
+    public Config(String file, String loadedAt, List<String> faults) {
+      this(file, loadedAt, faults.isEmpty(), List.copyOf(faults));
+    }
+  }
+}

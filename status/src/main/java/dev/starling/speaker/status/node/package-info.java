@@ -1,0 +1,11 @@
+/**
+ * The status of one speaker, as {@code /status} serves it. Each component is a JSON field, so its
+ * name and meaning are stable: add components, and rename none. Words are strings, because a client
+ * prints those of a newer speaker too. Times are in ISO 8601.
+ */
+@Internal
+@NullMarked
+package dev.starling.speaker.status.node;
+
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.NullMarked;
