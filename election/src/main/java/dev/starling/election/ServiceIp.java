@@ -3,6 +3,7 @@ package dev.starling.election;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +25,20 @@ public final class ServiceIp implements Comparable<ServiceIp> {
    * @param address of either family
    */
   public ServiceIp(InetAddress address) {
+    this(address.getAddress());
+  }
+
+  /** The IP of 4 or 16 bytes. */
+  @Internal
+  public static ServiceIp ofBytes(byte[] octets) {
+    return new ServiceIp(octets);
+  }
+
+  private ServiceIp(byte[] octets) {
     try {
-      this.address = InetAddress.getByAddress(address.getAddress());
+      address = InetAddress.getByAddress(octets);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an InetAddress is 4 or 16 bytes long", e);
+      throw new IllegalArgumentException("an address has 4 or 16 bytes", e);
     }
     byte[] bytes = this.address.getAddress();
     int middle = Math.max(0, bytes.length - Long.BYTES);

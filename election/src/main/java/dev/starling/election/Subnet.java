@@ -1,7 +1,5 @@
 package dev.starling.election;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.SortedSet;
 
 /**
@@ -27,11 +25,7 @@ public record Subnet(ServiceIp first, int length) implements Comparable<Subnet> 
     for (int bit = length; bit < bytes.length * Byte.SIZE; bit++) {
       bytes[bit / Byte.SIZE] &= (byte) ~(0x80 >> bit % Byte.SIZE);
     }
-    try {
-      first = new ServiceIp(InetAddress.getByAddress(bytes));
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("an InetAddress is 4 or 16 bytes long", e);
-    }
+    first = ServiceIp.ofBytes(bytes);
   }
 
   /** Whether {@code ip} is one of them. Allocates nothing. */

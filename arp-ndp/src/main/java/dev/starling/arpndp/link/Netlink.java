@@ -142,7 +142,7 @@ public final class Netlink implements HostNetwork {
       for (int datagrams = 0; !reply.complete; datagrams++) {
         int length = socket.receive(buffer);
         if (length < 0 || length > buffer.capacity() || datagrams == DATAGRAMS_MAX) {
-          throw new NetlinkException(0, "incomplete netlink reply");
+          throw new NetlinkException("incomplete netlink reply");
         }
         reply.read(buffer.limit(length));
       }

@@ -157,7 +157,7 @@ final class NetlinkReply {
 
   static ByteBuffer slice(ByteBuffer bytes, int at, int length) throws NetlinkException {
     if (length < 0 || length > bytes.limit() - at) {
-      throw new NetlinkException(0, "malformed netlink reply");
+      throw new NetlinkException("malformed netlink reply");
     }
     return bytes.slice(at, length).order(ByteOrder.nativeOrder());
   }

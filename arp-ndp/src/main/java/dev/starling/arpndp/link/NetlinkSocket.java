@@ -44,7 +44,7 @@ final class NetlinkSocket implements AutoCloseable {
     try {
       socket = Libc.socket(AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, NETLINK_ROUTE);
     } catch (LinkageError e) {
-      throw new NetlinkException(0, "JNA cannot be loaded: " + e);
+      throw new NetlinkException("JNA cannot be loaded: " + e);
     }
     if (socket < 0) {
       throw failure(Native.getLastError());
@@ -59,7 +59,7 @@ final class NetlinkSocket implements AutoCloseable {
   }
 
   static NetlinkException failure(int errno) {
-    return new NetlinkException(errno, Libc.strerror(errno));
+    return new NetlinkException(Libc.strerror(errno));
   }
 
   void send(byte[] message) throws NetlinkException {

@@ -1,11 +1,7 @@
 package dev.starling.arpndp.responder;
 
-import dev.starling.arpndp.wire.ArpPacket;
-import dev.starling.arpndp.wire.Ethernet;
 import dev.starling.arpndp.wire.IpAddresses;
 import dev.starling.arpndp.wire.MacAddress;
-import dev.starling.arpndp.wire.NdpOption;
-import dev.starling.arpndp.wire.NeighborSolicitation;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -49,22 +45,8 @@ public final class WarmUp {
 
   /** Frames that ask for an address that {@link #responder} owns. */
   public static List<byte[]> questions() {
-    Inet6Address group = IpAddresses.solicitedNodeGroup(V6);
     return List.of(
-        new ArpPacket(
-                new Ethernet(MacAddress.BROADCAST, ASKER),
-                ArpPacket.Operation.REQUEST,
-                ASKER,
-                V4_ASKER,
-                MacAddress.ZERO,
-                V4)
-            .encode(),
-        new NeighborSolicitation(
-                new Ethernet(new MacAddress(IpAddresses.multicastMac(0xff00_0001L)), ASKER),
-                V6_ASKER,
-                group,
-                V6,
-                List.of(NdpOption.linkLayer(NdpOption.SOURCE_LINK_LAYER, ASKER)))
-            .encode());
+        WitnessProbe.frame(V4, ASKER, List.of(V4_ASKER)).orElseThrow(),
+        WitnessProbe.frame(V6, ASKER, List.of(V6_ASKER)).orElseThrow());
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.arpndp.wire;
 
+import java.net.Inet6Address;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -195,12 +196,31 @@ public final class Icmpv6 {
     return OPTIONS - TYPE + options.stream().mapToInt(NdpOption::length).sum();
   }
 
-  static void writeOptions(byte[] out, int ip, List<NdpOption> options) {
+  /** Returns the frame of a solicitation or an advertisement. */
+  static byte[] encode(
+      Ethernet ethernet,
+      int type,
+      int flags,
+      Inet6Address source,
+      Inet6Address destination,
+      Inet6Address target,
+      List<NdpOption> options) {
+    int ip = Ethernet.HEADER;
+    int payload = payloadLength(options);
+    byte[] out = new byte[ip + TYPE + payload];
+    Ethernet.write(out, ethernet.destination().value(), ethernet.source().value(), Ethernet.IPV6);
+    writeHeader(out, ip, payload, type);
+    System.arraycopy(source.getAddress(), 0, out, ip + SOURCE, 16);
+    System.arraycopy(destination.getAddress(), 0, out, ip + DESTINATION, 16);
+    out[ip + FLAGS] = (byte) flags;
+    System.arraycopy(target.getAddress(), 0, out, ip + TARGET, 16);
     int at = ip + OPTIONS;
     for (NdpOption option : options) {
       option.write(out, at);
       at += option.length();
     }
+    seal(out, ip);
+    return out;
   }
 
   static void requireValid(List<NdpOption> options) {

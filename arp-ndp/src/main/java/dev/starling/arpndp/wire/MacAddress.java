@@ -19,6 +19,7 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
   public static final int LENGTH = 6;
 
   private static final long GROUP_BIT = 1L << 40;
+  private static final HexFormat TEXT = HexFormat.ofDelimiter(":");
 
   /** Refuses more than 48 bits. */
   public MacAddress {
@@ -37,20 +38,11 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
     if (text.length() != 3 * LENGTH - 1) {
       return Optional.empty();
     }
-    long value = 0;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (i % 3 == 2) {
-        if (c != ':') {
-          return Optional.empty();
-        }
-      } else if (HexFormat.isHexDigit(c)) {
-        value = value << 4 | HexFormat.fromHexDigit(c);
-      } else {
-        return Optional.empty();
-      }
+    try {
+      return Optional.of(read(TEXT.parseHex(text), 0));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
     }
-    return Optional.of(new MacAddress(value));
   }
 
   /** Whether {@code value} names one port: neither a group, nor broadcast, nor zero. */
@@ -76,13 +68,8 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
   /** The form that {@link #parse} reads, in lower case. */
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder(3 * LENGTH - 1);
-    for (int shift = 40; shift >= 0; shift -= 8) {
-      text.append(HexFormat.of().toHexDigits((byte) (value >> shift)));
-      if (shift > 0) {
-        text.append(':');
-      }
-    }
-    return text.toString();
+    byte[] bytes = new byte[LENGTH];
+    Octets.put48(bytes, 0, value);
+    return TEXT.formatHex(bytes);
   }
 }

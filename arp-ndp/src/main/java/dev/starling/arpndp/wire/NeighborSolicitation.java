@@ -74,16 +74,6 @@ public record NeighborSolicitation(
 
   /** The frame, untagged. */
   public byte[] encode() {
-    int ip = Ethernet.HEADER;
-    int payload = Icmpv6.payloadLength(options);
-    byte[] out = new byte[ip + Icmpv6.TYPE + payload];
-    Ethernet.write(out, ethernet.destination().value(), ethernet.source().value(), Ethernet.IPV6);
-    Icmpv6.writeHeader(out, ip, payload, TYPE);
-    System.arraycopy(source.getAddress(), 0, out, ip + Icmpv6.SOURCE, 16);
-    System.arraycopy(destination.getAddress(), 0, out, ip + Icmpv6.DESTINATION, 16);
-    System.arraycopy(target.getAddress(), 0, out, ip + Icmpv6.TARGET, 16);
-    Icmpv6.writeOptions(out, ip, options);
-    Icmpv6.seal(out, ip);
-    return out;
+    return Icmpv6.encode(ethernet, TYPE, 0, source, destination, target, options);
   }
 }

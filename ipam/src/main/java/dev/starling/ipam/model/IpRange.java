@@ -2,8 +2,6 @@ package dev.starling.ipam.model;
 
 import dev.starling.election.ServiceIp;
 import java.math.BigInteger;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /** The addresses from {@code first} to {@code last}, both included and of one family. */
@@ -34,13 +32,9 @@ public record IpRange(ServiceIp first, ServiceIp last) {
     while (++bytes[at] == 0) {
       at--;
     }
-    try {
-      ServiceIp next = new ServiceIp(InetAddress.getByAddress(bytes));
-      // An IPv6 range ends where the IPv4-mapped addresses begin.
-      return contains(next) ? next : null;
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address is 4 or 16 bytes long", e);
-    }
+    ServiceIp next = ServiceIp.ofBytes(bytes);
+    // An IPv6 range ends where the IPv4-mapped addresses begin.
+    return contains(next) ? next : null;
   }
 
   /** Returns the number of addresses, optionally without IPv4's that end in .0 or .255. */

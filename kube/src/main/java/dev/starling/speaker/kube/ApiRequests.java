@@ -1,5 +1,9 @@
 package dev.starling.speaker.kube;
 
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.inputs.ObjectList;
+import dev.starling.speaker.kube.inputs.ObjectReader;
 import dev.starling.speaker.kube.writer.ApiCalls;
 import dev.starling.speaker.kube.writer.ApiReply;
 import dev.starling.speaker.kube.writer.ApiRequest;
@@ -8,11 +12,12 @@ import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
-/** Sends what the writer has to send. */
+/** Sends single requests, as opposed to watches. */
 @Internal
 public final class ApiRequests implements ApiCalls {
   private final ApiConnection api;
@@ -51,6 +56,40 @@ public final class ApiRequests implements ApiCalls {
     try (stream) {
       throw new RefusedException(api.refusal(response, stream));
     }
+  }
+
+  /** Sends a request like {@link #open}, and discards the answer. */
+  public void perform(ApiRequest request, long millis) throws IOException {
+    try (InputStream in = open(request, millis)) {
+      in.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  /** Sends a request like {@link #open}, and reads the one object of the answer. */
+  public <T> ApiObject<T> object(ApiRequest request, ObjectReader<T> reader, long millis)
+      throws IOException {
+    try (InputStream in = open(request, millis);
+        JsonParser json = api.json().createParser(in)) {
+      json.nextToken();
+      ApiObject<T> object = reader.read(json);
+      if (object == null || json.nextToken() != null) {
+        throw new IOException("the answer is no object");
+      }
+      return object;
+    }
+  }
+
+  /** Reads one page of a list. */
+  public <T> ObjectList<T> page(String path, ObjectReader<T> reader, long millis)
+      throws IOException {
+    try (InputStream in = api.get(path, millis, millis);
+        JsonParser json = api.json().createParser(in)) {
+      return ObjectList.read(json, reader);
+    }
+  }
+
+  public static ApiRequest get(String path) {
+    return new ApiRequest("GET", path, "", "");
   }
 
   private HttpRequest.Builder http(ApiRequest request) {

@@ -1,10 +1,7 @@
 package dev.starling.speaker.kube;
 
-import com.fasterxml.jackson.core.JsonParser;
-import dev.starling.speaker.kube.inputs.Json;
-import dev.starling.speaker.kube.inputs.ObjectList;
+import dev.starling.speaker.kube.inputs.ObjectReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -98,16 +95,12 @@ public final class BgpCheck implements AutoCloseable {
   private boolean exists() throws IOException {
     String path = KubeSource.METALLB + KubeResource.encode(namespace) + "/bgpadvertisements";
     AtomicBoolean found = new AtomicBoolean();
-    try (InputStream in = api.get(path + "?limit=1", times.list(), times.list());
-        JsonParser json = api.json().createParser(in)) {
-      ObjectList.read(
-          json,
-          item -> {
-            Json.skip(item);
-            found.set(true);
-            return null;
-          });
-    }
+    ObjectReader<Object> reader =
+        _ -> {
+          found.set(true);
+          return null;
+        };
+    new ApiRequests(api, times).page(path + "?limit=1", reader, times.list());
     return found.get();
   }
 

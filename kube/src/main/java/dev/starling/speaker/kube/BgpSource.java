@@ -221,12 +221,8 @@ public final class BgpSource implements AutoCloseable {
   }
 
   private void end(Collection<Watch> watches) {
-    try {
-      for (Watch watch : watches) {
-        watch.reflector.close(CLOSE_MILLIS);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+    for (Watch watch : watches) {
+      watch.reflector.close(CLOSE_MILLIS);
     }
   }
 

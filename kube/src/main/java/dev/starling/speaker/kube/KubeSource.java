@@ -285,17 +285,11 @@ public final class KubeSource implements AutoCloseable {
   public void close() {
     closed = true;
     publisher.interrupt();
-    boolean interrupted = false;
     try {
       publisher.join(CLOSE_MILLIS);
-      for (Reflector<?> reflector : reflectors) {
-        reflector.close(CLOSE_MILLIS);
-      }
     } catch (InterruptedException _) {
-      interrupted = true;
-    }
-    if (interrupted) {
       Thread.currentThread().interrupt();
     }
+    reflectors.forEach(reflector -> reflector.close(CLOSE_MILLIS));
   }
 }

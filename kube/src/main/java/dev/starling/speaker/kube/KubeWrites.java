@@ -137,12 +137,8 @@ public final class KubeWrites implements AutoCloseable {
   }
 
   private void closeOrphanWatch() {
-    try {
-      if (orphanWatch != null) {
-        orphanWatch.close(WATCH_END_MILLIS);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+    if (orphanWatch != null) {
+      orphanWatch.close(WATCH_END_MILLIS);
     }
     orphanWatch = null;
   }
@@ -171,12 +167,8 @@ public final class KubeWrites implements AutoCloseable {
       closed = true;
       closeOrphanWatch();
     }
-    try {
-      for (Reflector<?> watch : watches) {
-        watch.close(WATCH_END_MILLIS);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+    for (Reflector<?> watch : watches) {
+      watch.close(WATCH_END_MILLIS);
     }
   }
 }

@@ -3,12 +3,10 @@ package dev.starling.speaker.kube;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ApiStatus;
-import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import dev.starling.speaker.kube.store.ObjectSink;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,7 @@ final class Listing<T> {
   private final KubeResource<T> resource;
   private final ObjectReader<T> reader;
   private final ObjectSink<T> sink;
-  private final ApiConnection api;
+  private final ApiRequests api;
   private final KubeTimes times;
 
   Listing(
@@ -34,7 +32,7 @@ final class Listing<T> {
     this.resource = resource;
     this.reader = reader;
     this.sink = sink;
-    this.api = api;
+    this.api = new ApiRequests(api, times);
     this.times = times;
   }
 
@@ -65,30 +63,18 @@ final class Listing<T> {
    * backup may be behind it, and says nothing on a watch from there.
    */
   boolean reaches(String version) throws IOException {
-    ObjectReader<T> none =
-        json -> {
-          Json.skip(json);
-          return null;
-        };
-    long newest = ApiObject.placeOf(page(resource.probePath(), none).version());
+    long newest = ApiObject.placeOf(page(resource.probePath(), _ -> null).version());
     return newest != ApiObject.NO_PLACE && newest >= ApiObject.placeOf(version);
   }
 
   private ObjectList<T> page(String path, ObjectReader<T> how) throws IOException {
-    try (InputStream in = api.get(path, times.list(), times.list());
-        JsonParser json = api.json().createParser(in)) {
-      return ObjectList.read(json, how);
-    }
+    return api.page(path, how, times.list());
   }
 
   private ObjectList<T> get(String name) throws IOException {
-    try (InputStream in = api.get(resource.objectPath(name), times.list(), times.list());
-        JsonParser json = api.json().createParser(in)) {
-      json.nextToken();
-      ApiObject<T> object = reader.read(json);
-      if (object == null || json.nextToken() != null) {
-        throw new IOException("the answer is no object");
-      }
+    try {
+      ApiObject<T> object =
+          api.object(ApiRequests.get(resource.objectPath(name)), reader, times.list());
       return new ObjectList<>(List.of(object), object.version(), "");
     } catch (RefusedException e) {
       if (e.status().code() == ApiStatus.NOT_FOUND) {

@@ -120,10 +120,14 @@ public final class Reflector<T> implements Runnable {
   }
 
   /** Ends it, waiting for at most {@code millis}. */
-  public void close(long millis) throws InterruptedException {
+  public void close(long millis) {
     stop();
-    if (thread != null) {
-      thread.join(millis);
+    try {
+      if (thread != null) {
+        thread.join(millis);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 

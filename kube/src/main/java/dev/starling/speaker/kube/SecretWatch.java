@@ -1,7 +1,6 @@
 package dev.starling.speaker.kube;
 
 import dev.starling.speaker.kube.inputs.ApiObject;
-import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.SecretReader;
 import dev.starling.speaker.kube.inputs.SecretReader.KeyValue;
 import dev.starling.speaker.kube.store.ObjectSink;
@@ -133,11 +132,7 @@ public final class SecretWatch implements AutoCloseable {
     if (generator != null) {
       generator.close();
     }
-    try {
-      reflector.close(CLOSE_MILLIS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    reflector.close(CLOSE_MILLIS);
   }
 
   private final class Sink implements ObjectSink<KeyValue> {
@@ -156,11 +151,6 @@ public final class SecretWatch implements AutoCloseable {
     Sink(Consumer<String> listener) {
       this.listener = listener;
       new SecureRandom().nextBytes(salt);
-    }
-
-    @Override
-    public @Nullable String doubt(ObjectList<KeyValue> list) {
-      return null;
     }
 
     @Override

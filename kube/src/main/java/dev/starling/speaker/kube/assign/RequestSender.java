@@ -1,7 +1,5 @@
 package dev.starling.speaker.kube.assign;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
@@ -25,15 +23,13 @@ import dev.starling.speaker.kube.assign.json.PoolSpecReader;
 import dev.starling.speaker.kube.assign.json.PoolValidator;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ApiStatus;
-import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.JsonBody;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import dev.starling.speaker.kube.inputs.ReadFault;
 import dev.starling.speaker.kube.store.HeapShare;
 import dev.starling.speaker.kube.writer.ApiRequest;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +45,6 @@ final class RequestSender {
   private static final long LIST_MILLIS = 30_000;
   private static final long LIST_BYTES = HeapShare.of64(4);
   private static final int CONFLICT = 409;
-  private static final JsonFactory JSON = Json.factory();
 
   private final ApiRequests api;
   private final AssignOptions options;
@@ -97,7 +92,7 @@ final class RequestSender {
           write(
               new ApiRequest(
                   "DELETE", lease(read.ip()), "application/json", Bodies.deletion(read)));
-      case Request.ReadService(ServiceKey key) -> service(get(path(key)));
+      case Request.ReadService(ServiceKey key) -> service(ApiRequests.get(path(key)));
       case Request.WriteStatus write ->
           service(patch(path(write.service().key()) + "/status", Bodies.status(write)));
       case Request.Fence(Claim.Holder service) ->
@@ -152,7 +147,7 @@ final class RequestSender {
   }
 
   private Reply readClaim(ServiceIp ip) throws IOException {
-    Claim claim = read(get(lease(ip)), new ClaimReader()).kept();
+    Claim claim = read(ApiRequests.get(lease(ip)), new ClaimReader()).kept();
     if (claim == null) {
       throw new IOException(
           "its annotation " + ClaimFormat.HOLDERS + " is malformed; delete the Lease");
@@ -170,7 +165,7 @@ final class RequestSender {
     try {
       List<PoolSpec> objects = list(pools());
       if (!objects.isEmpty()) {
-        write(get(options.metallbPath("l2advertisements") + "?limit=1"));
+        write(ApiRequests.get(options.metallbPath("l2advertisements") + "?limit=1"));
         return PoolValidator.validate(objects, false);
       }
     } catch (RefusedException e) {
@@ -183,7 +178,7 @@ final class RequestSender {
 
   private SortedMap<String, String> readLabels(String namespace) throws IOException {
     String path = "/api/v1/namespaces/" + KubeResource.encode(namespace);
-    return Objects.requireNonNull(read(get(path), new NamespaceReader()).kept());
+    return Objects.requireNonNull(read(ApiRequests.get(path), new NamespaceReader()).kept());
   }
 
   private Reply postEvent(Notice notice) throws IOException {
@@ -200,22 +195,12 @@ final class RequestSender {
   }
 
   private Reply write(ApiRequest request) throws IOException {
-    try (InputStream in = api.open(request, REQUEST_MILLIS)) {
-      in.transferTo(OutputStream.nullOutputStream());
-      return new Reply.Done();
-    }
+    api.perform(request, REQUEST_MILLIS);
+    return new Reply.Done();
   }
 
   private <T> ApiObject<T> read(ApiRequest request, ObjectReader<T> reader) throws IOException {
-    try (InputStream in = api.open(request, REQUEST_MILLIS);
-        JsonParser json = JSON.createParser(in)) {
-      json.nextToken();
-      ApiObject<T> object = reader.read(json);
-      if (object == null || json.nextToken() != null) {
-        throw new IOException("the answer is no object");
-      }
-      return complete(object);
-    }
+    return complete(api.object(request, reader, REQUEST_MILLIS));
   }
 
   private <T> List<T> list(KubeResource<T> resource) throws IOException {
@@ -224,11 +209,7 @@ final class RequestSender {
     long bytes = 0;
     String next = "";
     do {
-      ObjectList<T> page;
-      try (InputStream in = api.open(get(resource.listPath(next)), REQUEST_MILLIS);
-          JsonParser json = JSON.createParser(in)) {
-        page = ObjectList.read(json, resource.reader());
-      }
+      ObjectList<T> page = api.page(resource.listPath(next), resource.reader(), REQUEST_MILLIS);
       for (ApiObject<T> object : page.objects()) {
         T kept = complete(object).kept();
         if (kept != null) {
@@ -266,10 +247,6 @@ final class RequestSender {
         .formatted(KubeResource.encode(key.namespace()), KubeResource.encode(key.name()));
   }
 
-  private static ApiRequest get(String path) {
-    return new ApiRequest("GET", path, "", "");
-  }
-
   private static ApiRequest post(String path, String body) {
     return new ApiRequest("POST", managed(path), "application/json", body);
   }
@@ -279,6 +256,6 @@ final class RequestSender {
   }
 
   private static String managed(String path) {
-    return path + "?fieldManager=" + Bodies.MANAGER;
+    return path + "?fieldManager=" + JsonBody.MANAGER;
   }
 }

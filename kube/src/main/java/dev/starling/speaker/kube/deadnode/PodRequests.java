@@ -18,12 +18,12 @@ import dev.starling.speaker.kube.deadnode.rules.WriteResult;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.JsonBody;
 import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.inputs.ServiceReader;
 import dev.starling.speaker.kube.writer.ApiRequest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,12 +110,7 @@ public final class PodRequests {
   private <T> void list(KubeResource<T> resource, Receiver<T> receiver) throws IOException {
     String next = "";
     for (int page = 0; page < PAGES_MAX; page++) {
-      ObjectList<T> list;
-      try (InputStream in =
-              api.open(new ApiRequest("GET", resource.listPath(next), "", ""), LIST_MILLIS);
-          JsonParser json = FACTORY.createParser(in)) {
-        list = ObjectList.read(json, resource.reader());
-      }
+      ObjectList<T> list = api.page(resource.listPath(next), resource.reader(), LIST_MILLIS);
       for (ApiObject<T> object : list.objects()) {
         T kept = object.kept();
         if (kept != null) {
@@ -135,11 +130,11 @@ public final class PodRequests {
     PodRef pod = mark.pod();
     String path =
         "/api/v1/namespaces/%s/pods/%s/status?fieldManager=%s&timeout=%ss"
-            .formatted(pod.namespace(), pod.name(), MarkBodies.MANAGER, WRITE_SECONDS);
+            .formatted(pod.namespace(), pod.name(), JsonBody.MANAGER, WRITE_SECONDS);
     String body = MarkBodies.mark(mark, speaker, Instant.now());
     var request = new ApiRequest("PATCH", path, "application/strategic-merge-patch+json", body);
     try {
-      send(request, TimeUnit.SECONDS.toMillis(WRITE_SECONDS + 1));
+      api.perform(request, TimeUnit.SECONDS.toMillis(WRITE_SECONDS + 1));
       return new Input.Written(mark, WriteResult.MARKED, "");
     } catch (RefusedException e) {
       return new Input.Written(mark, resultOf(e.status()), ApiConnection.reason(e));
@@ -161,15 +156,9 @@ public final class PodRequests {
   /** Creates an Event. */
   public void event(Action.PodEvent event) throws IOException {
     String path = "/api/v1/namespaces/" + event.pod().namespace() + "/events";
-    send(
+    api.perform(
         new ApiRequest("POST", path, JSON, MarkBodies.event(event, speaker, Instant.now())),
         LIST_MILLIS);
-  }
-
-  private void send(ApiRequest request, long millis) throws IOException {
-    try (InputStream in = api.open(request, millis)) {
-      in.transferTo(OutputStream.nullOutputStream());
-    }
   }
 
   /** Returns those of the namespaces in which this account may not mark Pods. */
@@ -187,9 +176,7 @@ public final class PodRequests {
       try (InputStream in = api.open(request, LIST_MILLIS);
           JsonParser json = FACTORY.createParser(in)) {
         json.nextToken();
-        Json.object(
-            json,
-            (name, value) -> Json.object(value, name.equals("status") ? status : (_, _) -> {}));
+        Json.object(json, Json.in("status", status));
       }
     }
     return denied;

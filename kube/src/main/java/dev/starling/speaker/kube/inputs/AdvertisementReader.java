@@ -20,7 +20,7 @@ public final class AdvertisementReader implements ObjectReader<Advertisement> {
   @Override
   public @Nullable ApiObject<Advertisement> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    Json.object(json, draft::field);
+    draft.metadata.read(json, Json.in("spec", draft::spec));
     Advertisement kept = draft.kept();
     return draft.metadata.with(kept, bytes(kept));
   }
@@ -44,14 +44,6 @@ public final class AdvertisementReader implements ObjectReader<Advertisement> {
     private List<LabelSelector> serviceSelectors = List.of();
     private List<String> interfaces = List.of();
     private List<Preference> preferences = List.of();
-
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "metadata" -> metadata.read(json);
-        case "spec" -> Json.object(json, this::spec);
-        default -> {}
-      }
-    }
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {

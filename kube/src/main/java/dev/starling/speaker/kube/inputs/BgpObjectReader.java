@@ -25,11 +25,10 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
     return json -> {
       Metadata metadata = Metadata.bare();
       SortedMap<String, SpecValue> spec = new TreeMap<>();
-      Json.object(
+      metadata.read(
           json,
           (name, value) -> {
             switch (name) {
-              case "metadata" -> metadata.read(value);
               case "type" ->
                   spec.put(BgpObject.SECRET_TYPE, new SpecValue.Text(Json.textOrEmpty(value)));
               case "data" -> passwords(value, node, spec);
@@ -63,15 +62,7 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
   public @Nullable ApiObject<BgpObject> read(JsonParser json) throws IOException {
     Metadata metadata = Metadata.bare();
     SortedMap<String, SpecValue> spec = new TreeMap<>();
-    Json.object(
-        json,
-        (name, value) -> {
-          switch (name) {
-            case "metadata" -> metadata.read(value);
-            case "spec" -> spec.putAll(members(value, 1).byName());
-            default -> {}
-          }
-        });
+    metadata.read(json, Json.in("spec", into(spec, 1)));
     return object(metadata, new Members(spec));
   }
 
@@ -82,14 +73,16 @@ public final class BgpObjectReader implements ObjectReader<BgpObject> {
 
   private static Members members(JsonParser json, int depth) throws IOException {
     SortedMap<String, SpecValue> members = new TreeMap<>();
-    Json.object(
-        json,
-        (name, value) -> {
-          if (!value.hasToken(JsonToken.VALUE_NULL)) {
-            members.put(name, value(value, depth));
-          }
-        });
+    Json.object(json, into(members, depth));
     return new Members(members);
+  }
+
+  private static Json.Field into(SortedMap<String, SpecValue> members, int depth) {
+    return (name, json) -> {
+      if (!json.hasToken(JsonToken.VALUE_NULL)) {
+        members.put(name, value(json, depth));
+      }
+    };
   }
 
   private static SpecValue value(JsonParser json, int depth) throws IOException {

@@ -44,13 +44,7 @@ final class EventReader<T> {
 
   private static String version(JsonParser json) throws IOException {
     Metadata metadata = Metadata.bare();
-    Json.object(
-        json,
-        (name, value) -> {
-          if (name.equals("metadata")) {
-            metadata.read(value);
-          }
-        });
+    metadata.read(json);
     return metadata.version();
   }
 }

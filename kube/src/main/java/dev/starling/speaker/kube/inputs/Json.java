@@ -100,6 +100,22 @@ public final class Json {
     }
   }
 
+  /** Descends into the object in the field {@code wanted}, and ignores the other fields. */
+  @Internal
+  public static Field in(String wanted, Field field) {
+    return (name, json) -> {
+      if (name.equals(wanted)) {
+        object(json, field);
+      }
+    };
+  }
+
+  /** The texts in the field {@code wanted} of the objects in a list. */
+  @Internal
+  public static List<String> textsOf(JsonParser json, String wanted) throws IOException {
+    return list(json, element -> map(element, wanted::equals).get(wanted));
+  }
+
   /** The elements of a list that are what {@code element} wants. */
   @Internal
   public static <T> List<T> list(JsonParser json, Element<T> element) throws IOException {

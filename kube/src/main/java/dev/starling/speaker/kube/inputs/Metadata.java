@@ -54,8 +54,35 @@ public final class Metadata {
     return new Metadata(_ -> true, annotationWanted, shared);
   }
 
+  /** Reads the metadata of a whole object, and skips the rest. */
   public void read(JsonParser json) throws IOException {
-    Json.object(json, this::field);
+    Json.object(json, Json.in("metadata", this::field));
+  }
+
+  /** Reads the metadata of a whole object, and hands on its other fields. */
+  public void read(JsonParser json, Json.Field others) throws IOException {
+    Json.object(
+        json,
+        (key, value) -> {
+          if (key.equals("metadata")) {
+            Json.object(value, this::field);
+          } else {
+            others.read(key, value);
+          }
+        });
+  }
+
+  /** Reads the metadata of a whole object, and hands on the fields of its spec and status. */
+  public void read(JsonParser json, Json.Field spec, Json.Field status) throws IOException {
+    read(
+        json,
+        (key, value) -> {
+          switch (key) {
+            case "spec" -> Json.object(value, spec);
+            case "status" -> Json.object(value, status);
+            default -> {}
+          }
+        });
   }
 
   private void field(String field, JsonParser json) throws IOException {

@@ -24,37 +24,24 @@ public final class NodeReader implements ObjectReader<KubeNode> {
 
   @Override
   public @Nullable ApiObject<KubeNode> read(JsonParser json) throws IOException {
-    Draft draft = new Draft(Metadata.whole(annotationWanted, shared));
-    Json.object(json, draft::field);
+    Draft draft = new Draft();
+    draft.metadata.read(json, draft::spec, draft::status);
     return draft.metadata.with(
         draft.kept(),
         draft.metadata.bytes() + Weight.of(draft.taints) + Weight.of(draft.conditions));
   }
 
-  private static final class Draft {
-    private final Metadata metadata;
+  private final class Draft {
+    private final Metadata metadata = Metadata.whole(annotationWanted, shared);
     private final SortedMap<String, String> conditions = new TreeMap<>();
     private final SortedSet<String> taints = new TreeSet<>();
     private boolean unschedulable;
     private List<KubeNode.Address> addresses = List.of();
 
-    Draft(Metadata metadata) {
-      this.metadata = metadata;
-    }
-
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "metadata" -> metadata.read(json);
-        case "spec" -> Json.object(json, this::spec);
-        case "status" -> Json.object(json, this::status);
-        default -> {}
-      }
-    }
-
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
         case "unschedulable" -> unschedulable = Boolean.TRUE.equals(Json.truth(json));
-        case "taints" -> taints.addAll(Json.list(json, taint -> textOf(taint, "key")));
+        case "taints" -> taints.addAll(Json.textsOf(json, "key"));
         default -> {}
       }
     }
@@ -86,10 +73,6 @@ public final class NodeReader implements ObjectReader<KubeNode> {
       String text = texts.getOrDefault("address", "");
       boolean isIp = type.equals(KubeNode.INTERNAL_IP) || type.equals(KubeNode.EXTERNAL_IP);
       return isIp ? new KubeNode.Address(type, text) : null;
-    }
-
-    private static @Nullable String textOf(JsonParser json, String wanted) throws IOException {
-      return Json.map(json, wanted::equals).get(wanted);
     }
 
     private KubeNode kept() {

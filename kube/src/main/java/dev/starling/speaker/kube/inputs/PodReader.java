@@ -15,7 +15,7 @@ public final class PodReader implements ObjectReader<SpeakerPod> {
   @Override
   public @Nullable ApiObject<SpeakerPod> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    Json.object(json, draft::field);
+    draft.metadata.read(json, draft::spec, draft::status);
     return draft.metadata.with(
         new SpeakerPod(
             draft.metadata.name().name(), draft.node, draft.hostIp, draft.hostIps, draft.phase));
@@ -28,15 +28,6 @@ public final class PodReader implements ObjectReader<SpeakerPod> {
     private List<String> hostIps = List.of();
     private String phase = "";
 
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "metadata" -> metadata.read(json);
-        case "spec" -> Json.object(json, this::spec);
-        case "status" -> Json.object(json, this::status);
-        default -> {}
-      }
-    }
-
     private void spec(String name, JsonParser json) throws IOException {
       if (name.equals("nodeName")) {
         node = Json.text(json);
@@ -47,14 +38,10 @@ public final class PodReader implements ObjectReader<SpeakerPod> {
       switch (name) {
         case "hostIP" -> hostIp = Json.text(json);
         case "hostIPs" ->
-            hostIps = Json.list(json, Draft::ip).stream().limit(Limits.ADDRESSES_OF_NODE).toList();
+            hostIps = Json.textsOf(json, "ip").stream().limit(Limits.ADDRESSES_OF_NODE).toList();
         case "phase" -> phase = Json.textOrEmpty(json);
         default -> {}
       }
-    }
-
-    private static @Nullable String ip(JsonParser json) throws IOException {
-      return Json.map(json, "ip"::equals).get("ip");
     }
   }
 }

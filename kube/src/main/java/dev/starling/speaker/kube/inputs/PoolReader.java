@@ -19,8 +19,8 @@ public final class PoolReader implements ObjectReader<AddressPool> {
 
   @Override
   public @Nullable ApiObject<AddressPool> read(JsonParser json) throws IOException {
-    Draft draft = new Draft(Metadata.whole(annotationWanted, shared));
-    Json.object(json, draft::field);
+    Draft draft = new Draft();
+    draft.metadata.read(json, Json.in("spec", draft::spec));
     Metadata metadata = draft.metadata;
     return metadata.with(
         new AddressPool(
@@ -28,21 +28,9 @@ public final class PoolReader implements ObjectReader<AddressPool> {
         metadata.bytes() + Weight.of(draft.addresses));
   }
 
-  private static final class Draft {
-    private final Metadata metadata;
+  private final class Draft {
+    private final Metadata metadata = Metadata.whole(annotationWanted, shared);
     private List<String> addresses = List.of();
-
-    Draft(Metadata metadata) {
-      this.metadata = metadata;
-    }
-
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "metadata" -> metadata.read(json);
-        case "spec" -> Json.object(json, this::spec);
-        default -> {}
-      }
-    }
 
     private void spec(String name, JsonParser json) throws IOException {
       if (name.equals("addresses")) {

@@ -38,13 +38,11 @@ public final class SecretReader implements ObjectReader<SecretReader.KeyValue> {
   public @Nullable ApiObject<KeyValue> read(JsonParser json) throws IOException {
     Metadata metadata = Metadata.bare();
     SortedMap<String, String> data = new TreeMap<>();
-    Json.object(
+    metadata.read(
         json,
         (name, value) -> {
-          switch (name) {
-            case "metadata" -> metadata.read(value);
-            case "data" -> data.putAll(Json.map(value, key::equals));
-            default -> {}
+          if (name.equals("data")) {
+            data.putAll(Json.map(value, key::equals));
           }
         });
     return metadata.with(decode(data.get(key)));

@@ -19,30 +19,17 @@ public final class ServiceReader implements ObjectReader<KubeService> {
 
   @Override
   public @Nullable ApiObject<KubeService> read(JsonParser json) throws IOException {
-    Draft draft = new Draft(Metadata.whole(annotationWanted, shared));
-    Json.object(json, draft::field);
+    Draft draft = new Draft();
+    draft.metadata.read(json, draft::spec, Json.in("loadBalancer", draft::loadBalancer));
     return draft.metadata.with(draft.kept(), draft.bytes());
   }
 
-  private static final class Draft {
-    private final Metadata metadata;
+  private final class Draft {
+    private final Metadata metadata = Metadata.whole(annotationWanted, shared);
     private String type = "";
     private @Nullable String loadBalancerClass;
     private @Nullable String externalTrafficPolicy;
     private List<String> ingress = List.of();
-
-    Draft(Metadata metadata) {
-      this.metadata = metadata;
-    }
-
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "metadata" -> metadata.read(json);
-        case "spec" -> Json.object(json, this::spec);
-        case "status" -> Json.object(json, this::status);
-        default -> {}
-      }
-    }
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
@@ -53,29 +40,15 @@ public final class ServiceReader implements ObjectReader<KubeService> {
       }
     }
 
-    private void status(String name, JsonParser json) throws IOException {
-      if (name.equals("loadBalancer")) {
-        Json.object(
-            json,
-            (field, value) -> {
-              if (field.equals("ingress")) {
-                ingress = Json.list(value, Draft::ip);
-              }
-            });
+    private void loadBalancer(String name, JsonParser json) throws IOException {
+      if (name.equals("ingress")) {
+        ingress = Json.list(json, Draft::ip);
       }
     }
 
     /** An entry with a host name alone has an empty IP, which says that it has none. */
     private static String ip(JsonParser json) throws IOException {
-      String[] ip = {""};
-      Json.object(
-          json,
-          (field, value) -> {
-            if (field.equals("ip")) {
-              ip[0] = Json.textOrEmpty(value);
-            }
-          });
-      return ip[0];
+      return Json.map(json, "ip"::equals).getOrDefault("ip", "");
     }
 
     private long bytes() {

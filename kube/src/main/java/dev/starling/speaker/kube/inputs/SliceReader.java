@@ -31,7 +31,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   @Override
   public @Nullable ApiObject<KubeEndpoints> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    Json.object(json, draft::field);
+    draft.metadata.read(json, draft::field);
     KubeEndpoints kept = draft.kept();
     return draft.metadata.with(kept, kept == null ? 0 : draft.metadata.bytes() + bytes(kept));
   }
@@ -85,10 +85,8 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     private List<Endpoint> endpoints = List.of();
 
     void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "metadata" -> metadata.read(json);
-        case "endpoints" -> endpoints = Json.list(json, SliceReader.this::endpoint);
-        default -> {}
+      if (name.equals("endpoints")) {
+        endpoints = Json.list(json, SliceReader.this::endpoint);
       }
     }
 

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.model.Snapshot;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -68,26 +66,6 @@ public final class SnapshotCodec {
     out.write(header.getBytes(StandardCharsets.US_ASCII));
     body.writeTo(out);
     return true;
-  }
-
-  static byte[] encode(Snapshot snapshot) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try {
-      if (!write(snapshot, bytes, Integer.MAX_VALUE)) {
-        throw new IllegalArgumentException("too large");
-      }
-    } catch (IOException e) {
-      throw new IllegalStateException("nothing to fail in memory", e);
-    }
-    return bytes.toByteArray();
-  }
-
-  static CacheContent decode(byte[] bytes) {
-    try {
-      return decode(() -> new ByteArrayInputStream(bytes), Integer.MAX_VALUE);
-    } catch (IOException e) {
-      throw new IllegalStateException("nothing to fail in memory", e);
-    }
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a snapshot, by the readers of its objects. */
@@ -25,8 +26,6 @@ final class SnapshotReader {
   private final SortedMap<String, AddressPool> pools = new TreeMap<>();
   private final SortedMap<String, Advertisement> advertisements = new TreeMap<>();
   private boolean metalLb;
-
-  SnapshotReader() {}
 
   void field(String name, JsonParser json) throws IOException {
     switch (name) {
@@ -50,21 +49,15 @@ final class SnapshotReader {
     }
   }
 
-  /** Takes an object. */
-  @FunctionalInterface
-  private interface Taker<T> {
-    void take(ObjectName name, T object);
-  }
-
-  private static <T> void objects(JsonParser json, ObjectReader<T> reader, Taker<T> taker)
-      throws IOException {
+  private static <T> void objects(
+      JsonParser json, ObjectReader<T> reader, BiConsumer<ObjectName, T> taker) throws IOException {
     Json.list(
         json,
         element -> {
           ApiObject<T> object = reader.read(element);
           T kept = object == null ? null : object.kept();
           if (object != null && kept != null) {
-            taker.take(object.name(), kept);
+            taker.accept(object.name(), kept);
           }
           return null;
         });

@@ -1,8 +1,6 @@
 package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 
 /**
  * Addresses of one family that follow one another.
@@ -98,10 +96,6 @@ public record AddressRange(ServiceIp first, ServiceIp last) implements RangeText
       int at = bit / Byte.SIZE;
       bytes[at] = (byte) (set ? bytes[at] | mask : bytes[at] & ~mask);
     }
-    try {
-      return new ServiceIp(InetAddress.getByAddress(bytes));
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address is 4 or 16 bytes long", e);
-    }
+    return ServiceIp.ofBytes(bytes);
   }
 }

@@ -56,7 +56,7 @@ public final class Resolver {
   private static final String AVAILABLE = "available";
 
   private final Rules rules;
-  private final @Nullable String self;
+  private final String self;
   private final Faults faults = new Faults();
   private final Pools pools;
   private final List<AppliedAdvertisement> advertisements;
@@ -74,8 +74,7 @@ public final class Resolver {
   /** Collected only for BGP. */
   private @Nullable List<Admitted> admitted;
 
-  private Resolver(
-      Snapshot snapshot, Rules rules, @Nullable String self, Predicate<String> onLayer2) {
+  private Resolver(Snapshot snapshot, Rules rules, String self, Predicate<String> onLayer2) {
     this.rules = rules;
     this.self = self;
     List<KubeNode> known = knownNodes(snapshot);
@@ -100,11 +99,6 @@ public final class Resolver {
     peers = Peers.of(snapshot.speakers(), known, faults);
     findHosts(known);
     nodes = withExclusions(known);
-  }
-
-  /** The verdict on every Service of {@code snapshot}, the same on every node. */
-  static Resolution resolve(Snapshot snapshot, Rules rules) {
-    return new Resolver(snapshot, rules, null, _ -> true).resolution(snapshot);
   }
 
   /**

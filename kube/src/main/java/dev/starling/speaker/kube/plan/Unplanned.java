@@ -1,5 +1,6 @@
 package dev.starling.speaker.kube.plan;
 
+import java.util.Comparator;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
@@ -12,6 +13,12 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  */
 public record Unplanned(String what, String reason, String detail, boolean fault)
     implements Comparable<Unplanned> {
+  private static final Comparator<Unplanned> ORDER =
+      Comparator.comparing(Unplanned::what)
+          .thenComparing(Unplanned::reason)
+          .thenComparing(Unplanned::detail)
+          .thenComparing(Unplanned::fault);
+
   /** One by what the object itself says. */
   public Unplanned(String what, String reason, String detail) {
     this(what, reason, detail, false);
@@ -25,16 +32,7 @@ public record Unplanned(String what, String reason, String detail, boolean fault
 
   @Override
   public int compareTo(Unplanned other) {
-    int byWhat = what.compareTo(other.what);
-    if (byWhat != 0) {
-      return byWhat;
-    }
-    int byReason = reason.compareTo(other.reason);
-    if (byReason != 0) {
-      return byReason;
-    }
-    int byDetail = detail.compareTo(other.detail);
-    return byDetail != 0 ? byDetail : Boolean.compare(fault, other.fault);
+    return ORDER.compare(this, other);
   }
 
   /** As a line for people. */

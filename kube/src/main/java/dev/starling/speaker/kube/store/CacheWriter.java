@@ -11,8 +11,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -25,8 +23,6 @@ public final class CacheWriter<T> implements AutoCloseable {
   private final Logger log;
   private final Path file;
   private final long pauseMillis;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition offered = lock.newCondition();
   private final Thread writer;
   private @Nullable T pending;
   private boolean closed;
@@ -54,14 +50,9 @@ public final class CacheWriter<T> implements AutoCloseable {
   }
 
   /** The newest content. Does not wait. */
-  public void offer(T content) {
-    lock.lock();
-    try {
-      pending = content;
-      offered.signal();
-    } finally {
-      lock.unlock();
-    }
+  public synchronized void offer(T content) {
+    pending = content;
+    notifyAll();
   }
 
   private void run() {
@@ -76,30 +67,20 @@ public final class CacheWriter<T> implements AutoCloseable {
   }
 
   /** Waits for content; null if none will come. */
-  private @Nullable T next() throws InterruptedException {
-    lock.lock();
-    try {
-      while (pending == null && !closed) {
-        offered.await();
-      }
-      T next = pending;
-      pending = null;
-      return next;
-    } finally {
-      lock.unlock();
+  private synchronized @Nullable T next() throws InterruptedException {
+    while (pending == null && !closed) {
+      wait();
     }
+    T next = pending;
+    pending = null;
+    return next;
   }
 
   /** Lets time pass, but not after the end. */
-  private void pause() throws InterruptedException {
-    long left = TimeUnit.MILLISECONDS.toNanos(pauseMillis);
-    lock.lock();
-    try {
-      while (!closed && left > 0) {
-        left = offered.awaitNanos(left);
-      }
-    } finally {
-      lock.unlock();
+  private synchronized void pause() throws InterruptedException {
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+    while (!closed && endNanos - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
     }
   }
 
@@ -146,12 +127,9 @@ public final class CacheWriter<T> implements AutoCloseable {
   /** Writes what is pending, and ends. */
   @Override
   public void close() {
-    lock.lock();
-    try {
+    synchronized (this) {
       closed = true;
-      offered.signal();
-    } finally {
-      lock.unlock();
+      notifyAll();
     }
     try {
       writer.join(CLOSE_MILLIS);

@@ -1,11 +1,9 @@
 package dev.starling.speaker.kube.store;
 
 import dev.starling.speaker.kube.inputs.ApiObject;
-import dev.starling.speaker.kube.inputs.ObjectList;
 import dev.starling.speaker.kube.writer.KubeWriter;
 import dev.starling.speaker.kube.writes.KeySecret;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Passes the age of the key Secret to the writer. */
 public final class KeySecretSink implements ObjectSink<KeySecret> {
@@ -14,11 +12,6 @@ public final class KeySecretSink implements ObjectSink<KeySecret> {
 
   public KeySecretSink(KubeWriter writer) {
     this.writer = writer;
-  }
-
-  @Override
-  public @Nullable String doubt(ObjectList<KeySecret> list) {
-    return null;
   }
 
   @Override

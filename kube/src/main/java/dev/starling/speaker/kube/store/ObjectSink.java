@@ -35,7 +35,9 @@ public interface ObjectSink<T> {
   }
 
   /** Why a list is unlikely to be true, or null if it may well be. */
-  @Nullable String doubt(ObjectList<T> list);
+  default @Nullable String doubt(ObjectList<T> list) {
+    return null;
+  }
 
   /** These are all objects that there are. */
   void replaced(List<ApiObject<T>> objects, String version);

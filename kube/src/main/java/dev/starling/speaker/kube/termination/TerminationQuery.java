@@ -5,7 +5,6 @@ import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.ApiRequests;
 import dev.starling.speaker.kube.KubeResource;
 import dev.starling.speaker.kube.inputs.Json;
-import dev.starling.speaker.kube.writer.ApiRequest;
 import dev.starling.speaker.kube.writer.JsonFields;
 import dev.starling.speaker.kube.writes.OwnerPod;
 import java.io.IOException;
@@ -37,7 +36,7 @@ public final class TerminationQuery {
 
   public TerminationQuery(ApiRequests requests, String namespace, OwnerPod pod, String node) {
     this(
-        (Server) path -> requests.open(new ApiRequest("GET", path, "", ""), LIMIT.toMillis()),
+        (Server) path -> requests.open(ApiRequests.get(path), LIMIT.toMillis()),
         namespace,
         pod,
         node);

@@ -13,8 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +24,6 @@ final class Inbox {
   private static final int CONFLICTS_MAX = 1_000;
   private static final int STATUSES_MAX = 200_000;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition filled = lock.newCondition();
   private News news = new News();
   private boolean closing;
   private long lost;
@@ -50,12 +47,6 @@ final class Inbox {
   private record Status(String uid, @Nullable SeenStatus seen) {}
 
   private record Heard(ObjectName service, Conflict conflict) {}
-
-  /** Puts something in. */
-  @FunctionalInterface
-  private interface Change {
-    void to(News news);
-  }
 
   void pod(OwnerPod pod) {
     put(news -> news.pod = pod);
@@ -112,44 +103,24 @@ final class Inbox {
   }
 
   /** Nothing more is to be expected. */
-  void close() {
-    lock.lock();
-    try {
-      closing = true;
-      filled.signal();
-    } finally {
-      lock.unlock();
-    }
+  synchronized void close() {
+    closing = true;
+    notifyAll();
   }
 
-  boolean isClosing() {
-    lock.lock();
-    try {
-      return closing;
-    } finally {
-      lock.unlock();
-    }
+  synchronized boolean isClosing() {
+    return closing;
   }
 
   /** What found no room. */
-  long lost() {
-    lock.lock();
-    try {
-      return lost;
-    } finally {
-      lock.unlock();
-    }
+  synchronized long lost() {
+    return lost;
   }
 
-  private void put(Change change) {
-    lock.lock();
-    try {
-      change.to(news);
-      news.any = true;
-      filled.signal();
-    } finally {
-      lock.unlock();
-    }
+  private synchronized void put(Consumer<News> change) {
+    change.accept(news);
+    news.any = true;
+    notifyAll();
   }
 
   /**
@@ -159,25 +130,20 @@ final class Inbox {
    * @param dueNanos {@link Long#MAX_VALUE} for as long as it takes
    */
   void drain(Registrar registrar, long dueNanos) throws InterruptedException {
-    News drained;
-    lock.lockInterruptibly();
-    try {
-      while (!news.any && !closing) {
-        if (dueNanos == Long.MAX_VALUE) {
-          filled.await();
-        } else {
-          long waitNanos = dueNanos - System.nanoTime();
-          if (waitNanos <= 0 || filled.await(waitNanos, TimeUnit.NANOSECONDS)) {
-            break;
-          }
-        }
+    tell(take(dueNanos), registrar, System.nanoTime());
+  }
+
+  private synchronized News take(long dueNanos) throws InterruptedException {
+    while (!news.any && !closing) {
+      long waitNanos = dueNanos == Long.MAX_VALUE ? dueNanos : dueNanos - System.nanoTime();
+      if (waitNanos <= 0) {
+        break;
       }
-      drained = news;
-      news = new News();
-    } finally {
-      lock.unlock();
+      TimeUnit.NANOSECONDS.timedWait(this, waitNanos);
     }
-    tell(drained, registrar, System.nanoTime());
+    News taken = news;
+    news = new News();
+    return taken;
   }
 
   private static void tell(News news, Registrar registrar, long nowNanos) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.starling.speaker.kube.inputs.Json;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,24 +61,10 @@ public final class JsonFields {
     }
     return switch (json.currentToken()) {
       case START_OBJECT -> new JsonFields(map(json));
-      case START_ARRAY -> list(json);
+      case START_ARRAY -> Json.list(json, JsonFields::value);
       case VALUE_STRING -> json.getText();
       case null, default -> null;
     };
-  }
-
-  private static List<Object> list(JsonParser json) throws IOException {
-    List<Object> list = new ArrayList<>();
-    while (json.nextToken() != JsonToken.END_ARRAY) {
-      if (json.currentToken() == null) {
-        throw new IOException("a list that does not end");
-      }
-      Object value = value(json);
-      if (value != null) {
-        list.add(value);
-      }
-    }
-    return list;
   }
 
   /** The names of the fields. */
@@ -99,21 +84,17 @@ public final class JsonFields {
 
   /** The texts in the list of a field. */
   public List<String> texts(String name) {
-    return fields.get(name) instanceof List<?> list
-        ? list.stream().filter(String.class::isInstance).map(String.class::cast).toList()
-        : List.of();
+    return elements(name, String.class);
   }
 
   /** The objects in the list of a field. */
   public List<JsonFields> objects(String name) {
-    List<JsonFields> objects = new ArrayList<>();
-    if (fields.get(name) instanceof List<?> list) {
-      for (Object element : list) {
-        if (element instanceof JsonFields object) {
-          objects.add(object);
-        }
-      }
-    }
-    return objects;
+    return elements(name, JsonFields.class);
+  }
+
+  private <T> List<T> elements(String name, Class<T> type) {
+    return fields.get(name) instanceof List<?> list
+        ? list.stream().filter(type::isInstance).map(type::cast).toList()
+        : List.of();
   }
 }

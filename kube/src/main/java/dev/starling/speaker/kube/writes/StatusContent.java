@@ -32,12 +32,6 @@ public record StatusContent(
     return StatusNames.label(node);
   }
 
-  /** The object as it is once this is written. */
-  @Internal
-  public SeenStatus asSeen(String uid, String resourceVersion) {
-    return asSeen(Protocol.LAYER2, uid, resourceVersion);
-  }
-
   /** The object of that protocol as it is once this is written. */
   @Internal
   public SeenStatus asSeen(Protocol protocol, String uid, String resourceVersion) {

@@ -50,7 +50,7 @@ final class InputsCheck {
   /** Takes the bytes for an object, a list and an event of each kind, a cache and a refusal. */
   static void check(byte[] bytes) {
     READERS.forEach(reader -> ofKind(reader, bytes));
-    if (SnapshotCodec.decode(bytes) instanceof CacheContent.Good(Snapshot snapshot)) {
+    if (CacheBytes.decode(bytes) instanceof CacheContent.Good(Snapshot snapshot)) {
       comesBack(snapshot);
     }
     try {
@@ -106,7 +106,7 @@ final class InputsCheck {
   private static void comesBack(Snapshot snapshot) {
     // JSON can spell half a character, UTF-8 cannot; an API server has none.
     if (StandardCharsets.UTF_8.newEncoder().canEncode(snapshot.toString())) {
-      assertThat(SnapshotCodec.decode(SnapshotCodec.encode(snapshot)))
+      assertThat(CacheBytes.decode(CacheBytes.encode(snapshot)))
           .isEqualTo(new CacheContent.Good(snapshot));
     }
   }

@@ -34,39 +34,37 @@ class SnapshotCodecTest {
 
   @Test
   void theBytesOfAnEmptyClusterAreFixed() {
-    byte[] bytes = SnapshotCodec.encode(empty());
+    byte[] bytes = CacheBytes.encode(empty());
 
     assertThat(new String(bytes, StandardCharsets.UTF_8)).isEqualTo(GOLDEN);
   }
 
   @Test
   void aSnapshotComesBackAsItWas() {
-    assertThat(SnapshotCodec.decode(SnapshotCodec.encode(empty())))
+    assertThat(CacheBytes.decode(CacheBytes.encode(empty())))
         .isEqualTo(new CacheContent.Good(empty()));
-    assertThat(SnapshotCodec.decode(SnapshotCodec.encode(whole())))
+    assertThat(CacheBytes.decode(CacheBytes.encode(whole())))
         .isEqualTo(new CacheContent.Good(whole()));
   }
 
   @Test
   void noBeginningOfAFileIsTaken() {
-    byte[] bytes = SnapshotCodec.encode(whole());
+    byte[] bytes = CacheBytes.encode(whole());
     for (int length = 0; length < bytes.length; length++) {
-      assertThat(SnapshotCodec.decode(Arrays.copyOf(bytes, length)))
+      assertThat(CacheBytes.decode(Arrays.copyOf(bytes, length)))
           .as("%s bytes", length)
           .isInstanceOf(CacheContent.Bad.class);
     }
-    assertThat(SnapshotCodec.decode(Arrays.copyOf(bytes, bytes.length + 1)))
+    assertThat(CacheBytes.decode(Arrays.copyOf(bytes, bytes.length + 1)))
         .isEqualTo(new CacheContent.Bad(CacheFault.WRONG_LENGTH));
   }
 
   @Test
   void noFlippedBitIsTaken() {
-    byte[] bytes = SnapshotCodec.encode(whole());
+    byte[] bytes = CacheBytes.encode(whole());
     for (int bit = 0; bit < bytes.length * Byte.SIZE; bit++) {
       bytes[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-      assertThat(SnapshotCodec.decode(bytes))
-          .as("bit %s", bit)
-          .isInstanceOf(CacheContent.Bad.class);
+      assertThat(CacheBytes.decode(bytes)).as("bit %s", bit).isInstanceOf(CacheContent.Bad.class);
       bytes[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
     }
   }
@@ -87,7 +85,7 @@ class SnapshotCodecTest {
 
   @Test
   void aFileThatIsTooLargeIsNotTaken() throws IOException {
-    byte[] bytes = SnapshotCodec.encode(whole());
+    byte[] bytes = CacheBytes.encode(whole());
     assertThat(SnapshotCodec.decode(() -> new ByteArrayInputStream(bytes), bytes.length))
         .isEqualTo(new CacheContent.Good(whole()));
     assertThat(SnapshotCodec.decode(() -> new ByteArrayInputStream(bytes), bytes.length / 2))
@@ -97,15 +95,15 @@ class SnapshotCodecTest {
   @Test
   void aSnapshotThatIsTooLargeIsNotWritten() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    int whole = SnapshotCodec.encode(whole()).length;
+    int whole = CacheBytes.encode(whole()).length;
     assertThat(SnapshotCodec.write(whole(), out, whole / 2)).isFalse();
     assertThat(out.size()).isZero();
     assertThat(SnapshotCodec.write(whole(), out, whole + 128)).isTrue();
-    assertThat(out.toByteArray()).isEqualTo(SnapshotCodec.encode(whole()));
+    assertThat(out.toByteArray()).isEqualTo(CacheBytes.encode(whole()));
   }
 
   private static CacheFault fault(String text) {
-    return ((CacheContent.Bad) SnapshotCodec.decode(text.getBytes(StandardCharsets.UTF_8))).fault();
+    return ((CacheContent.Bad) CacheBytes.decode(text.getBytes(StandardCharsets.UTF_8))).fault();
   }
 
   private static Snapshot empty() {

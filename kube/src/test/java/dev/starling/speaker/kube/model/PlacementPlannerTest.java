@@ -199,7 +199,8 @@ class PlacementPlannerTest {
 
   private static PlacementPlanner.Result plan(Snapshot snapshot, Preference defaults) {
     Planned planned =
-        Planner.plan(Resolver.resolve(snapshot, Rules.DEFAULTS), new Self("n1", 16, false));
+        Planner.plan(
+            Resolver.resolve(snapshot, Rules.DEFAULTS, "observer"), new Self("n1", 16, false));
     return PlacementPlanner.plan(snapshot, planned, defaults, (text, _) -> Duration.parse(text));
   }
 

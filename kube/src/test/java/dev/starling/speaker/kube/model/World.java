@@ -67,7 +67,7 @@ final class World {
   }
 
   Resolution resolve() {
-    return Resolver.resolve(snapshot(), rules);
+    return Resolver.resolve(snapshot(), rules, "observer");
   }
 
   Verdict verdict(String service) {

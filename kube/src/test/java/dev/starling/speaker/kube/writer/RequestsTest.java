@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.writes.OwnerPod;
+import dev.starling.speaker.kube.writes.Protocol;
 import dev.starling.speaker.kube.writes.ServiceEvent;
 import dev.starling.speaker.kube.writes.StatusContent;
 import java.time.Instant;
@@ -16,7 +17,7 @@ class RequestsTest {
   private static final ObjectName SERVICE = new ObjectName("shop", "web");
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00.123456Z");
 
-  private final Requests requests = new Requests("n1", PLACE);
+  private final Requests requests = new Requests("n1", PLACE, Protocol.LAYER2);
   private final StatusContent content =
       new StatusContent(
           SERVICE, "n1", new TreeSet<>(List.of("eth1", "eth0")), new OwnerPod("pod-x", "p1"));

@@ -41,7 +41,8 @@ class StatusNamesTest {
   @Test
   void anObjectIsKnownAsOursByItsLabelsAlone() {
     SeenStatus seen =
-        new StatusContent(World.service("web"), LONG, World.names("eth0"), null).asSeen("u", "1");
+        new StatusContent(World.service("web"), LONG, World.names("eth0"), null)
+            .asSeen(Protocol.LAYER2, "u", "1");
     assertThat(seen.isOurs()).isTrue();
   }
 }

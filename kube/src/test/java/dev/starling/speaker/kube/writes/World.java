@@ -54,6 +54,6 @@ public final class World {
   /** A status as a speaker of {@code node} has written it. */
   static SeenStatus seen(String service, String node, String uid, long version) {
     return new StatusContent(service(service), node, names("eth0"), null)
-        .asSeen(uid, Long.toString(version));
+        .asSeen(Protocol.LAYER2, uid, Long.toString(version));
   }
 }

@@ -9,22 +9,16 @@ import dev.starling.arpndp.pcap.OpenResult;
 import dev.starling.arpndp.pcap.PcapLink;
 import java.net.InetAddress;
 import java.util.Collection;
-import java.util.Map;
-import java.util.WeakHashMap;
 
 /** Opens real links. Of one thread. */
 public final class PcapOpener implements LinkOpener {
-  private final Map<Link, CaptureFilter> filters = new WeakHashMap<>();
 
   @Override
   public Opening open(
       LinkInfo info, Collection<InetAddress> named, FrameHandler handler, LinkListener listener) {
     CaptureFilter filter = CaptureFilter.of(named).withUnicastReplies();
     return switch (PcapLink.open(info, filter, handler, listener)) {
-      case OpenResult.Opened(PcapLink link) -> {
-        filters.put(link, filter);
-        yield new Opening.Opened(link);
-      }
+      case OpenResult.Opened(PcapLink link) -> new Opening.Opened(link);
       case OpenResult.Refused refused ->
           new Opening.Refused(reason(refused.reason()) + ": " + refused.detail());
     };
@@ -32,10 +26,8 @@ public final class PcapOpener implements LinkOpener {
 
   @Override
   public void refilter(Link link, Collection<InetAddress> named) {
-    CaptureFilter filter = CaptureFilter.of(named).withUnicastReplies();
-    // A change costs a few milliseconds of frames.
-    if (link instanceof PcapLink open && !filter.equals(filters.put(link, filter))) {
-      open.replaceFilter(filter);
+    if (link instanceof PcapLink open) {
+      open.replaceFilter(CaptureFilter.of(named).withUnicastReplies());
     }
   }
 

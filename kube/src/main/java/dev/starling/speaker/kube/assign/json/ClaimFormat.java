@@ -3,8 +3,6 @@ package dev.starling.speaker.kube.assign.json;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.model.ServiceKey;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -43,13 +41,9 @@ public final class ClaimFormat {
     if (!matcher.matches()) {
       return null;
     }
-    try {
-      var ip = new ServiceIp(InetAddress.getByAddress(HexFormat.of().parseHex(matcher.group(1))));
-      // An IPv4-mapped address would be a second name for one IP.
-      return name(ip).equals(name) ? ip : null;
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address is 4 or 16 bytes long", e);
-    }
+    var ip = ServiceIp.ofBytes(HexFormat.of().parseHex(matcher.group(1)));
+    // An IPv4-mapped address would be a second name for one IP.
+    return name(ip).equals(name) ? ip : null;
   }
 
   static String text(List<Claim.Holder> holders) {

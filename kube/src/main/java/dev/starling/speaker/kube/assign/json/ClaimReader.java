@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.speaker.kube.inputs.ApiObject;
-import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.Metadata;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import java.io.IOException;
@@ -16,13 +15,7 @@ public final class ClaimReader implements ObjectReader<Claim> {
   @Override
   public @Nullable ApiObject<Claim> read(JsonParser json) throws IOException {
     Metadata metadata = Metadata.withAnnotation(ClaimFormat.HOLDERS::equals);
-    Json.object(
-        json,
-        (name, value) -> {
-          if (name.equals("metadata")) {
-            metadata.read(value);
-          }
-        });
+    metadata.read(json);
     ServiceIp ip = ClaimFormat.ip(metadata.name().name());
     String text = metadata.annotations().get(ClaimFormat.HOLDERS);
     List<Claim.Holder> holders = text == null ? null : ClaimFormat.holders(text);

@@ -43,7 +43,7 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
   @Override
   public @Nullable ApiObject<ObjectName> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    Json.object(json, draft::field);
+    draft.metadata.read(json, draft::field);
     // Any user can give a Pod MetalLB's labels, so only an administrator's namespaces count.
     String namespace = draft.metadata.name().namespace();
     boolean trusted = NAMESPACES.contains(namespace) || ownNamespaces.contains(namespace);
@@ -66,7 +66,6 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
 
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "metadata" -> metadata.read(json);
         case "spec" -> Json.object(json, this::spec);
         case "status" -> phase = Json.map(json, "phase"::equals).getOrDefault("phase", "");
         default -> {}
@@ -88,9 +87,7 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
       switch (name) {
         case "command", "args" -> arguments.addAll(Json.texts(json));
         case "env" ->
-            hasMetalLbVariable |=
-                Json.list(json, variable -> Json.map(variable, "name"::equals).get("name"))
-                    .contains("METALLB_DEPLOYMENT");
+            hasMetalLbVariable |= Json.textsOf(json, "name").contains("METALLB_DEPLOYMENT");
         default -> {}
       }
     }

@@ -36,10 +36,8 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
 
   @Override
   public @Nullable ApiObject<Service> read(JsonParser json) throws IOException {
-    Draft draft =
-        new Draft(
-            Metadata.whole(name -> Annotations.READ.contains(name) || name.equals(PURELB), shared));
-    Json.object(json, draft::field);
+    Draft draft = new Draft();
+    draft.metadata.read(json, draft::spec, draft::status);
     Metadata metadata = draft.metadata;
     if (metadata.name().name().isEmpty()) {
       return null;
@@ -55,8 +53,9 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
     return new ApiObject<>(bare.name(), bare.version(), draft.service(), draft.bytes(), null);
   }
 
-  private static final class Draft {
-    private final Metadata metadata;
+  private final class Draft {
+    private final Metadata metadata =
+        Metadata.whole(name -> Annotations.READ.contains(name) || name.equals(PURELB), shared);
     private String type = "";
     private String loadBalancerClass = "";
     private String loadBalancerIp = "";
@@ -68,19 +67,6 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
     private SortedMap<String, String> selector = Collections.emptySortedMap();
     private List<SortedMap<String, String>> ingress = List.of();
     private List<String> conditions = List.of();
-
-    Draft(Metadata metadata) {
-      this.metadata = metadata;
-    }
-
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "metadata" -> metadata.read(json);
-        case "spec" -> Json.object(json, this::spec);
-        case "status" -> Json.object(json, this::status);
-        default -> {}
-      }
-    }
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
@@ -115,8 +101,7 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
     private void status(String name, JsonParser json) throws IOException {
       switch (name) {
         case "loadBalancer" -> Json.object(json, this::loadBalancer);
-        case "conditions" ->
-            conditions = Json.list(json, each -> Json.map(each, "type"::equals).get("type"));
+        case "conditions" -> conditions = Json.textsOf(json, "type");
         default -> {}
       }
     }

@@ -2,7 +2,6 @@ package dev.starling.speaker.kube.assign.json;
 
 import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.inputs.ApiObject;
-import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.Metadata;
 import dev.starling.speaker.kube.inputs.ObjectReader;
 import dev.starling.speaker.kube.inputs.Shared;
@@ -17,13 +16,7 @@ public final class NamespaceReader implements ObjectReader<SortedMap<String, Str
   @Override
   public @Nullable ApiObject<SortedMap<String, String>> read(JsonParser json) throws IOException {
     Metadata metadata = Metadata.whole(_ -> false, shared);
-    Json.object(
-        json,
-        (name, value) -> {
-          if (name.equals("metadata")) {
-            metadata.read(value);
-          }
-        });
+    metadata.read(json);
     return metadata.with(metadata.labels(), metadata.bytes());
   }
 }

@@ -18,7 +18,7 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
   @Override
   public @Nullable ApiObject<PoolSpec> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    Json.object(json, draft::field);
+    draft.metadata.read(json, Json.in("spec", draft::spec));
     return draft.metadata.with(draft.pool(), draft.bytes());
   }
 
@@ -35,14 +35,6 @@ public final class PoolSpecReader implements ObjectReader<PoolSpec> {
     private List<LabelSelector> namespaceSelectors = List.of();
     private List<LabelSelector> serviceSelectors = List.of();
     private String malformed = "";
-
-    void field(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "metadata" -> metadata.read(json);
-        case "spec" -> Json.object(json, this::spec);
-        default -> {}
-      }
-    }
 
     private void spec(String name, JsonParser json) throws IOException {
       if (json.hasToken(JsonToken.VALUE_NULL)) {

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.deadnode.rules.NodeMarks;
 import dev.starling.speaker.kube.deadnode.rules.PodRef;
 import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.JsonBody;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,21 +34,18 @@ public final class MarksCodec {
 
   /** Leaves out the Pods that do not fit. */
   public static String encode(NodeMarks marks) {
-    return MarkBodies.object(
-        json -> {
-          json.writeStringField("node", marks.node());
-          json.writeNumberField("pauseMillis", marks.pauseMillis());
-          json.writeArrayFieldStart("pods");
-          int length = 0;
-          for (PodRef pod : marks.pods()) {
-            length += pod.namespace().length() + pod.name().length() + pod.uid().length();
-            length += PUNCTUATION;
-            if (length <= PODS_LENGTH_MAX) {
-              json.writeArray(new String[] {pod.namespace(), pod.name(), pod.uid()}, 0, 3);
-            }
-          }
-          json.writeEndArray();
-        });
+    List<List<String>> pods = new ArrayList<>();
+    int length = 0;
+    for (PodRef pod : marks.pods()) {
+      length += pod.namespace().length() + pod.name().length() + pod.uid().length() + PUNCTUATION;
+      if (length <= PODS_LENGTH_MAX) {
+        pods.add(List.of(pod.namespace(), pod.name(), pod.uid()));
+      }
+    }
+    return JsonBody.of("node", marks.node())
+        .with("pauseMillis", marks.pauseMillis())
+        .with("pods", pods)
+        .text();
   }
 
   /** Returns null if the text is malformed. */

@@ -31,7 +31,7 @@ public final class PodSliceReader implements ObjectReader<Slice> {
   @Override
   public @Nullable ApiObject<Slice> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
-    Json.object(json, draft::field);
+    draft.metadata.read(json, draft::field);
     return draft.metadata.with(draft.slice(), 0);
   }
 
@@ -42,7 +42,6 @@ public final class PodSliceReader implements ObjectReader<Slice> {
 
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
-        case "metadata" -> metadata.read(json);
         case "addressType" -> family = Json.textOrEmpty(json);
         case "endpoints" -> endpoints = Json.list(json, EndpointDraft::read);
         default -> {}

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -133,10 +134,6 @@ public final class Outbox {
   }
 
   private SortedSet<Entry> waitingOf(WriteKind kind) {
-    SortedSet<Entry> waiting = byTime.get(kind);
-    if (waiting == null) {
-      throw new IllegalStateException("a kind without a queue: " + kind);
-    }
-    return waiting;
+    return Objects.requireNonNull(byTime.get(kind));
   }
 }
