@@ -125,7 +125,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.deadnode.json.MarksCodec", "DeadNodeFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.ApiStatus", "InputsFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.BgpObjectReader", "InputsFuzzTest"),
-          Map.entry(SPEAKER + "kube.inputs.bgp.BgpCodec", "InputsFuzzTest"),
+          Map.entry(SPEAKER + "kube.inputs.BgpCodec", "InputsFuzzTest"),
           Map.entry(SPEAKER + "kube.plan.bgp.Literals", "InputsFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.SecretReader", "InputsFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.SnapshotCodec", "InputsFuzzTest"),

@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.model;
 
-import dev.starling.speaker.kube.model.rules.LabelSyntax;
 import java.util.List;
 import java.util.SortedMap;
 import org.jetbrains.annotations.ApiStatus.Internal;

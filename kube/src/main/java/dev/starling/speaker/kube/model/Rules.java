@@ -1,6 +1,5 @@
 package dev.starling.speaker.kube.model;
 
-import dev.starling.speaker.kube.model.rules.SharedIps;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;

@@ -1,6 +1,6 @@
 package dev.starling.speaker.kube.store;
 
-import dev.starling.speaker.kube.inputs.bgp.BgpCodec;
+import dev.starling.speaker.kube.inputs.BgpCodec;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,11 +2,6 @@ package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.writes.state.Outbox;
-import dev.starling.speaker.kube.writes.state.RetryBackoff;
-import dev.starling.speaker.kube.writes.state.ServiceEvents;
-import dev.starling.speaker.kube.writes.state.Statuses;
-import dev.starling.speaker.kube.writes.state.TokenBucket;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.core.bgp.plan.Rejection;
-import dev.starling.speaker.kube.inputs.bgp.BgpCodec;
 import dev.starling.speaker.kube.model.AddressPool;
 import dev.starling.speaker.kube.model.Advertisement;
 import dev.starling.speaker.kube.model.KubeEndpoints;

@@ -9,7 +9,7 @@ import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.kube.model.LabelSelector;
 import dev.starling.speaker.kube.model.LabelSelector.Requirement;
-import dev.starling.speaker.kube.model.rules.LabelSyntax;
+import dev.starling.speaker.kube.model.LabelSyntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -2,7 +2,7 @@ package dev.starling.speaker.kube.plan.bgp;
 
 import dev.starling.speaker.core.bgp.plan.Advertisement;
 import dev.starling.speaker.kube.model.AddressRange;
-import dev.starling.speaker.kube.model.rules.Pools;
+import dev.starling.speaker.kube.model.Pools;
 import java.math.BigInteger;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

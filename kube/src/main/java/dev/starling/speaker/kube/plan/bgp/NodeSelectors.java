@@ -2,7 +2,7 @@ package dev.starling.speaker.kube.plan.bgp;
 
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.kube.model.LabelSelector;
-import dev.starling.speaker.kube.model.rules.SelectorList;
+import dev.starling.speaker.kube.model.SelectorList;
 import java.util.Collections;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package dev.starling.speaker.kube.plan.bgp;
 
 import dev.starling.frr.model.BfdProfile;
 import dev.starling.speaker.core.bgp.plan.PeerCandidate;
+import dev.starling.speaker.kube.model.SelectorList;
 import dev.starling.speaker.kube.model.bgp.BgpKind;
 import dev.starling.speaker.kube.model.bgp.BgpObject;
-import dev.starling.speaker.kube.model.rules.SelectorList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

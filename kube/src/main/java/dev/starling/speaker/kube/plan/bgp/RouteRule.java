@@ -1,7 +1,7 @@
 package dev.starling.speaker.kube.plan.bgp;
 
 import dev.starling.speaker.core.bgp.plan.Advertisement;
-import dev.starling.speaker.kube.model.rules.SelectorList;
+import dev.starling.speaker.kube.model.SelectorList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,10 +3,10 @@ package dev.starling.speaker.kube.plan.bgp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.kube.model.RetainedIps;
+import dev.starling.speaker.kube.model.RetainedIps.Holding;
+import dev.starling.speaker.kube.model.RetainedIps.Origin;
 import dev.starling.speaker.kube.model.bgp.BgpKind;
-import dev.starling.speaker.kube.model.rules.RetainedIps;
-import dev.starling.speaker.kube.model.rules.RetainedIps.Holding;
-import dev.starling.speaker.kube.model.rules.RetainedIps.Origin;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,8 +1,7 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.writes.Conflict;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

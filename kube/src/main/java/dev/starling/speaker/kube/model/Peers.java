@@ -1,12 +1,7 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.kube.model.FaultReason;
-import dev.starling.speaker.kube.model.KubeNode;
-import dev.starling.speaker.kube.model.Limits;
 import dev.starling.speaker.kube.model.ObjectFault.Kind;
-import dev.starling.speaker.kube.model.Peer;
-import dev.starling.speaker.kube.model.SpeakerPod;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the speakers that ought to exist. */
-public final class Peers {
+final class Peers {
   private final Faults faults;
   private final SortedMap<String, Peer> byNode = new TreeMap<>();
 
@@ -29,7 +24,7 @@ public final class Peers {
    * node's do, the lower one is taken. Where no Pod tells it, the Node does: the kubelet takes it
    * from there.
    */
-  public static List<Peer> of(
+  static List<Peer> of(
       SortedMap<String, SpeakerPod> pods, Collection<KubeNode> nodes, Faults faults) {
     Peers peers = new Peers(faults);
     faults

@@ -1,10 +1,6 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.kube.writes.Outcome;
-import dev.starling.speaker.kube.writes.Write;
-import dev.starling.speaker.kube.writes.WriteKind;
-import dev.starling.speaker.kube.writes.WriteNote;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -17,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A refusal delays only its kind of object, and is reported only if it lasts: an API server that
  * has just started refuses everything and knows no custom kinds.
  */
-public final class RetryBackoff {
+final class RetryBackoff {
   private static final long FIRST_WAIT_MILLIS = 250;
   private static final long WAIT_MILLIS_MAX = 30_000;
   private static final long THROTTLED_MILLIS_MAX = 300_000;
@@ -42,28 +38,28 @@ public final class RetryBackoff {
 
   private record Blocked(long sinceNanos, int times, boolean told) {}
 
-  public RetryBackoff(long seed) {
+  RetryBackoff(long seed) {
     chance = new SplittableRandom(seed);
   }
 
   /** From when on a write of {@code kind} may be tried; in the past where it may. */
-  public long readyNanos(WriteKind kind, long nowNanos) {
+  long readyNanos(WriteKind kind, long nowNanos) {
     long ready = heldUntilNanos.getOrDefault(kind, nowNanos);
     return failures == 0 ? ready : Instants.later(ready, pausedUntilNanos);
   }
 
   /** Whether the last attempt found nobody who would take it. */
-  public boolean isFailing() {
+  boolean isFailing() {
     return failures > 0;
   }
 
   /** The last thing that went wrong, or null. */
-  public @Nullable String lastError() {
+  @Nullable String lastError() {
     return lastError;
   }
 
   /** Learns from how an attempt went; returns what is to be told of it. */
-  public List<WriteNote> judge(Write write, Outcome outcome, long nowNanos) {
+  List<WriteNote> judge(Write write, Outcome outcome, long nowNanos) {
     WriteKind kind = write.kind();
     List<WriteNote> notes = new ArrayList<>();
     switch (outcome) {

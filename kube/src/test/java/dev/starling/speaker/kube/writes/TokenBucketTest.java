@@ -1,8 +1,7 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.kube.writes.World;
 import org.junit.jupiter.api.Test;
 
 class TokenBucketTest {

@@ -1,19 +1,16 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.kube.model.AddressPool;
-import dev.starling.speaker.kube.model.AddressRange;
-import dev.starling.speaker.kube.model.FaultReason;
-import dev.starling.speaker.kube.model.Limits;
 import dev.starling.speaker.kube.model.ObjectFault.Kind;
-import dev.starling.speaker.kube.model.RangeText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The pools whose ranges could be read, sorted by name. */
+@Internal
 public final class Pools {
   /** A pool with at least one range. */
   public record Pool(AddressPool object, List<AddressRange> ranges) {

@@ -1,9 +1,6 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.kube.writes.Members;
-import dev.starling.speaker.kube.writes.SeenStatus;
-import dev.starling.speaker.kube.writes.StatusNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

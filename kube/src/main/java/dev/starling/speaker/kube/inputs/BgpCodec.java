@@ -1,14 +1,9 @@
-package dev.starling.speaker.kube.inputs.bgp;
+package dev.starling.speaker.kube.inputs;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import dev.starling.speaker.kube.inputs.ApiObject;
-import dev.starling.speaker.kube.inputs.BgpObjectReader;
-import dev.starling.speaker.kube.inputs.CacheFault;
-import dev.starling.speaker.kube.inputs.Json;
-import dev.starling.speaker.kube.inputs.SnapshotCodec;
 import dev.starling.speaker.kube.model.bgp.BgpObject;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import dev.starling.speaker.kube.model.bgp.SpecValue;
@@ -19,11 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The objects for BGP as the bytes of a file. The header is that of {@link SnapshotCodec} with the
  * word {@code starling-bgp}. The JSON after it has a list of objects under the key of each watch.
  */
+@Internal
 public final class BgpCodec {
   private static final String WORD = "starling-bgp";
   private static final JsonFactory FACTORY = Json.factory();

@@ -1,17 +1,7 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.writes.Conflict;
-import dev.starling.speaker.kube.writes.DropReason;
-import dev.starling.speaker.kube.writes.Members;
-import dev.starling.speaker.kube.writes.Outcome;
-import dev.starling.speaker.kube.writes.OwnedService;
-import dev.starling.speaker.kube.writes.Owner;
-import dev.starling.speaker.kube.writes.Ownership;
-import dev.starling.speaker.kube.writes.Protocol;
-import dev.starling.speaker.kube.writes.ServiceEvent;
-import dev.starling.speaker.kube.writes.Write;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
@@ -26,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * a Service waits to be posted. Speakers with the same view post no duplicate, unless the speaker
  * that reported a missing owner leaves soon after.
  */
-public final class ServiceEvents {
+final class ServiceEvents {
   private static final long SETTLE_MILLIS = 250;
   private static final long FAILED_MILLIS = 5_000;
 
@@ -80,7 +70,7 @@ public final class ServiceEvents {
    */
   private record LeftToOthers(String last, @Nullable String told, long sinceNanos) {}
 
-  public ServiceEvents(String self, Protocol protocol, Outbox outbox, long seed, long nowNanos) {
+  ServiceEvents(String self, Protocol protocol, Outbox outbox, long seed, long nowNanos) {
     this.self = self;
     this.protocol = protocol;
     this.outbox = outbox;
@@ -90,7 +80,7 @@ public final class ServiceEvents {
   }
 
   /** Learns who lives, and tells what now falls to this speaker: only the dead know if they did. */
-  public void members(Members next, long nowNanos) {
+  void members(Members next, long nowNanos) {
     if (next.equals(members)) {
       return;
     }
@@ -113,7 +103,7 @@ public final class ServiceEvents {
     return last.equals(self) || (members.leader() && !members.nodes().contains(last));
   }
 
-  public void owners(Ownership next, long nowNanos) {
+  void owners(Ownership next, long nowNanos) {
     for (ObjectName gone : List.copyOf(stories.keySet())) {
       if (!next.services().containsKey(gone)) {
         forget(gone);
@@ -215,7 +205,7 @@ public final class ServiceEvents {
   }
 
   /** A stranger claims {@code ip}. */
-  public void conflict(ObjectName name, Conflict heard, long nowNanos) {
+  void conflict(ObjectName name, Conflict heard, long nowNanos) {
     Story story = stories.get(name);
     if (story == null) {
       outbox.drop(DropReason.SERVICE_GONE);
@@ -242,7 +232,7 @@ public final class ServiceEvents {
   }
 
   /** Whether this one need not be posted: {@code inherited} says that the cluster knows it. */
-  public boolean isKnown(ServiceEvent event, boolean inherited) {
+  boolean isKnown(ServiceEvent event, boolean inherited) {
     Story story = stories.get(event.service());
     if (story == null
         || story.told != null
@@ -258,12 +248,12 @@ public final class ServiceEvents {
   }
 
   /** From when on the next one may be posted. */
-  public long readyNanos(long nowNanos) {
+  long readyNanos(long nowNanos) {
     return overall.readyNanos(nowNanos);
   }
 
   /** An attempt was answered. */
-  public void answered(Write.PostEvent tried, Outcome outcome, long nowNanos) {
+  void answered(Write.PostEvent tried, Outcome outcome, long nowNanos) {
     ServiceEvent event = tried.event();
     if (!(outcome instanceof Outcome.Written)) {
       outbox.drop(DropReason.REFUSED);
@@ -286,7 +276,7 @@ public final class ServiceEvents {
   }
 
   /** The Service of {@code event} as it is now, or null. */
-  public @Nullable OwnedService service(ServiceEvent event) {
+  @Nullable OwnedService service(ServiceEvent event) {
     Story story = stories.get(event.service());
     return story == null ? null : story.service;
   }

@@ -1,8 +1,8 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
-import dev.starling.speaker.kube.model.LabelSelector;
 import java.util.List;
 import java.util.SortedMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A list of selectors of which any may match.
@@ -11,6 +11,7 @@ import java.util.SortedMap;
  * @param selectors those without a fault. If none is left the list still matches nothing: a bad
  *     selector must not come to choose everything
  */
+@Internal
 public record SelectorList(boolean unconstrained, List<LabelSelector> selectors) {
   /** Whether an object with these labels is chosen. */
   public boolean matches(SortedMap<String, String> labels) {

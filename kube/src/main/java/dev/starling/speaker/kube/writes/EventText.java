@@ -1,8 +1,5 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
-import dev.starling.speaker.kube.writes.OwnedService;
-import dev.starling.speaker.kube.writes.Owner;
-import dev.starling.speaker.kube.writes.Protocol;
 import java.util.List;
 
 /** The messages of Events, for people. */

@@ -1,16 +1,16 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
-import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeEndpoints.Endpoint;
-import dev.starling.speaker.kube.model.ObjectName;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Where the Services have endpoints that can serve. */
+@Internal
 public final class Endpoints {
   /** By Service, for look-ups alone: a Service without servable endpoints is missing. */
   private final Map<ObjectName, SortedSet<String>> nodesByService = new HashMap<>();

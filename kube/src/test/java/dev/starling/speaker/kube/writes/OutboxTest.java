@@ -1,10 +1,7 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.kube.writes.DropReason;
-import dev.starling.speaker.kube.writes.Write;
-import dev.starling.speaker.kube.writes.WriteKind;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

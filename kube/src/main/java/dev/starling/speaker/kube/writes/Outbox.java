@@ -1,9 +1,6 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.kube.writes.DropReason;
-import dev.starling.speaker.kube.writes.Write;
-import dev.starling.speaker.kube.writes.WriteKind;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -19,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * The pending writes, at most one for each object. A write that replaces a pending one keeps its
  * place in the queue.
  */
-public final class Outbox {
+final class Outbox {
   /** More do not wait. */
-  public static final int WRITES_MAX = 100_000;
+  static final int WRITES_MAX = 100_000;
 
   private static final Comparator<Entry> ORDER =
       ((Comparator<Entry>) (one, other) -> Long.signum(one.dueNanos - other.dueNanos))
@@ -34,21 +31,21 @@ public final class Outbox {
   private long number;
 
   /** A write that waits. */
-  public record Entry(Write write, long dueNanos, int attempts, long number) {}
+  record Entry(Write write, long dueNanos, int attempts, long number) {}
 
-  public Outbox(int writesMax) {
+  Outbox(int writesMax) {
     this.writesMax = writesMax;
     for (WriteKind kind : WriteKind.values()) {
       byTime.put(kind, new TreeSet<>(ORDER));
     }
   }
 
-  public int size() {
+  int size() {
     return byKey.size();
   }
 
   /** What was not written since the start, by reason. */
-  public SortedMap<DropReason, Long> dropped() {
+  SortedMap<DropReason, Long> dropped() {
     return dropped;
   }
 
@@ -64,7 +61,7 @@ public final class Outbox {
   }
 
   /** Has a write wait until its time, in the place of another one about the same. */
-  public void put(Write write, long dueNanos) {
+  void put(Write write, long dueNanos) {
     Write old = waiting(write.key());
     if (old != null && !old.equals(write)) {
       drop(DropReason.REPLACED);
@@ -78,7 +75,7 @@ public final class Outbox {
   }
 
   /** Has a write that was tried wait again, unless a newer one about the same does already. */
-  public void putBack(Entry tried, long dueNanos) {
+  void putBack(Entry tried, long dueNanos) {
     if (!byKey.containsKey(tried.write().key())) {
       put(tried.write(), dueNanos, tried.attempts() + 1);
     }
@@ -103,7 +100,7 @@ public final class Outbox {
   }
 
   /** Takes back what waits about {@code key}. */
-  public void cancel(String key, DropReason reason) {
+  void cancel(String key, DropReason reason) {
     Entry entry = byKey.get(key);
     if (entry != null) {
       remove(entry);
@@ -112,7 +109,7 @@ public final class Outbox {
   }
 
   /** Takes out the write of {@code kind} whose turn it is, or null. */
-  public @Nullable Entry poll(WriteKind kind, long nowNanos) {
+  @Nullable Entry poll(WriteKind kind, long nowNanos) {
     SortedSet<Entry> waiting = waitingOf(kind);
     if (waiting.isEmpty() || !Instants.hasCome(waiting.first().dueNanos(), nowNanos)) {
       return null;
@@ -123,7 +120,7 @@ public final class Outbox {
   }
 
   /** When the turn of the first write of {@code kind} comes. */
-  public long dueNanos(WriteKind kind) {
+  long dueNanos(WriteKind kind) {
     SortedSet<Entry> waiting = waitingOf(kind);
     return waiting.isEmpty() ? Instants.NEVER : waiting.first().dueNanos();
   }

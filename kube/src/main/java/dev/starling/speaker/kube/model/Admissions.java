@@ -1,8 +1,8 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
-import dev.starling.speaker.kube.model.Resolution;
 import java.util.List;
 import java.util.SortedMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * A resolution for layer 2, with the intermediate results that BGP builds on.
@@ -10,6 +10,7 @@ import java.util.SortedMap;
  * @param services the oldest first
  * @param nodes the asking node has no exclusion here
  */
+@Internal
 public record Admissions(
     Resolution resolution,
     List<Admitted> services,

@@ -1,15 +1,15 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.core.time.Instants;
 
 /** A rate limit for writes that allows an initial burst. */
-public final class TokenBucket {
+final class TokenBucket {
   private final int size;
   private final long millisPerToken;
   private long tokens;
   private long countedNanos;
 
-  public TokenBucket(int size, long millisPerToken, long nowNanos) {
+  TokenBucket(int size, long millisPerToken, long nowNanos) {
     this.size = size;
     this.millisPerToken = millisPerToken;
     tokens = size;
@@ -17,13 +17,13 @@ public final class TokenBucket {
   }
 
   /** Since when, or from when on, there is a token. */
-  public long readyNanos(long nowNanos) {
+  long readyNanos(long nowNanos) {
     refill(nowNanos);
     return tokens > 0 ? nowNanos : Instants.after(countedNanos, millisPerToken);
   }
 
   /** Takes a token if there is one. */
-  public void take(long nowNanos) {
+  void take(long nowNanos) {
     refill(nowNanos);
     tokens = Math.max(0, tokens - 1);
   }

@@ -1,7 +1,5 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
-import dev.starling.speaker.kube.model.Candidate;
-import dev.starling.speaker.kube.model.NodeExclusion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -9,6 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param selectsNode whether any of the advertisements selects a node, excluded or not
  */
+@Internal
 public record ServiceScope(
     SortedMap<String, Candidate> candidates,
     SortedMap<String, NodeExclusion> excluded,

@@ -1,19 +1,6 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.kube.writes.DropReason;
-import dev.starling.speaker.kube.writes.Members;
-import dev.starling.speaker.kube.writes.Outcome;
-import dev.starling.speaker.kube.writes.OwnedService;
-import dev.starling.speaker.kube.writes.Owner;
-import dev.starling.speaker.kube.writes.OwnerPod;
-import dev.starling.speaker.kube.writes.Ownership;
-import dev.starling.speaker.kube.writes.Protocol;
-import dev.starling.speaker.kube.writes.SeenStatus;
-import dev.starling.speaker.kube.writes.StatusContent;
-import dev.starling.speaker.kube.writes.StatusNames;
-import dev.starling.speaker.kube.writes.Write;
-import dev.starling.speaker.kube.writes.WriteNote;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * compares desired and actual state for each object, so it repeats no write after an outage of the
  * API server.
  */
-public final class Statuses {
+final class Statuses {
   private static final long SETTLE_MILLIS = 250;
   private static final long UNOWNED_MILLIS = 2_000;
   private static final long INHERITED_MILLIS = 10_000;
@@ -72,8 +59,7 @@ public final class Statuses {
   private boolean synced;
   private boolean leaving;
 
-  public Statuses(
-      String self, Protocol protocol, Outbox outbox, Consumer<WriteNote> tell, long nowNanos) {
+  Statuses(String self, Protocol protocol, Outbox outbox, Consumer<WriteNote> tell, long nowNanos) {
     this.self = self;
     this.protocol = protocol;
     this.selfLabel = StatusNames.label(self);
@@ -86,7 +72,7 @@ public final class Statuses {
   /**
    * Whether an earlier life of this speaker, and on layer 2 nobody else, has announced the Service.
    */
-  public boolean isInherited(StatusContent content) {
+  boolean isInherited(StatusContent content) {
     return inherited.contains(protocol.objectName(content))
         && (protocol == Protocol.BGP
             || seen.values().stream()
@@ -94,7 +80,7 @@ public final class Statuses {
                 .allMatch(status -> status.nodeLabel().equals(selfLabel)));
   }
 
-  public void pod(OwnerPod of, long nowNanos) {
+  void pod(OwnerPod of, long nowNanos) {
     if (!of.equals(pod)) {
       pod = of;
       if (ownership != null) {
@@ -103,7 +89,7 @@ public final class Statuses {
     }
   }
 
-  public void owners(Ownership next, long nowNanos) {
+  void owners(Ownership next, long nowNanos) {
     disinherit(next);
     ownership = next;
     SortedMap<String, StatusContent> contents = new TreeMap<>();
@@ -141,7 +127,7 @@ public final class Statuses {
             });
   }
 
-  public void members(Members members, long nowNanos) {
+  void members(Members members, long nowNanos) {
     orphans.members(members);
     for (SeenStatus status : List.copyOf(seen.values())) {
       orphans.notice(status, nowNanos);
@@ -151,7 +137,7 @@ public final class Statuses {
     }
   }
 
-  public void seen(SeenStatus status, long nowNanos) {
+  void seen(SeenStatus status, long nowNanos) {
     String name = status.name();
     SeenStatus known = seen.get(name);
     if (status.uid().equals(deletedUids.get(name))) {
@@ -189,7 +175,7 @@ public final class Statuses {
    * object at a time: so the end of a later object is the end of the known one as well. A newer one
    * is known only by a write of ours.
    */
-  public void vanished(String name, String uid, long nowNanos) {
+  void vanished(String name, String uid, long nowNanos) {
     deletedUids.remove(name, uid);
     orphans.forget(uid);
     SeenStatus known = seen.get(name);
@@ -212,7 +198,7 @@ public final class Statuses {
    * unless the versions have begun anew, as they do with a server that was restored. So whatever of
    * it seems to be older than what was watched is what there is.
    */
-  public void listed(long nowNanos) {
+  void listed(long nowNanos) {
     for (SeenStatus status : List.copyOf(doubted.values())) {
       if (!unconfirmed.contains(status.name())) {
         believe(status);
@@ -230,13 +216,13 @@ public final class Statuses {
   }
 
   /** Removes all that this speaker has written. */
-  public void leave(long nowNanos) {
+  void leave(long nowNanos) {
     leaving = true;
     owners(new Ownership(new TreeMap<>()), nowNanos);
   }
 
   /** Does what the time has come for. */
-  public void tick(long nowNanos) {
+  void tick(long nowNanos) {
     for (Orphans.Sweep sweep : orphans.sweep(nowNanos)) {
       List<SeenStatus> objects = objectsOf(sweep.nodeLabel());
       objects.forEach(orphans::doom);
@@ -256,7 +242,7 @@ public final class Statuses {
   }
 
   /** The API server has not taken the removal of an object, which waits. */
-  public void unanswered(String name, long nowNanos) {
+  void unanswered(String name, long nowNanos) {
     SeenStatus status = seen.get(name);
     if (status != null && orphans.resign(status.nodeLabel(), nowNanos)) {
       untold.remove(status.nodeLabel());
@@ -264,12 +250,12 @@ public final class Statuses {
     }
   }
 
-  public long dueNanos() {
+  long dueNanos() {
     return orphans.dueNanos();
   }
 
   /** An attempt was answered. */
-  public void answered(Outbox.Entry tried, Outcome outcome, long nowNanos) {
+  void answered(Outbox.Entry tried, Outcome outcome, long nowNanos) {
     switch (tried.write()) {
       case Write.ApplyStatus(StatusContent content) -> applied(tried, content, outcome, nowNanos);
       case Write.ApplyBgpStatus(StatusContent content) ->

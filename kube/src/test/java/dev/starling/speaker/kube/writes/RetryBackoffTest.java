@@ -1,13 +1,8 @@
-package dev.starling.speaker.kube.writes.state;
+package dev.starling.speaker.kube.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.kube.writes.Outcome;
-import dev.starling.speaker.kube.writes.World;
-import dev.starling.speaker.kube.writes.Write;
-import dev.starling.speaker.kube.writes.WriteKind;
-import dev.starling.speaker.kube.writes.WriteNote;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.RepeatedTest;

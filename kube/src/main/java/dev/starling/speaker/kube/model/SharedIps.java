@@ -1,11 +1,6 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.kube.model.Candidate;
-import dev.starling.speaker.kube.model.KubeService;
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.model.SharedIp;
-import dev.starling.speaker.kube.model.Verdict;
 import dev.starling.speaker.kube.model.Verdict.Announced;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Which Services may share an IP, and which do. */
+@Internal
 public final class SharedIps {
   /** The annotations by which MetalLB's controller allows it. */
   private static final List<String> ALLOWING =

@@ -1,16 +1,14 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
-import dev.starling.speaker.kube.model.FaultReason;
-import dev.starling.speaker.kube.model.LabelSelector;
-import dev.starling.speaker.kube.model.Limits;
-import dev.starling.speaker.kube.model.ObjectFault;
 import dev.starling.speaker.kube.model.ObjectFault.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Collects faults of objects, and truncates lists that are too long. */
+@Internal
 public final class Faults {
   private final SortedSet<ObjectFault> found = new TreeSet<>();
 

@@ -1,12 +1,6 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.kube.model.AddressPool;
-import dev.starling.speaker.kube.model.KubeService;
-import dev.starling.speaker.kube.model.Limits;
-import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.model.OwnPool;
-import dev.starling.speaker.kube.model.Snapshot;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -18,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * renumbers the Service (decision 64). A status alone proves nothing: this speaker must have seen
  * the IPs in that pool, or their claims must name the Service. For one thread.
  */
+@Internal
 public final class RetainedIps {
   /** A Service's owner can delay its renumbering, but must not keep an address for good. */
   public static final Duration LIMIT = Duration.ofHours(1);

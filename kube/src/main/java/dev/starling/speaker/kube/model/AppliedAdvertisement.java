@@ -1,13 +1,8 @@
-package dev.starling.speaker.kube.model.rules;
+package dev.starling.speaker.kube.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.starling.speaker.kube.model.AddressPool;
-import dev.starling.speaker.kube.model.Advertisement;
 import dev.starling.speaker.kube.model.Advertisement.Preference;
-import dev.starling.speaker.kube.model.FaultReason;
-import dev.starling.speaker.kube.model.KubeNode;
-import dev.starling.speaker.kube.model.Limits;
 import dev.starling.speaker.kube.model.ObjectFault.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param interfaces the names that can exist; null for all interfaces
  * @param scores of the nodes that it selects, by node; a node that it does not select is missing
  */
+@Internal
 public record AppliedAdvertisement(
     Advertisement object,
     SelectorList pools,
