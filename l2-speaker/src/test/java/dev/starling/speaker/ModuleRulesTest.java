@@ -39,6 +39,8 @@ final class ModuleRulesTest {
   private static final String[] TOOLS = {
     "dev.starling.speaker.cli..", "dev.starling.speaker.doctor.."
   };
+  private static final String SETTINGS_VIEWS =
+      ".*\\.config\\.(SpeakerConfig|KubernetesConfig|ConfigResult)(\\$.*)?";
   private static final String[] PURE = {
     ELECTION,
     IPAM,
@@ -382,6 +384,17 @@ final class ModuleRulesTest {
           .should()
           .dependOnClassesThat()
           .haveNameMatching(".*\\.link\\.(LinkWorker|Ports?|PortTable)");
+
+  @ArchTest
+  static final ArchRule ONLY_RELEASED_ENTRY_POINTS_USE_THE_RELEASED_VIEWS_OF_THE_SETTINGS =
+      noClasses()
+          .that()
+          .haveNameNotMatching(SETTINGS_VIEWS)
+          .and()
+          .haveNameNotMatching(".*\\.(ConfigFile|ConfigText|FileSource|ReleasedViews)(\\$.*)?")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(SETTINGS_VIEWS);
 
   private ModuleRulesTest() {}
 

@@ -1,9 +1,7 @@
 package dev.starling.speaker;
 
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -34,13 +32,6 @@ public final class Configs {
 
   private Configs() {}
 
-  public static SpeakerConfig of(String text) {
-    return switch (ConfigFile.parse(text, Surroundings.named("host"))) {
-      case ConfigResult.Good(SpeakerConfig config) -> config;
-      case ConfigResult.Bad bad -> throw new IllegalArgumentException(bad.toString());
-    };
-  }
-
   /** Returns what the core asks of the links for a settings file. */
   public static Effect.ConfigureLinks links(String text) {
     Event.PlanChanged change = FilePlan.of(extended(text));
@@ -55,7 +46,7 @@ public final class Configs {
   }
 
   /** All settings of a good file. */
-  public static ExtendedConfig extended(String text) {
+  public static SpeakerSettings extended(String text) {
     var reading =
         ConfigFile.read(text.getBytes(StandardCharsets.UTF_8), Surroundings.named("host"));
     return Objects.requireNonNull(reading.config(), () -> reading.result().toString());

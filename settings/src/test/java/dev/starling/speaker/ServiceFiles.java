@@ -1,7 +1,7 @@
 package dev.starling.speaker;
 
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -18,7 +18,7 @@ public final class ServiceFiles {
         .formatted(BIND, String.join(", ", services));
   }
 
-  public static ExtendedConfig config(String... services) {
+  public static SpeakerSettings config(String... services) {
     byte[] bytes = text(services).getBytes(StandardCharsets.UTF_8);
     ConfigFile.Reading reading = ConfigFile.read(bytes, Surroundings.named("n1"));
     return Objects.requireNonNull(reading.config(), reading.result().toString());

@@ -1,7 +1,7 @@
 package dev.starling.speaker.cli;
 
 import dev.starling.arpndp.link.Netlink;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.host.AddressAudit;
 import dev.starling.speaker.host.Gateways;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import java.util.List;
 final class AddressWarnings {
   private AddressWarnings() {}
 
-  static List<String> about(ExtendedConfig config) {
+  static List<String> about(SpeakerSettings config) {
     try {
       Netlink host = new Netlink();
       // Another user's own capabilities say nothing about those that systemd gives the speaker.

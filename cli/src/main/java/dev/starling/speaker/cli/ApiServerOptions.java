@@ -3,7 +3,6 @@ package dev.starling.speaker.cli;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.CommandValues;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.manifest.ApiServerRouters;
@@ -132,8 +131,9 @@ final class ApiServerOptions {
                     : null,
                 routers(peers))
             .text();
-    if (ConfigFile.parse(text, Surroundings.named(peers.getFirst().name()))
-        instanceof ConfigResult.Bad(List<Fault> faults)) {
+    List<Fault> faults =
+        ConfigFile.read(text, Surroundings.named(peers.getFirst().name())).faults();
+    if (!faults.isEmpty()) {
       Fault first = faults.getFirst();
       throw wrong(optionOf(first.path()) + ": " + first.problem() + "; " + first.remedy());
     }

@@ -1,8 +1,7 @@
 package dev.starling.speaker.cli;
 
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
-import dev.starling.speaker.config.assign.AssignSettings;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.config.assign.PoolOptions.ServiceAllocation;
 import dev.starling.speaker.config.deadnode.DeadNodeMode;
@@ -14,11 +13,11 @@ import java.util.TreeSet;
 final class AssignSummary {
   private AssignSummary() {}
 
-  static List<String> lines(ExtendedConfig config) {
-    KubernetesConfig kubernetes = config.base().kubernetes();
-    AssignSettings settings = config.assignment();
+  static List<String> lines(SpeakerSettings config) {
+    KubernetesSection kubernetes = config.kubernetes();
+
     List<String> lines = new ArrayList<>();
-    if (kubernetes != null && settings.assign()) {
+    if (kubernetes != null && kubernetes.assign()) {
       String type = kubernetes.loadBalancerClass();
       lines.add(
           "assign: to Services %s, from the IPAddressPools in namespace %s%s"
@@ -28,9 +27,9 @@ final class AssignSummary {
                   kubernetes.pools().isEmpty()
                       ? "; this file has no pool"
                       : ", or if there are none from:"));
-      kubernetes.pools().forEach(pool -> lines.add(line(pool, settings.of(pool.name()))));
+      kubernetes.pools().forEach(pool -> lines.add(line(pool, pool.options())));
     }
-    if (kubernetes != null && settings.generateKey()) {
+    if (kubernetes != null && kubernetes.generateKey()) {
       lines.add("key: generated if the Secret " + kubernetes.secret() + " has none");
     }
     if (config.deadNodes() != DeadNodeMode.IGNORE) {
@@ -41,7 +40,7 @@ final class AssignSummary {
     return lines;
   }
 
-  private static String line(KubernetesConfig.Pool pool, PoolOptions options) {
+  private static String line(KubernetesSection.Pool pool, PoolOptions options) {
     List<String> parts = new ArrayList<>(List.of(String.join(", ", pool.addresses())));
     if (!options.autoAssign()) {
       parts.add("only on request");

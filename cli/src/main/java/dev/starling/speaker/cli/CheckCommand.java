@@ -7,10 +7,7 @@ import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 import dev.starling.speaker.cli.routing.RoutingSummary;
 import dev.starling.speaker.cli.routing.RoutingWarnings;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.Fault;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.AssignReview;
 import dev.starling.speaker.config.bgp.PasswordFile;
 import dev.starling.speaker.config.bgp.PeerEntry;
@@ -90,8 +87,8 @@ final class CheckCommand implements Command {
       throw new Failure(
           "cannot read " + name + ": " + SettingsFiles.reason(e) + "; give a YAML file");
     }
-    if (reading.result() instanceof ConfigResult.Bad(List<Fault> faults)) {
-      faults.forEach(fault -> console.err().println(fault.text(name)));
+    if (reading.config() == null) {
+      reading.faults().forEach(fault -> console.err().println(fault.text(name)));
     }
     List<String> warnings = new ArrayList<>();
     String keyFile = reading.keyFile();
@@ -103,21 +100,21 @@ final class CheckCommand implements Command {
     if (fault != null) {
       console.err().println(name + ": keyFile: " + fault);
     }
-    ExtendedConfig config = reading.config();
+    SpeakerSettings config = reading.config();
     List<String> faults = config == null ? List.of() : review(Path.of(name), config, warnings);
     faults.forEach(each -> console.err().println(name + ": " + each));
     warnings.forEach(warning -> console.err().println(name + ": warning: " + warning));
     if (config == null || fault != null || !faults.isEmpty()) {
       return ExitCode.USAGE;
     }
-    console.out().println(name + ": good: " + summary(config.base()));
+    console.out().println(name + ": good: " + summary(config));
     AssignSummary.lines(config).forEach(console.out()::println);
     RoutingSummary.lines(config).forEach(console.out()::println);
     return ExitCode.OK;
   }
 
   /** Compares good settings with this host, and returns the faults. */
-  private static List<String> review(Path file, ExtendedConfig config, List<String> warnings) {
+  private static List<String> review(Path file, SpeakerSettings config, List<String> warnings) {
     warnings.addAll(hostWarnings(config));
     warnings.addAll(ProgramAudit.warnings(config));
     warnings.addAll(CheckWarnings.about(file, config));
@@ -126,7 +123,7 @@ final class CheckCommand implements Command {
     AssignReview.warnings(config).forEach(warning -> warnings.add(warning.toString()));
     List<String> faults = new ArrayList<>();
     Optional.ofNullable(ProgramAudit.fault(file, config)).ifPresent(faults::add);
-    for (PeerEntry peer : config.bgpSection().peersOf(config.base().node())) {
+    for (PeerEntry peer : config.bgpSection().peersOf(config.node())) {
       String name = peer.passwordFile();
       PasswordFile found = name == null ? null : password(file, name, warnings);
       if (found != null && found.password() == null) {
@@ -166,7 +163,7 @@ final class CheckCommand implements Command {
         : defaultFile.orStaticPod().require(arguments, "FILE").toString();
   }
 
-  private static List<String> hostWarnings(ExtendedConfig config) {
+  private static List<String> hostWarnings(SpeakerSettings config) {
     try {
       return HostWarnings.ofThisHost().about(config);
     } catch (IOException e) {
@@ -203,10 +200,10 @@ final class CheckCommand implements Command {
   }
 
   /** Whether the key file is missing or empty, and the speakers generate the key. */
-  private static boolean isGenerated(Path key, @Nullable ExtendedConfig config) {
+  private static boolean isGenerated(Path key, @Nullable SpeakerSettings config) {
     try {
       return config != null
-          && config.assignment().generateKey()
+          && config.generatesKey()
           && (Files.notExists(key) || Files.size(key) == 0);
     } catch (IOException _) {
       return false;
@@ -222,7 +219,7 @@ final class CheckCommand implements Command {
             Files.getPosixFilePermissions(key), Set.of(OTHERS_READ, OTHERS_WRITE, GROUP_WRITE));
   }
 
-  private static String summary(SpeakerConfig config) {
+  private static String summary(SpeakerSettings config) {
     if (config.kubernetes() != null) {
       return "node " + config.node() + ", peers and services from Kubernetes";
     }

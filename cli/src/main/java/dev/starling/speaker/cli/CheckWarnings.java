@@ -1,9 +1,7 @@
 package dev.starling.speaker.cli;
 
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.ServiceOptions;
-import dev.starling.speaker.config.SpeakerConfig;
-import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.core.address.AddressMode;
 import java.nio.file.Files;
@@ -18,11 +16,11 @@ import java.util.stream.Stream;
 final class CheckWarnings {
   private CheckWarnings() {}
 
-  static List<String> about(Path file, ExtendedConfig config) {
+  static List<String> about(Path file, SpeakerSettings config) {
     List<String> warnings = new ArrayList<>();
-    List<Service> services = config.base().services();
+    List<ServiceSettings> services = config.services();
     for (int i = 0; i < services.size(); i++) {
-      ServiceOptions options = config.of(services.get(i));
+      ServiceSettings options = services.get(i);
       for (int k = 0; k < options.checks().size(); k++) {
         String path = "services[" + i + "].checks[" + k + "]: ";
         Probe probe = options.checks().get(k).test().probe();
@@ -43,23 +41,23 @@ final class CheckWarnings {
         }
       }
     }
-    SpeakerConfig base = config.base();
     boolean pair =
-        base.kubernetes() == null
-            && base.peers().stream().filter(peer -> !peer.name().equals(base.node())).count() < 2;
-    if (config.hostProbe() && (pair || base.detection().observers() < 2)) {
+        config.kubernetes() == null
+            && config.peers().stream().filter(peer -> !peer.name().equals(config.node())).count()
+                < 2;
+    if (config.detection().hostProbe() && (pair || config.detection().observers() < 2)) {
       warnings.add(
           "detection.hostProbe: it has no effect with fewer than three nodes or two observers");
     }
-    Duration grace = config.stallGrace();
-    boolean chosen = grace.isPositive() && !grace.equals(ExtendedConfig.STALL_GRACE);
-    if (chosen && grace.compareTo(base.detection().timeout()) <= 0) {
+    Duration grace = config.detection().stallGrace();
+    boolean chosen = grace.isPositive() && !grace.equals(SpeakerSettings.STALL_GRACE);
+    if (chosen && grace.compareTo(config.detection().timeout()) <= 0) {
       warnings.add("detection.stallGrace: it has no effect unless it exceeds detection.timeout");
     }
     return warnings;
   }
 
-  private static boolean aimsAt(Probe probe, Service service) {
+  private static boolean aimsAt(Probe probe, ServiceSettings service) {
     String host =
         switch (probe) {
           case Probe.Tcp tcp -> tcp.endpoint().host();

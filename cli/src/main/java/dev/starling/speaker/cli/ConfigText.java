@@ -15,7 +15,7 @@ public final class ConfigText {
 
   /** Reads and checks a settings file. */
   public static ConfigResult read(Path file) throws IOException {
-    return SettingsFiles.read(file);
+    return SettingsFiles.reading(file).result();
   }
 
   /** Where the key of a settings file is: relative paths start at that file's folder. */

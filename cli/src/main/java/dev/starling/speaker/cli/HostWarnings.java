@@ -3,10 +3,10 @@ package dev.starling.speaker.cli;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.speaker.cli.routing.RoutingHost;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.Nearest;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.AssignReview;
 import dev.starling.speaker.host.HostSubnets;
 import java.io.IOException;
@@ -52,10 +52,9 @@ public record HostWarnings(
   }
 
   /** One line for each address or interface that the file names and this host lacks. */
-  public List<String> about(ExtendedConfig extended) {
-    SpeakerConfig config = extended.base();
-    List<SpeakerConfig.Service> onLayer2 =
-        config.services().stream().filter(each -> extended.of(each).announce().l2()).toList();
+  public List<String> about(SpeakerSettings config) {
+    List<ServiceSettings> onLayer2 =
+        config.services().stream().filter(each -> each.announce().l2()).toList();
     List<String> warnings = new ArrayList<>();
     InetAddress bind = config.bind();
     // Linux answers for all of 127.0.0.0/8.
@@ -69,7 +68,7 @@ public record HostWarnings(
       String text = new ServiceIp(bind).text();
       warnings.add("bind: this host has no address " + text + hint(text, usable));
     }
-    for (String name : named(extended)) {
+    for (String name : named(config)) {
       if (!interfaces.contains(name)) {
         warnings.add("interfaces: this host has no interface " + name + hint(name, interfaces));
       } else if (name.equals("lo")) {
@@ -78,15 +77,15 @@ public record HostWarnings(
     }
     if (addresses.contains(bind)) {
       List<String> misplaced =
-          onLayer2.stream().flatMap(each -> misplaced(each, extended).stream()).toList();
+          onLayer2.stream().flatMap(each -> misplaced(each, config).stream()).toList();
       misplaced.stream().limit(MAX_LISTED).forEach(warnings::add);
       if (misplaced.size() > MAX_LISTED) {
         warnings.add("services: the same holds for " + (misplaced.size() - MAX_LISTED) + " more");
       }
-      outsideSubnets(onLayer2, extended).ifPresent(warnings::add);
+      outsideSubnets(onLayer2, config).ifPresent(warnings::add);
       config.witness().stream()
           .map(ServiceIp::new)
-          .filter(outside(extended))
+          .filter(outside(config))
           .forEach(
               ip ->
                   warnings.add(
@@ -94,10 +93,10 @@ public record HostWarnings(
     }
     List<Subnet> all = subnets.values().stream().flatMap(List::stream).toList();
     if (addresses.contains(bind)) {
-      AssignReview.outsideSubnets(extended, all).forEach(each -> warnings.add(each.toString()));
+      AssignReview.outsideSubnets(config, all).forEach(each -> warnings.add(each.toString()));
     }
     var routing = new RoutingHost(interfaces, addresses, all, HostWarnings::isProgram);
-    warnings.addAll(routing.warnings(extended));
+    warnings.addAll(routing.warnings(config));
     return warnings;
   }
 
@@ -108,12 +107,11 @@ public record HostWarnings(
   /**
    * An IP in no subnet may be routed here; one in the subnet of an unused interface is a mistake.
    */
-  private Optional<String> misplaced(SpeakerConfig.Service service, ExtendedConfig extended) {
-    SpeakerConfig config = extended.base();
+  private Optional<String> misplaced(ServiceSettings service, SpeakerSettings config) {
     if (service.nodes() == null || service.nodes().contains(config.node())) {
       for (ServiceIp ip : service.ips()) {
         List<String> homes = homesOf(ip);
-        if (!homes.isEmpty() && Collections.disjoint(homes, usedBy(service, ip, extended))) {
+        if (!homes.isEmpty() && Collections.disjoint(homes, usedBy(service, ip, config))) {
           return Optional.of(
               "services: %s (%s) is in a subnet of %s, which the service does not use; add 'interfaces: [%s]'"
                   .formatted(ip, service.name(), homes.getFirst(), homes.getFirst()));
@@ -124,19 +122,17 @@ public record HostWarnings(
   }
 
   /** One line for all IPs that are in no subnet of this host. */
-  private Optional<String> outsideSubnets(
-      List<SpeakerConfig.Service> services, ExtendedConfig extended) {
-    SpeakerConfig config = extended.base();
+  private Optional<String> outsideSubnets(List<ServiceSettings> services, SpeakerSettings config) {
     List<String> outside = new ArrayList<>();
-    Predicate<ServiceIp> isOutside = outside(extended);
-    for (SpeakerConfig.Service service : services) {
+    Predicate<ServiceIp> isOutside = outside(config);
+    for (ServiceSettings service : services) {
       // A missing interface and lo have their own warnings.
       if (service.nodes() == null || service.nodes().contains(config.node())) {
         service.ips().stream()
             .filter(isOutside)
             .filter(
                 ip ->
-                    usedBy(service, ip, extended).stream()
+                    usedBy(service, ip, config).stream()
                         .anyMatch(name -> interfaces.contains(name) && !name.equals("lo")))
             .forEach(ip -> outside.add(ip + " (" + service.name() + ")"));
       }
@@ -152,16 +148,15 @@ public record HostWarnings(
             + "; look for a typing error, unless the router sends such IPs to this segment");
   }
 
-  private Collection<String> usedBy(
-      SpeakerConfig.Service service, ServiceIp ip, ExtendedConfig config) {
-    Collection<String> named = config.interfacesOf(service, ip);
-    return named.isEmpty() ? homesOf(new ServiceIp(config.base().bind())) : named;
+  private Collection<String> usedBy(ServiceSettings service, ServiceIp ip, SpeakerSettings config) {
+    Collection<String> named = service.interfacesOf(ip);
+    return named.isEmpty() ? homesOf(new ServiceIp(config.bind())) : named;
   }
 
   /** An IP with {@code address: link} brings its subnet along. */
-  private Predicate<ServiceIp> outside(ExtendedConfig config) {
+  private Predicate<ServiceIp> outside(SpeakerSettings config) {
     List<Subnet> brought =
-        config.services().values().stream()
+        config.services().stream()
             .flatMap(options -> options.cardPrefixes().entrySet().stream())
             .filter(each -> each.getValue() < (each.getKey().isIpv6() ? 128 : 32))
             .map(each -> new Subnet(each.getKey(), each.getValue()))
@@ -179,15 +174,14 @@ public record HostWarnings(
         .toList();
   }
 
-  private static SortedSet<String> named(ExtendedConfig extended) {
-    SpeakerConfig config = extended.base();
+  private static SortedSet<String> named(SpeakerSettings config) {
     SortedSet<String> names = new TreeSet<>();
-    for (SpeakerConfig.Service service : config.services()) {
+    for (ServiceSettings service : config.services()) {
       if (service.nodes() == null || service.nodes().contains(config.node())) {
-        service.ips().forEach(ip -> names.addAll(extended.interfacesOf(service, ip)));
+        service.ips().forEach(ip -> names.addAll(service.interfacesOf(ip)));
       }
     }
-    KubernetesConfig kubernetes = config.kubernetes();
+    KubernetesSection kubernetes = config.kubernetes();
     if (kubernetes != null) {
       kubernetes.pools().forEach(pool -> names.addAll(pool.interfaces()));
     }

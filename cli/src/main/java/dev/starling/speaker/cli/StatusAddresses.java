@@ -1,6 +1,6 @@
 package dev.starling.speaker.cli;
 
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.host.SettingsFiles;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -24,7 +24,7 @@ public final class StatusAddresses {
    * restarts.
    */
   public static List<String> of(Path settings, Consumer<String> warning) {
-    ExtendedConfig config;
+    SpeakerSettings config;
     try {
       config = SettingsFiles.reading(settings).config();
     } catch (IOException _) {
@@ -35,7 +35,7 @@ public final class StatusAddresses {
       warning.accept(settings + " has faults, so its http settings are not used");
       return List.of(DEFAULT);
     }
-    return Stream.of(text(config.base().http()), DEFAULT).distinct().toList();
+    return Stream.of(text(config.http().address()), DEFAULT).distinct().toList();
   }
 
   private static String text(InetSocketAddress socket) {

@@ -2,9 +2,8 @@ package dev.starling.speaker.doctor;
 
 import dev.starling.frr.commands.Needs;
 import dev.starling.frr.model.Daemon;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.ServiceOptions;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.address.AddressMode;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,7 @@ public final class CapabilityCheck {
   }
 
   /** Returns one finding for all capabilities that are missing. */
-  public static List<Finding> judge(ExtendedConfig config, Privileges process) {
+  public static List<Finding> judge(SpeakerSettings config, Privileges process) {
     Map<Capability, String> needed = needed(config, process);
     Map<Capability, String> missing = new TreeMap<>(needed);
     missing.keySet().removeIf(each -> (process.effective() >> each.bit & 1) == 1);
@@ -66,7 +65,7 @@ public final class CapabilityCheck {
           Topic.CAPABILITIES.skipped(lacks + " systemd may give the speaker more; run as root."));
     }
     String remedy =
-        config.base().kubernetes() == null
+        config.kubernetes() == null
             ? "Start the speaker with " + names(missing, " and ") + "."
             : "Add it to securityContext.capabilities.add of the speaker's container.";
     Finding finding =
@@ -103,10 +102,9 @@ public final class CapabilityCheck {
         .collect(Collectors.joining(separator));
   }
 
-  private static Map<Capability, String> needed(ExtendedConfig config, Privileges process) {
-    SpeakerConfig base = config.base();
+  private static Map<Capability, String> needed(SpeakerSettings config, Privileges process) {
     Map<Capability, String> needed = new TreeMap<>();
-    if (base.kubernetes() == null && !config.frr().external()) {
+    if (config.kubernetes() == null && !config.frr().external()) {
       Set<Daemon> daemons = Needs.of(config.router(), "");
       if (daemons.contains(Daemon.BFDD)) {
         Stream.of(Capability.NET_BIND_SERVICE, Capability.NET_RAW, Capability.SYS_ADMIN)
@@ -121,18 +119,17 @@ public final class CapabilityCheck {
         needed.put(Capability.NET_BIND_SERVICE, "bgp.listenPort");
       }
     }
-    List<ServiceOptions> services =
-        base.services().stream()
-            .filter(service -> service.nodes() == null || service.nodes().contains(base.node()))
-            .map(config::of)
+    List<ServiceSettings> services =
+        config.services().stream()
+            .filter(service -> service.nodes() == null || service.nodes().contains(config.node()))
             .toList();
-    if (base.kubernetes() != null || services.stream().anyMatch(each -> each.announce().l2())) {
+    if (config.kubernetes() != null || services.stream().anyMatch(each -> each.announce().l2())) {
       needed.put(Capability.NET_RAW, "ARP and NDP");
     }
     if (services.stream().anyMatch(each -> each.address() != AddressMode.NONE)) {
       needed.put(Capability.NET_ADMIN, "the setting address");
     }
-    if (base.realtime() && !process.realtimeLimit()) {
+    if (config.realtime() && !process.realtimeLimit()) {
       needed.put(Capability.SYS_NICE, "the setting realtime");
     }
     return needed;

@@ -3,7 +3,7 @@ package dev.starling.speaker.doctor;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.diagnose.Inquiry;
 import dev.starling.membership.seal.Opener;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.doctor.PeerContact.Sign;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -12,15 +12,15 @@ import java.util.List;
 public final class ContactCheck {
   private static final String HINT = " Its datagrams cannot be authenticated, so this is a hint.";
 
-  private final SpeakerConfig config;
+  private final SpeakerSettings config;
   private final PeerResults results = new PeerResults();
 
-  private ContactCheck(SpeakerConfig config) {
+  private ContactCheck(SpeakerSettings config) {
     this.config = config;
   }
 
   /** Returns the findings about path, clock, key and settings. */
-  public static List<Finding> judge(SpeakerConfig config, List<PeerContact> contacts) {
+  public static List<Finding> judge(SpeakerSettings config, List<PeerContact> contacts) {
     if (contacts.isEmpty()) {
       return skipped("The settings list no peer.");
     }

@@ -3,7 +3,7 @@ package dev.starling.speaker.doctor;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.host.ArpRules;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -42,14 +42,14 @@ public final class KernelArpCheck {
    * @param usualLinks the links on which a Service of Kubernetes is announced
    */
   public static List<Finding> judge(
-      ExtendedConfig config, HostFacts host, List<Target> targets, List<String> usualLinks) {
+      SpeakerSettings config, HostFacts host, List<Target> targets, List<String> usualLinks) {
     KernelArpCheck check = new KernelArpCheck(host);
-    boolean kubernetes = config.base().kubernetes() != null;
+    boolean kubernetes = config.kubernetes() != null;
     boolean ipvs = kubernetes && host.devices().stream().anyMatch(KernelArpCheck::isIpvs);
     String ipvsLeak = ipvs ? check.leak(usualLinks, false) : null;
     targets.stream().filter(target -> !target.links().isEmpty()).forEach(check::examine);
     List<Finding> found = new ArrayList<>();
-    check.onCards.forEach((link, ips) -> found.add(check.onCard(link, ips, config.base().bind())));
+    check.onCards.forEach((link, ips) -> found.add(check.onCard(link, ips, config.bind())));
     if (ipvsLeak != null) {
       found.add(strictArp(ipvsLeak));
     } else {

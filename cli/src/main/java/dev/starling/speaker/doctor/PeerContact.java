@@ -1,14 +1,14 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.membership.diagnose.Inquiry;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What arrived from one peer while this host, without a speaker, sent it inquiries. */
 public record PeerContact(
-    SpeakerConfig.Peer peer, Set<Sign> signs, long aheadSeconds, @Nullable Inquiry told) {
+    SpeakerSettings.Peer peer, Set<Sign> signs, long aheadSeconds, @Nullable Inquiry told) {
 
   /** A kind of datagram. */
   public enum Sign {
@@ -26,7 +26,7 @@ public record PeerContact(
   }
 
   /** Returns the contact before anything has arrived. */
-  public static PeerContact silent(SpeakerConfig.Peer peer) {
+  public static PeerContact silent(SpeakerSettings.Peer peer) {
     return new PeerContact(peer, Set.of(), 0, null);
   }
 

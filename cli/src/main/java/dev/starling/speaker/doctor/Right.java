@@ -1,7 +1,7 @@
 package dev.starling.speaker.doctor;
 
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +27,7 @@ public record Right(
   private static final List<String> PATCH = List.of("patch");
 
   /** Returns what a speaker with these settings asks of the API server. */
-  public static List<Right> neededBy(ExtendedConfig config, KubernetesConfig kube) {
+  public static List<Right> neededBy(SpeakerSettings config, KubernetesSection kube) {
     String home = kube.namespace();
     String metallb = kube.metallbNamespace();
     List<Right> rights = new ArrayList<>();
@@ -52,7 +52,7 @@ public record Right(
     if (!kube.secret().isEmpty()) {
       List<String> watch = List.of("get", "watch");
       rights.add(new Right(watch, "", "secrets", home, kube.secret(), "kubernetes.secret", false));
-      if (kube.autoRotate() != null || config.assignment().generateKey()) {
+      if (kube.autoRotate() != null || config.generatesKey()) {
         String purpose = kube.autoRotate() == null ? "generateKey" : "autoRotate";
         rights.add(
             new Right(PATCH, "", "secrets", home, kube.secret(), "kubernetes." + purpose, false));
@@ -64,7 +64,7 @@ public record Right(
       }
       rights.addAll(kube.status() ? statuses("servicebgpstatuses", home) : List.of());
     }
-    rights.addAll(config.assignment().assign() ? assignment(home, metallb) : List.of());
+    rights.addAll(config.assigns() ? assignment(home, metallb) : List.of());
     return rights;
   }
 

@@ -1,9 +1,8 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.ServiceOptions;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.address.AddressMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,21 +17,19 @@ import org.jspecify.annotations.Nullable;
 public record Target(ServiceIp ip, List<String> links, boolean managed) {
   /** Returns the IPs that this node may own: from the file, or on Kubernetes from the speaker. */
   public static List<Target> all(
-      ExtendedConfig config, @Nullable SpeakerView view, HostFacts host) {
-    SpeakerConfig base = config.base();
+      SpeakerSettings config, @Nullable SpeakerView view, HostFacts host) {
     List<Target> targets = new ArrayList<>();
     List<String> usual = usualLinks(config, view, host);
-    if (base.kubernetes() != null && view != null) {
+    if (config.kubernetes() != null && view != null) {
       view.owners().keySet().forEach(ip -> targets.add(new Target(ip, usual, false)));
     }
-    for (SpeakerConfig.Service service : base.services()) {
-      if (service.nodes() == null || service.nodes().contains(base.node())) {
-        ServiceOptions options = config.of(service);
+    for (ServiceSettings service : config.services()) {
+      if (service.nodes() == null || service.nodes().contains(config.node())) {
         for (ServiceIp ip : service.ips()) {
-          List<String> own = List.copyOf(config.interfacesOf(service, ip));
+          List<String> own = List.copyOf(service.interfacesOf(ip));
           List<String> named = own.isEmpty() ? usual : own;
-          List<String> links = options.announce().l2() ? named : List.of();
-          boolean managed = options.address() != AddressMode.NONE;
+          List<String> links = service.announce().l2() ? named : List.of();
+          boolean managed = service.address() != AddressMode.NONE;
           targets.add(new Target(ip, links, managed));
         }
       }
@@ -42,11 +39,9 @@ public record Target(ServiceIp ip, List<String> links, boolean managed) {
 
   /** Returns the links for an IP whose service names none. */
   public static List<String> usualLinks(
-      ExtendedConfig config, @Nullable SpeakerView view, HostFacts host) {
+      SpeakerSettings config, @Nullable SpeakerView view, HostFacts host) {
     List<String> open = view == null ? List.of() : view.self().texts("usableLinks");
-    return config.base().kubernetes() == null || open.isEmpty()
-        ? host.linksWith(config.base().bind())
-        : open;
+    return config.kubernetes() == null || open.isEmpty() ? host.linksWith(config.bind()) : open;
   }
 
   /** Returns the links on which clients ask for the IP: those in its subnet, or else all. */

@@ -6,7 +6,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.cli.routing.RoutingWarnings;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -120,7 +120,7 @@ class CheckBgpTest {
   }
 
   private static List<String> warnings(String yaml) {
-    ExtendedConfig config = Configs.extended(yaml);
+    SpeakerSettings config = Configs.extended(yaml);
     return Stream.concat(HOST.about(config).stream(), RoutingWarnings.about(config).stream())
         .toList();
   }

@@ -51,7 +51,7 @@ class CheckWarningsTest {
         """
                 .formatted(setting));
 
-    assertThat(config.stallGrace()).hasMillis(millis);
+    assertThat(config.detection().stallGrace()).hasMillis(millis);
     assertThat(CheckWarnings.about(Path.of("starling.yaml"), config)).hasSize(warnings);
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.speaker.Configs;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -120,7 +120,7 @@ class HostWarningsTest {
     return HOST.about(config(bind, service, ""));
   }
 
-  private static ExtendedConfig config(String bind, String service, String more) {
+  private static SpeakerSettings config(String bind, String service, String more) {
     String yaml =
         """
         bind: %s

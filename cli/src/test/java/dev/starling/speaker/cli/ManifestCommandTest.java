@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.membership.KeyFile;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.address.AddressMode;
 import java.io.IOException;
@@ -55,15 +54,16 @@ class ManifestCommandTest {
     run("settings" + FLAGS + " --ip 2001:db8::10 --ingress-ip 192.0.2.20 --ingress-check 10254");
 
     for (String node : List.of("a", "b")) {
-      ExtendedConfig config = settingsOf(node);
-      SpeakerConfig base = config.base();
-      assertThat(base.peers()).hasSize(1);
+      SpeakerSettings config = settingsOf(node);
+      assertThat(config.peers()).hasSize(1);
       assertThat(pod)
-          .contains("hostPort: " + base.port() + ", protocol: UDP")
-          .contains("hostPort: " + base.http().getPort() + ", protocol: TCP");
-      assertThat(base.services()).extracting(service -> service.ips().size()).containsExactly(2, 1);
+          .contains("hostPort: " + config.port() + ", protocol: UDP")
+          .contains("hostPort: " + config.http().address().getPort() + ", protocol: TCP");
+      assertThat(config.services())
+          .extracting(service -> service.ips().size())
+          .containsExactly(2, 1);
       assertThat(config.defaults().failback()).isEqualTo(Duration.ofSeconds(30));
-      assertThat(config.services().values()).allMatch(it -> it.address() == AddressMode.HEALTHY);
+      assertThat(config.services()).allMatch(it -> it.address() == AddressMode.HEALTHY);
     }
   }
 
@@ -71,7 +71,7 @@ class ManifestCommandTest {
   @ValueSource(strings = {"no=192.0.2.1", "no=192.0.2.1/24,", "no=2001:db8::1,007=2001:db8::2"})
   void peersAreAcceptedAsPeopleWriteThem(String peers) {
     assertThat(run("settings --ip 192.0.2.10 --peers " + peers)).as(err.toString()).isZero();
-    assertThat(settingsOf("no").base().node()).isEqualTo("no");
+    assertThat(settingsOf("no").node()).isEqualTo("no");
   }
 
   @ParameterizedTest
@@ -160,13 +160,13 @@ class ManifestCommandTest {
         .allMatch(peer -> peer.bfd() != null && peer.localAs() == 65_001)
         .extracting(Neighbor::name)
         .containsExactly("10.0.2.1", "10.0.0.1");
-    assertThat(settingsOf("a").services().values())
+    assertThat(settingsOf("a").services())
         .hasSize(2)
         .allMatch(it -> it.announce().words().equals(List.of("bgp")));
 
     run("settings --ip 192.0.2.10 --peers a=192.0.2.1 --also-l2" + BGP + " 192.0.2.254");
-    assertThat(settingsOf("a").base().oneNodeCluster()).isTrue();
-    assertThat(settingsOf("a").services().values())
+    assertThat(settingsOf("a").oneNodeCluster()).isTrue();
+    assertThat(settingsOf("a").services())
         .allMatch(it -> it.together() && it.announce().words().equals(List.of("l2", "bgp")));
   }
 
@@ -225,7 +225,7 @@ class ManifestCommandTest {
     }
   }
 
-  private ExtendedConfig settingsOf(String node) {
+  private SpeakerSettings settingsOf(String node) {
     ConfigFile.Reading reading =
         ConfigFile.read(out.toString().getBytes(UTF_8), Surroundings.named(node));
     return Objects.requireNonNull(reading.config(), reading.result().toString());

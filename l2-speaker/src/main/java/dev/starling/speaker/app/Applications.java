@@ -3,7 +3,7 @@ package dev.starling.speaker.app;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.apps.hooks.HookRunner;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 final class Applications {
   private final HealthMonitor health;
   private final HookRunner hooks;
-  private ExtendedConfig config;
+  private SpeakerSettings config;
   private boolean begun;
   private boolean stopping;
 
@@ -24,7 +24,7 @@ final class Applications {
    * @param permit returns until when the speaker may answer
    */
   Applications(
-      ExtendedConfig config,
+      SpeakerSettings config,
       HealthMonitor health,
       Consumer<Event.HealthChanged> core,
       LongSupplier permit,
@@ -33,9 +33,7 @@ final class Applications {
     health.postTo(core);
     hooks =
         new HookRunner(
-            config.base().node(),
-            () -> permit.getAsLong() - System.nanoTime() > 0,
-            health::isHealthy);
+            config.node(), () -> permit.getAsLong() - System.nanoTime() > 0, health::isHealthy);
     hooks.tolerate(stallGraceNanos);
     health.follow(hooks::tenure);
     this.config = config;
@@ -50,7 +48,7 @@ final class Applications {
   }
 
   /** Applies a changed settings file, after its plan is posted. */
-  void reconfigure(ExtendedConfig changed) {
+  void reconfigure(SpeakerSettings changed) {
     health.configure(changed);
     synchronized (this) {
       config = changed;

@@ -3,8 +3,8 @@ package dev.starling.speaker.app;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.link.PortTable;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
@@ -26,15 +26,14 @@ final class DeadNodeWiring {
   private final @Nullable DeadNodes deadNodes;
   private final String namespace;
 
-  DeadNodeWiring(ExtendedConfig config, PeerQueries peers) {
-    KubernetesConfig kubernetes = config.base().kubernetes();
+  DeadNodeWiring(SpeakerSettings config, PeerQueries peers) {
+    KubernetesSection kubernetes = config.kubernetes();
     DeadNodeMode mode = config.deadNodes();
     namespace = kubernetes == null ? "" : kubernetes.namespace();
     deadNodes =
         kubernetes == null || mode == DeadNodeMode.IGNORE
             ? null
-            : new DeadNodes(
-                config.base().node(), mode == DeadNodeMode.MARK, kubernetes.events(), peers);
+            : new DeadNodes(config.node(), mode == DeadNodeMode.MARK, kubernetes.events(), peers);
   }
 
   /** Call it before the group is joined. */

@@ -6,8 +6,7 @@ import dev.starling.membership.detect.DetectorSettings;
 import dev.starling.membership.jgroups.Config;
 import dev.starling.membership.jgroups.JGroupsMembership;
 import dev.starling.speaker.announce.link.EchoProbers;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.source.FilePlanSource;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -17,9 +16,8 @@ final class MembershipWiring {
   private MembershipWiring() {}
 
   static Membership create(
-      ExtendedConfig extended, Keyring keys, EchoProbers echo, Membership.Listener listener) {
-    SpeakerConfig config = extended.base();
-    SpeakerConfig.Detection detection = config.detection();
+      SpeakerSettings config, Keyring keys, EchoProbers echo, Membership.Listener listener) {
+    SpeakerSettings.Detection detection = config.detection();
     var group =
         new JGroupsMembership(
             new Config(
@@ -33,8 +31,8 @@ final class MembershipWiring {
                 Config.Policy.standard(),
                 new SecureRandom()),
             listener,
-            extended.fewerObservers());
-    group.probeHostsBy(echo, extended.hostProbe());
+            config.detection().fewerObservers());
+    group.probeHostsBy(echo, config.detection().hostProbe());
     return group;
   }
 }

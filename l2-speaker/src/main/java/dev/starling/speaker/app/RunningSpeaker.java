@@ -4,6 +4,7 @@ import dev.starling.frr.daemon.Daemons;
 import dev.starling.frr.daemon.GuardOptions;
 import dev.starling.frr.daemon.GuardedDaemons;
 import dev.starling.membership.KeyStretching;
+import dev.starling.membership.KeyText;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Observers;
@@ -21,8 +22,7 @@ import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
 import dev.starling.speaker.apps.health.HealthMonitor;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
@@ -129,7 +129,7 @@ final class RunningSpeaker {
   private final SystemdNotifier systemd;
   private @Nullable ConfigReloader reloader;
   private @Nullable HttpEndpoint http;
-  private volatile ExtendedConfig inForce;
+  private volatile SpeakerSettings inForce;
   private volatile List<ServicePlan> services = List.of();
   private volatile @Nullable RealTime realTime;
   private volatile @Nullable RestartState restartState;
@@ -144,41 +144,40 @@ final class RunningSpeaker {
 
   /** Joins the group and opens the links, in the background. */
   private RunningSpeaker(
-      ExtendedConfig extended,
+      SpeakerSettings config,
       HealthMonitor health,
       Keyring keys,
       Identity identity,
       FatalErrorHandler fatalErrors,
       Runnable restart) {
-    SpeakerConfig config = extended.base();
     this.fatalErrors = fatalErrors;
     queue = new EventQueue(System::nanoTime, fatalErrors);
-    inForce = extended;
+    inForce = config;
     bgp = new BgpWorker(this::startDaemons, queue::post, fatalErrors);
     echo = new EchoProbers(config.bind());
     var joined = new CompletableFuture<Boolean>();
-    deadNodes = new DeadNodeWiring(extended, peers);
+    deadNodes = new DeadNodeWiring(config, peers);
     membership =
-        MembershipWiring.create(extended, keys, echo, deadNodes.listenTo(membershipEvents(joined)));
+        MembershipWiring.create(config, keys, echo, deadNodes.listenTo(membershipEvents(joined)));
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     fatalErrors.silencedBy(ports::silence);
-    var self = new Control.Identity(config.node(), config.cluster(), config.http());
+    var self = new Control.Identity(config.node(), config.cluster(), config.http().address());
     control = new Control(System.getenv(), self, queue::post);
     var targets =
         new PlanSource.Targets(
             membership::expect,
             control::post,
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
-    configureRestart(extended);
+    configureRestart(config);
     control.restore(queue::post);
-    plans = PlanSource.of(extended, targets, restart, fatalErrors);
+    plans = PlanSource.of(config, targets, restart, fatalErrors);
     plans.start();
-    applications = new Applications(extended, health, queue::post, permit, this::stallGraceNanos);
+    applications = new Applications(config, health, queue::post, permit, this::stallGraceNanos);
     groups = new MulticastGroups(fatalErrors);
     Ports.Host host = Ports.Host.real(groups, queue);
     links = new LinkWorker(thread -> new Ports(ports, queue, host, permit, thread), fatalErrors);
-    addresses = new AddressWorker(extended, queue::post, this::isSettled);
+    addresses = new AddressWorker(config, queue::post, this::isSettled);
     // Without its port this may be a second speaker, and the host belongs to the first.
     var _ = joined.thenRun(addresses::begin);
     var _ = joined.thenRun(applications::begin);
@@ -230,7 +229,7 @@ final class RunningSpeaker {
         loop.status(Duration.ofMillis(100)), bgpMonitor.summary(), problems.current());
   }
 
-  private List<Supplier<List<Problem>>> problemSources(SpeakerConfig config) {
+  private List<Supplier<List<Problem>>> problemSources(SpeakerSettings config) {
     return List.of(
         deadline,
         () -> loop.diagnosis().problems(),
@@ -239,7 +238,7 @@ final class RunningSpeaker {
             () -> loop.diagnosis().graces()),
         new HostProbeMonitor(
             membership::hostProbe,
-            () -> inForce.hostProbe() ? echo.failure() : "",
+            () -> inForce.detection().hostProbe() ? echo.failure() : "",
             System::nanoTime),
         addresses::problems,
         plans::keyProblems,
@@ -259,11 +258,11 @@ final class RunningSpeaker {
    */
   static RunningSpeaker start(
       FileSource source,
-      FileSource.Outcome.Applied first,
+      List<KeyText> keys,
       Identity identity,
       FatalErrorHandler fatalErrors,
       Runnable restart) {
-    SpeakerConfig config = first.config();
+    SpeakerSettings config = source.inForce();
     if (config.kubernetes() != null) {
       WarmUps.handshake();
     }
@@ -272,16 +271,11 @@ final class RunningSpeaker {
     KeyStretching stretching = new KeyStretching(config.cluster());
     RunningSpeaker speaker =
         new RunningSpeaker(
-            source.inForce(),
-            health,
-            stretching.ring(first.keys()),
-            identity,
-            fatalErrors,
-            restart);
+            source.inForce(), health, stretching.ring(keys), identity, fatalErrors, restart);
     if (config.realtime()) {
       speaker.realTime = RealTime.begin();
     }
-    speaker.observe(source, first, stretching, identity);
+    speaker.observe(source, keys, stretching, identity);
     speaker.control.listen();
     speaker.systemd.start();
     return speaker;
@@ -289,16 +283,13 @@ final class RunningSpeaker {
 
   /** What is not needed to own an IP: reloading, metrics, HTTP. */
   private void observe(
-      FileSource source,
-      FileSource.Outcome.Applied first,
-      KeyStretching stretching,
-      Identity identity) {
+      FileSource source, List<KeyText> keys, KeyStretching stretching, Identity identity) {
     var refusals = new Refusals();
     var targets =
         new ConfigReloader.Targets(
             membership, this::reconfigure, refusals, heap::hint, fatalErrors);
     ConfigReloader reloading =
-        new ConfigReloader(source, first, stretching, targets, InstantSource.system());
+        new ConfigReloader(source, keys, stretching, targets, InstantSource.system());
     reloader = reloading;
     reloading.start();
     bgp.listen(plans::routesChanged);
@@ -340,7 +331,7 @@ final class RunningSpeaker {
     Map<String, Route> routes = routes(identity, reloading);
     http =
         HttpEndpoint.start(
-            first.config().http(),
+            inForce.http().address(),
             statusProvider.http(metrics),
             this::findings,
             routes,
@@ -357,7 +348,7 @@ final class RunningSpeaker {
     WhyRoute why = new WhyRoute(this::localState, subject -> peers.ask(WhyRoute.KIND, subject));
     peers.register(WhyRoute.KIND, why::answerPeer);
     overview.start(membership);
-    var kubernetes = inForce.base().kubernetes();
+    var kubernetes = inForce.kubernetes();
     if (kubernetes != null && kubernetes.events()) {
       Supplier<SpeakerStatus> status = () -> loop.status(Duration.ofMillis(500));
       var suspects =
@@ -377,7 +368,7 @@ final class RunningSpeaker {
         identity.version(),
         identity.executed(),
         scheduling(),
-        inForce.base(),
+        inForce,
         reloading.status().faults(),
         membership.status(),
         findings(),
@@ -409,7 +400,7 @@ final class RunningSpeaker {
         loop.diagnosis().graces());
   }
 
-  private void reconfigure(ExtendedConfig changed) {
+  private void reconfigure(SpeakerSettings changed) {
     inForce = changed;
     configureRestart(changed);
     plans.reconfigure(changed);
@@ -417,9 +408,11 @@ final class RunningSpeaker {
     applications.reconfigure(changed);
   }
 
-  private void configureRestart(ExtendedConfig config) {
-    queue.post(new Event.RestartConfigured(config.restartGrace().toNanos(), config.hostProbe()));
-    queue.post(new Event.StallConfigured(config.stallGrace().toNanos()));
+  private void configureRestart(SpeakerSettings config) {
+    queue.post(
+        new Event.RestartConfigured(
+            config.restartGrace().toNanos(), config.detection().hostProbe()));
+    queue.post(new Event.StallConfigured(config.detection().stallGrace().toNanos()));
     bgp.configureRestart(config.restartGrace(), this::isSettled);
   }
 
@@ -460,7 +453,7 @@ final class RunningSpeaker {
     return asked == null ? "normal" : asked.status();
   }
 
-  private Loop loop(SpeakerConfig config) {
+  private Loop loop(SpeakerSettings config) {
     Speaker core =
         new Speaker(
             membership.self(),
@@ -553,7 +546,7 @@ final class RunningSpeaker {
     links.close();
     groups.close();
     ports.all().forEach(Port::close);
-    if (state != null && inForce.base().kubernetes() == null) {
+    if (state != null && inForce.kubernetes() == null) {
       control.save(state);
     }
     peers.close();

@@ -2,7 +2,8 @@ package dev.starling.speaker.app;
 
 import dev.starling.arpndp.link.Interfaces;
 import dev.starling.membership.KeyText;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.host.SettingsFiles;
 import dev.starling.speaker.jvm.ProcessStart;
@@ -67,7 +68,7 @@ public final class SpeakerApplication {
     try {
       return switch (source.poll(true)) {
         case FileSource.Outcome.Applied first ->
-            isReachable(first) ? runWhereLinksAreSeen(source, first) : EXIT_BAD_FILE;
+            isReachable(source.inForce()) ? runWhereLinksAreSeen(source, first) : EXIT_BAD_FILE;
         case FileSource.Outcome.Refused(List<String> faults, boolean unreadable) -> {
           faults.forEach(System.err::println);
           yield unreadable ? EXIT_FAILED : EXIT_BAD_FILE;
@@ -82,8 +83,8 @@ public final class SpeakerApplication {
     }
   }
 
-  private static boolean isReachable(FileSource.Outcome.Applied first) {
-    KubernetesConfig kubernetes = first.config().kubernetes();
+  private static boolean isReachable(SpeakerSettings settings) {
+    KubernetesSection kubernetes = settings.kubernetes();
     if (kubernetes == null || KubernetesPlanSource.hasApiServer(kubernetes)) {
       return true;
     }
@@ -95,7 +96,7 @@ public final class SpeakerApplication {
 
   private int runWhereLinksAreSeen(FileSource source, FileSource.Outcome.Applied first)
       throws InterruptedException {
-    Optional<String> fault = Interfaces.fault(first.config().bind());
+    Optional<String> fault = Interfaces.fault(source.inForce().bind());
     fault.ifPresent(System.err::println);
     return fault.isPresent() ? EXIT_FAILED : run(source, first);
   }
@@ -105,7 +106,7 @@ public final class SpeakerApplication {
     LOG.info(
         "starling {} of node {} started {} ms ago, reading {}",
         version,
-        first.config().node(),
+        source.inForce().node(),
         NoteReporter.millisSince(executed),
         source.name());
     handleSignals();
@@ -125,7 +126,7 @@ public final class SpeakerApplication {
     RunningSpeaker running =
         RunningSpeaker.start(
             source,
-            new FileSource.Outcome.Applied(source.inForce().base(), keys),
+            keys,
             new RunningSpeaker.Identity(version, executed),
             fatalErrors,
             this::endForRestart);

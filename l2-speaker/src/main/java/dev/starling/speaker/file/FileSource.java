@@ -3,21 +3,19 @@ package dev.starling.speaker.file;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Encodings;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.Fault;
+import dev.starling.speaker.config.ReleasedViews;
+import dev.starling.speaker.config.RestartKeys;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.bgp.FrrSettings;
-import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.host.ProgramAudit;
 import dev.starling.speaker.host.SettingsFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -35,15 +33,13 @@ public final class FileSource {
   private final Surroundings host;
   private final InstantSource clock;
   private final WatchedFile configFile;
-  private ConfigFile.Reading reading =
-      new ConfigFile.Reading(new ConfigResult.Bad(List.of()), null, false, null);
+  private ConfigFile.Reading reading = new ConfigFile.Reading(List.of(), null, false, null);
   private @Nullable String unreadable;
   private @Nullable String unsafe;
   private @Nullable WatchedFile keyFile;
   private KeyFile latestKeys = new KeyFile(List.of(), List.of());
   private @Nullable String keyUnreadable;
-  private @Nullable SpeakerConfig config;
-  private @Nullable ExtendedConfig extended;
+  private @Nullable SpeakerSettings config;
   private @Nullable FrrSettings frrInUse;
   private final PasswordFiles passwords;
   private List<KeyText> keys = List.of();
@@ -105,8 +101,8 @@ public final class FileSource {
 
   /** Returns all settings of the last {@link Outcome.Applied}. */
   @Internal
-  public ExtendedConfig inForce() {
-    return Objects.requireNonNull(extended, "no settings are in force");
+  public SpeakerSettings inForce() {
+    return Objects.requireNonNull(config, "no settings are in force");
   }
 
   /** Returns the last good keys of the key file; none if it has been empty since the start. */
@@ -140,7 +136,7 @@ public final class FileSource {
     // A chmod changes no content, so a file that was refused for its permissions is tested again.
     boolean audited = changed != null || asked || unsafe != null;
     if (audited) {
-      ExtendedConfig latest = reading.config();
+      SpeakerSettings latest = reading.config();
       unsafe = latest == null ? null : ProgramAudit.fault(configFile.path(), latest);
     }
     boolean keysChanged = lookAtKeys(asked);
@@ -171,11 +167,8 @@ public final class FileSource {
   }
 
   private boolean lookAtKeys(boolean asked) {
-    SpeakerConfig latest =
-        reading.result() instanceof ConfigResult.Good(SpeakerConfig good)
-                && settingsFaults().isEmpty()
-            ? good
-            : config;
+    SpeakerSettings latest =
+        reading.config() != null && settingsFaults().isEmpty() ? reading.config() : config;
     // At a start no settings are in force, and the key file's faults are reported with theirs.
     String keyName = latest == null ? reading.keyFile() : latest.keyFile();
     boolean single = latest == null ? reading.kubernetes() : latest.kubernetes() != null;
@@ -219,8 +212,8 @@ public final class FileSource {
   }
 
   private boolean generatesKey() {
-    ExtendedConfig settings = extended == null ? reading.config() : extended;
-    return settings != null && settings.assignment().generateKey();
+    SpeakerSettings settings = config == null ? reading.config() : config;
+    return settings != null && settings.generatesKey();
   }
 
   private Outcome judge(boolean asked) {
@@ -230,26 +223,22 @@ public final class FileSource {
     faults = found;
     if (!found.isEmpty()) {
       // A start with bad settings ends with the exit code for those, whatever the key file is.
-      boolean badStart = config == null && reading.result() instanceof ConfigResult.Bad;
+      boolean badStart = config == null && reading.config() == null;
       boolean noFile =
           unreadable != null || (keyUnreadable != null && !badStart) || passwords.isAnyUnreadable();
       return told && !asked ? new Outcome.Unchanged() : new Outcome.Refused(found, noFile);
     }
-    if (!(reading.result() instanceof ConfigResult.Good(SpeakerConfig latest))) {
-      throw new IllegalStateException("a bad configuration has faults");
-    }
-    ExtendedConfig whole =
+    SpeakerSettings whole =
         Objects.requireNonNull(reading.config()).withPasswords(passwords.byFile());
-    if (whole.equals(extended) && latestKeys.keys().equals(keys)) {
+    if (whole.equals(config) && latestKeys.keys().equals(keys)) {
       return told ? new Outcome.Unchanged() : new Outcome.Restored();
     }
-    config = latest;
-    extended = whole;
+    config = whole;
     if (whole.bgp().enabled()) {
       frrInUse = whole.frr();
     }
     keys = latestKeys.keys();
-    return new Outcome.Applied(latest, keys);
+    return new Outcome.Applied(ReleasedViews.of(whole), keys);
   }
 
   private List<String> settingsFaults() {
@@ -259,38 +248,15 @@ public final class FileSource {
     if (unsafe != null) {
       return List.of(name + ": " + unsafe);
     }
-    return switch (reading.result()) {
-      case ConfigResult.Bad(List<Fault> bad) -> bad.stream().map(f -> f.text(name)).toList();
-      case ConfigResult.Good(SpeakerConfig latest) -> {
-        List<String> fixed = restartNeeded(latest);
-        if (!fixed.isEmpty()) {
-          yield List.of(
-              name
-                  + ": "
-                  + String.join(", ", fixed)
-                  + ": only a restart applies a change of this; restart the speaker, or undo it");
-        }
-        yield List.of();
-      }
-    };
-  }
-
-  /* The first settings with BGP decide how FRR is run, so that a reload can add or remove BGP. */
-  private List<String> restartNeeded(SpeakerConfig latest) {
-    List<String> fixed = new ArrayList<>(config == null ? List.of() : config.restartNeeded(latest));
-    ExtendedConfig next = Objects.requireNonNull(reading.config());
-    if (frrInUse != null && next.bgp().enabled()) {
-      fixed.addAll(frrInUse.restartNeeded(next.frr()));
+    SpeakerSettings latest = reading.config();
+    if (latest == null) {
+      return reading.faults().stream().map(fault -> fault.text(name)).toList();
     }
-    if (extended != null) {
-      if (extended.deadNodes() != next.deadNodes()) {
-        fixed.add(DeadNodeMode.SETTING.key());
-      }
-      fixed.addAll(extended.watchesChanged(next));
-      fixed.addAll(extended.assignmentChanged(next));
-      fixed.addAll(extended.detectionChanged(next));
-    }
-    return fixed;
+    List<String> fixed = config == null ? List.of() : RestartKeys.between(config, latest, frrInUse);
+    String remedy = "only a restart applies a change of this; restart the speaker, or undo it";
+    return fixed.isEmpty()
+        ? List.of()
+        : List.of(name + ": " + String.join(", ", fixed) + ": " + remedy);
   }
 
   private List<String> keyFaults() {

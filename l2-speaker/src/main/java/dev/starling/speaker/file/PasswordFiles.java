@@ -1,7 +1,7 @@
 package dev.starling.speaker.file;
 
 import dev.starling.frr.model.Password;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.PasswordFile;
 import dev.starling.speaker.config.bgp.PeerEntry;
 import dev.starling.speaker.host.SettingsFiles;
@@ -31,8 +31,8 @@ final class PasswordFiles {
   }
 
   /** Looks at the files that {@code config} names, and returns whether one has changed. */
-  boolean look(@Nullable ExtendedConfig config, boolean asked) {
-    peers = config == null ? List.of() : config.bgpSection().peersOf(config.base().node());
+  boolean look(@Nullable SpeakerSettings config, boolean asked) {
+    peers = config == null ? List.of() : config.bgpSection().peersOf(config.node());
     Set<String> names =
         peers.stream()
             .map(PeerEntry::passwordFile)

@@ -1,7 +1,7 @@
 package dev.starling.speaker.http;
 
 import com.sun.net.httpserver.Headers;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
@@ -30,8 +30,8 @@ public record HostGuard(String node, List<String> hosts) {
       Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[[0-9a-f:.]+]");
 
   /** Returns the guard that these settings ask for. */
-  public static HostGuard of(ExtendedConfig config) {
-    return new HostGuard(config.base().node(), config.httpHosts());
+  public static HostGuard of(SpeakerSettings config) {
+    return new HostGuard(config.node(), config.http().hosts());
   }
 
   /** Whether to answer a request that arrived on the address {@code local}. */

@@ -7,8 +7,8 @@ import dev.starling.ipam.claims.Claim;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.speaker.announce.link.AddressProbe;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.host.Gateways;
@@ -40,9 +40,9 @@ final class AssignFeed implements AutoCloseable {
   private boolean leader;
   private @Nullable Assigner assigner;
 
-  AssignFeed(ExtendedConfig config, Supplier<Set<ServiceIp>> gateways) {
+  AssignFeed(SpeakerSettings config, Supplier<Set<ServiceIp>> gateways) {
     this.gateways = gateways;
-    node = config.base().node();
+    node = config.node();
     nodeHash = MemberId.hash(node);
     pools = pools(config);
   }
@@ -55,7 +55,7 @@ final class AssignFeed implements AutoCloseable {
   }
 
   /** Starts the allocator's thread. */
-  void connect(ApiConnection api, KubernetesConfig config, KubeSource source) {
+  void connect(ApiConnection api, KubernetesSection config, KubeSource source) {
     var options =
         new AssignOptions(
             node,
@@ -82,7 +82,7 @@ final class AssignFeed implements AutoCloseable {
     }
   }
 
-  void configure(ExtendedConfig config) {
+  void configure(SpeakerSettings config) {
     List<PoolSpec> next = pools(config);
     synchronized (this) {
       pools = next;
@@ -157,10 +157,10 @@ final class AssignFeed implements AutoCloseable {
             0);
   }
 
-  static List<PoolSpec> pools(ExtendedConfig config) {
+  static List<PoolSpec> pools(SpeakerSettings config) {
     List<PoolSpec> specs = new ArrayList<>();
-    for (KubernetesConfig.Pool pool : Objects.requireNonNull(config.base().kubernetes()).pools()) {
-      PoolOptions options = config.assignment().of(pool.name());
+    for (KubernetesSection.Pool pool : Objects.requireNonNull(config.kubernetes()).pools()) {
+      PoolOptions options = pool.options();
       PoolOptions.ServiceAllocation scope = options.serviceAllocation();
       specs.add(
           new PoolSpec(

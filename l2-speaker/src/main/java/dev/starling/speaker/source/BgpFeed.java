@@ -1,6 +1,6 @@
 package dev.starling.speaker.source;
 
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.BgpSource;
 import dev.starling.speaker.kube.KindStatus;
@@ -32,7 +32,7 @@ final class BgpFeed implements AutoCloseable {
   private volatile @Nullable BgpSource source;
   private @Nullable Set<ObjectName> secrets;
 
-  BgpFeed(String node, KubernetesConfig config, Consumer<BgpObjects> listener) {
+  BgpFeed(String node, KubernetesSection config, Consumer<BgpObjects> listener) {
     this.node = node;
     this.listener = listener;
     namespace = config.metallbNamespace();

@@ -2,7 +2,7 @@ package dev.starling.speaker.source;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.kube.ApiConnection;
@@ -64,7 +64,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
 
   private final String node;
   private final @Nullable OwnerPod pod;
-  private final KubernetesConfig config;
+  private final KubernetesSection config;
   private final KubeAccess access;
   private final Listeners listeners;
   private final GuardedExecutor thread;
@@ -114,7 +114,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
    */
   ClusterConnection(
       String node,
-      KubernetesConfig config,
+      KubernetesSection config,
       KubeAccess access,
       @Nullable OwnerPod pod,
       Listeners listeners) {
@@ -130,7 +130,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   }
 
   /** How to reach the API server, or null where neither the settings nor a Pod tell. */
-  static @Nullable KubeAccess access(KubernetesConfig config, Map<String, String> environment) {
+  static @Nullable KubeAccess access(KubernetesSection config, Map<String, String> environment) {
     String file = config.kubeconfig();
     return file == null
         ? KubeAccess.inCluster(environment)

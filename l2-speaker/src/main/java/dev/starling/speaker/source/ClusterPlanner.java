@@ -3,9 +3,8 @@ package dev.starling.speaker.source;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Peer;
 import dev.starling.speaker.config.CommandValues;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Owners;
@@ -72,8 +71,8 @@ final class ClusterPlanner {
   private final Records records;
   private final Executor thread;
   private final AtomicReference<@Nullable Snapshot> arrived = new AtomicReference<>();
-  private SpeakerConfig config;
-  private ExtendedConfig extended;
+  private SpeakerSettings config;
+
   private final BgpPlanner bgpPlanner = new BgpPlanner();
   private volatile BgpObjects bgpObjects = BgpObjects.NONE;
   private @Nullable BgpObjects plannedObjects;
@@ -114,14 +113,14 @@ final class ClusterPlanner {
    * @param clock in nanoseconds
    */
   ClusterPlanner(
-      ExtendedConfig config,
+      SpeakerSettings config,
       PlanSource.Targets targets,
       Consumer<List<dev.starling.speaker.kube.model.Peer>> located,
       Records records,
       Executor thread,
       LongSupplier clock) {
-    this.config = config.base();
-    extended = config;
+    this.config = config;
+
     this.targets = targets;
     this.located = located;
     this.records = records;
@@ -139,11 +138,11 @@ final class ClusterPlanner {
   }
 
   /** A changed file. */
-  void configure(ExtendedConfig next) {
+  void configure(SpeakerSettings next) {
     thread.execute(
         () -> {
-          config = next.base();
-          extended = next;
+          config = next;
+
           plan();
         });
   }
@@ -217,7 +216,7 @@ final class ClusterPlanner {
   }
 
   private String place() {
-    KubernetesConfig kubernetes = config.kubernetes();
+    KubernetesSection kubernetes = config.kubernetes();
     return kubernetes == null
         ? ""
         : "in namespace " + kubernetes.namespace() + " by the selector " + kubernetes.podSelector();
@@ -259,7 +258,7 @@ final class ClusterPlanner {
 
   private void plan() {
     Snapshot known = snapshot;
-    KubernetesConfig kubernetes = config.kubernetes();
+    KubernetesSection kubernetes = config.kubernetes();
     if (known == null || kubernetes == null) {
       return;
     }
@@ -271,7 +270,7 @@ final class ClusterPlanner {
     withoutLayer2 = result.withoutLayer2();
     logPoolSource(known, kubernetes);
     PlacementPlanner.Result placement =
-        PlacementPlanner.plan(known, next, extended.defaults(), CommandValues::failback);
+        PlacementPlanner.plan(known, next, config.defaults(), CommandValues::failback);
     unplanned =
         Stream.concat(next.unplanned().stream(), placement.faults().stream()).sorted().toList();
     log.update(unplanned);
@@ -283,11 +282,11 @@ final class ClusterPlanner {
     }
   }
 
-  private BgpPlanner.Result resolve(Snapshot known, KubernetesConfig kubernetes) {
+  private BgpPlanner.Result resolve(Snapshot known, KubernetesSection kubernetes) {
     var self =
         new Self(
             config.node(), config.detection().observers(), new ServiceIp(config.bind()).isIpv6());
-    BgpSettings bgp = extended.bgp();
+    BgpSettings bgp = config.bgp();
     if (!bgp.enabled()) {
       Resolution resolved = Resolver.resolve(known, rules(kubernetes), config.node());
       return new BgpPlanner.Result(
@@ -301,8 +300,8 @@ final class ClusterPlanner {
             kubernetes.metallbNamespace(),
             rules(kubernetes),
             bgp,
-            extended.clusterBgp(),
-            extended.bgpSection().peers().stream()
+            config.clusterBgp(),
+            config.bgpSection().peers().stream()
                 .map(peer -> peer.candidate().neighbor().name())
                 .collect(Collectors.toSet()));
     BgpObjects objects = bgpObjects;
@@ -313,7 +312,7 @@ final class ClusterPlanner {
   }
 
   /** Says which pools count, at the start and whenever that is another matter than before. */
-  private void logPoolSource(Snapshot known, KubernetesConfig kubernetes) {
+  private void logPoolSource(Snapshot known, KubernetesSection kubernetes) {
     boolean metalLb = known.metalLb() != null;
     int own = kubernetes.pools().size();
     String all =
@@ -336,7 +335,7 @@ final class ClusterPlanner {
   }
 
   private void apply(
-      Planned next, PlacementRules placement, BgpPlan bgp, KubernetesConfig kubernetes) {
+      Planned next, PlacementRules placement, BgpPlan bgp, KubernetesSection kubernetes) {
     Planned before = last;
     last = next;
     boolean peersChanged = before == null || !before.peers().equals(next.peers());
@@ -422,11 +421,11 @@ final class ClusterPlanner {
   }
 
   /** The rules of the model, as the settings spell them. */
-  static Rules rules(KubernetesConfig kubernetes) {
-    KubernetesConfig.NodeStates states = kubernetes.nodeStates();
+  static Rules rules(KubernetesSection kubernetes) {
+    KubernetesSection.NodeStates states = kubernetes.nodeStates();
     List<OwnPool> pools = new ArrayList<>();
-    for (KubernetesConfig.Pool pool : kubernetes.pools()) {
-      boolean unique = pool.policy() == SpeakerConfig.Policy.UNIQUE;
+    for (KubernetesSection.Pool pool : kubernetes.pools()) {
+      boolean unique = pool.unique();
       pools.add(new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), unique));
     }
     return new Rules(

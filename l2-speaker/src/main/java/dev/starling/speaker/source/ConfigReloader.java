@@ -5,7 +5,7 @@ import dev.starling.membership.KeyStretching;
 import dev.starling.membership.KeyText;
 import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.kube.writes.KeyRotation;
@@ -34,7 +34,7 @@ public final class ConfigReloader implements AutoCloseable {
   private final Targets targets;
   private final InstantSource clock;
   private final GuardedExecutor thread;
-  private ExtendedConfig config;
+  private SpeakerSettings config;
   private List<KeyText> fileKeys;
   private List<KeyText> keys;
 
@@ -59,7 +59,7 @@ public final class ConfigReloader implements AutoCloseable {
    */
   public record Targets(
       Membership membership,
-      Consumer<ExtendedConfig> configure,
+      Consumer<SpeakerSettings> configure,
       Runnable refused,
       Runnable stretched,
       Consumer<Throwable> broken) {}
@@ -71,7 +71,7 @@ public final class ConfigReloader implements AutoCloseable {
    */
   public ConfigReloader(
       FileSource source,
-      FileSource.Outcome.Applied first,
+      List<KeyText> firstKeys,
       KeyStretching stretching,
       Targets targets,
       InstantSource clock) {
@@ -81,7 +81,7 @@ public final class ConfigReloader implements AutoCloseable {
     this.clock = clock;
     config = source.inForce();
     fileKeys = source.keys();
-    keys = first.keys();
+    keys = firstKeys;
     if (!keys.equals(fileKeys)) {
       ahead.add(new Ahead(keys, clock.instant()));
     }

@@ -1,8 +1,7 @@
 package dev.starling.speaker.source;
 
 import dev.starling.membership.Peer;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.plan.FilePlan;
@@ -10,11 +9,11 @@ import java.util.List;
 
 /** Takes the peers and the services from the settings file. */
 public final class FilePlanSource implements PlanSource {
-  private final ExtendedConfig first;
+  private final SpeakerSettings first;
   private final Targets targets;
   private Peering peering = Peering.NONE;
 
-  FilePlanSource(ExtendedConfig first, Targets targets) {
+  FilePlanSource(SpeakerSettings first, Targets targets) {
     this.first = first;
     this.targets = targets;
   }
@@ -27,19 +26,19 @@ public final class FilePlanSource implements PlanSource {
   }
 
   @Override
-  public void reconfigure(ExtendedConfig changed) {
-    targets.expect().accept(peers(changed.base()));
+  public void reconfigure(SpeakerSettings changed) {
+    targets.expect().accept(peers(changed));
     post(changed);
   }
 
-  private synchronized void post(ExtendedConfig config) {
+  private synchronized void post(SpeakerSettings config) {
     Event.PlanChanged plan = FilePlan.of(config, peering);
     peering = plan.bgp().peering();
     targets.plans().accept(plan);
   }
 
   /** Returns the peers that the file names. */
-  public static List<Peer> peers(SpeakerConfig config) {
+  public static List<Peer> peers(SpeakerSettings config) {
     return config.peers().stream().map(peer -> new Peer(peer.name(), peer.address())).toList();
   }
 }

@@ -3,7 +3,7 @@ package dev.starling.speaker.source;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.membership.Problem;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
@@ -34,7 +34,7 @@ public final class FirstKey {
   private static final long POLL_MILLIS = 250;
 
   private final FileSource source;
-  private final KubernetesConfig config;
+  private final KubernetesSection config;
   private final KubeAccess access;
   private final KeyProblems problems;
   private final ProblemLog log = new ProblemLog(LOG);
@@ -48,7 +48,7 @@ public final class FirstKey {
   /** Prepares the wait of a speaker whose settings, in force in {@code source}, name a cluster. */
   public FirstKey(FileSource source) {
     this.source = source;
-    config = Objects.requireNonNull(source.inForce().base().kubernetes());
+    config = Objects.requireNonNull(source.inForce().kubernetes());
     access = Objects.requireNonNull(ClusterConnection.access(config, System.getenv()));
     problems = new KeyProblems(config);
     problem = problems.pending();
@@ -58,7 +58,8 @@ public final class FirstKey {
   public List<KeyText> await(BooleanSupplier stopped) throws InterruptedException {
     LOG.info("the key file is empty; reading Secret {}/{}", config.namespace(), config.secret());
     HostGuard guard = HostGuard.of(source.inForce());
-    try (var _ = HttpEndpoint.startWaiting(source.inForce().base().http(), () -> problem, guard)) {
+    try (var _ =
+        HttpEndpoint.startWaiting(source.inForce().http().address(), () -> problem, guard)) {
       while (!stopped.getAsBoolean()) {
         connect();
         var _ = arrivals.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);

@@ -1,14 +1,14 @@
 package dev.starling.speaker.source;
 
 import dev.starling.membership.Problem;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.kube.SecretWatch;
 
 /** Says why the Secret of a speaker with {@code kubernetes.generateKey} gives no key. */
 final class KeyProblems {
   private final String secret;
 
-  KeyProblems(KubernetesConfig config) {
+  KeyProblems(KubernetesSection config) {
     secret = "Secret " + config.namespace() + "/" + config.secret();
   }
 

@@ -5,9 +5,8 @@ import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.link.HostInterfaces;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
@@ -47,7 +46,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesPlanSource.class);
   private static final long PLAN_LIMIT_MILLIS = 10_000;
 
-  private final SpeakerConfig first;
+  private final SpeakerSettings first;
   private final @Nullable ClusterSettings bgp;
   private final boolean generatesKey;
   private final Consumer<Throwable> fatalErrors;
@@ -60,12 +59,12 @@ public final class KubernetesPlanSource implements PlanSource {
   private Consumer<Event> events = _ -> {};
 
   KubernetesPlanSource(
-      ExtendedConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
-    first = config.base();
+      SpeakerSettings config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
+    first = config;
     bgp = config.bgp().enabled() ? config.clusterBgp() : null;
-    generatesKey = config.assignment().generateKey();
+    generatesKey = config.generatesKey();
     this.fatalErrors = fatalErrors;
-    assign = config.assignment().assign() ? new AssignFeed(config, AssignFeed::hostGateways) : null;
+    assign = config.assigns() ? new AssignFeed(config, AssignFeed::hostGateways) : null;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
     var host = new HostInterfaces();
     var addressWatch =
@@ -77,7 +76,7 @@ public final class KubernetesPlanSource implements PlanSource {
   }
 
   /** Whether the settings or the Pod's environment name an API server. */
-  public static boolean hasApiServer(KubernetesConfig kubernetes) {
+  public static boolean hasApiServer(KubernetesSection kubernetes) {
     return ClusterConnection.access(kubernetes, System.getenv()) != null;
   }
 
@@ -87,7 +86,7 @@ public final class KubernetesPlanSource implements PlanSource {
 
   @Override
   public void watch(Consumer<String> key, BooleanSupplier keyConverged) {
-    KubernetesConfig kubernetes = first.kubernetes();
+    KubernetesSection kubernetes = first.kubernetes();
     KubeAccess access =
         kubernetes == null ? null : ClusterConnection.access(kubernetes, System.getenv());
     if (kubernetes == null || access == null) {
@@ -150,7 +149,7 @@ public final class KubernetesPlanSource implements PlanSource {
   }
 
   @Override
-  public void reconfigure(ExtendedConfig changed) {
+  public void reconfigure(SpeakerSettings changed) {
     planner.configure(changed);
     if (assign != null) {
       assign.configure(changed);

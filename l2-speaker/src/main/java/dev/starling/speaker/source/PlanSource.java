@@ -5,7 +5,7 @@ import dev.starling.membership.Peer;
 import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
@@ -39,8 +39,8 @@ public interface PlanSource extends AutoCloseable {
    * @param restart ends the process, so that its supervisor starts a new one
    */
   static PlanSource of(
-      ExtendedConfig config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
-    return config.base().kubernetes() == null
+      SpeakerSettings config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
+    return config.kubernetes() == null
         ? new FilePlanSource(config, targets)
         : new KubernetesPlanSource(config, targets, restart, fatalErrors);
   }
@@ -77,7 +77,7 @@ public interface PlanSource extends AutoCloseable {
   }
 
   /** Applies a changed settings file. */
-  void reconfigure(ExtendedConfig changed);
+  void reconfigure(SpeakerSettings changed);
 
   /** Receives the owners after each change, on the loop's thread. It must not block. */
   default void ownersChanged(Owners owners) {}

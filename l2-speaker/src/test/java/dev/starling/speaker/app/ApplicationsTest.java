@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.apps.health.HealthMonitor;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class ApplicationsTest {
   }
 
   private static Applications start(Path folder, String mark) {
-    ExtendedConfig config =
+    SpeakerSettings config =
         Configs.extended(
             """
             node: n1

@@ -111,7 +111,7 @@ class SpeakerIT {
     var first = (FileSource.Outcome.Applied) source.poll(true);
     return RunningSpeaker.start(
         source,
-        first,
+        first.keys(),
         new RunningSpeaker.Identity("test", Instant.now()),
         new FatalErrorHandler(code -> broken.add(new IllegalStateException("exit code " + code))),
         () -> {});

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.config.assign.AssignSettings;
 import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.config.assign.PoolOptions.ServiceAllocation;
 import dev.starling.speaker.config.assign.Variables;
@@ -57,23 +56,23 @@ class AssignConfigTest {
             new TreeMap<>(), List.of(new Requirement("tier", "In", List.of("edge", ""))));
     var allocation = new ServiceAllocation(10, Set.of("shop"), List.of(team), List.of(tier));
 
-    assertThat(good(FULL, Map.of()).assignment())
-        .isEqualTo(
-            new AssignSettings(
-                true,
-                true,
-                Map.of(
-                    "lan", new PoolOptions(true, false, null),
-                    "web", new PoolOptions(false, true, allocation))));
+    SpeakerSettings config = good(FULL, Map.of());
+    assertThat(config.assigns()).isTrue();
+    assertThat(config.generatesKey()).isTrue();
+    assertThat(config.pools())
+        .extracting(KubernetesSection.Pool::options)
+        .containsExactly(
+            new PoolOptions(true, false, null), new PoolOptions(false, true, allocation));
   }
 
   @Test
   void variablesAreDefaults() {
-    ExtendedConfig config = good("keyFile: key\nkubernetes: {}", ALL_SET);
+    SpeakerSettings config = good("keyFile: key\nkubernetes: {}", ALL_SET);
 
-    assertThat(config.assignment()).isEqualTo(new AssignSettings(true, true, Map.of()));
+    assertThat(config.assigns()).isTrue();
+    assertThat(config.generatesKey()).isTrue();
     assertThat(kubernetes(config).autoRotate()).isEqualTo(Duration.ofHours(24));
-    assertThat(config.base().http().getAddress().isAnyLocalAddress()).isTrue();
+    assertThat(config.http().address().getAddress().isAnyLocalAddress()).isTrue();
   }
 
   @Test
@@ -100,8 +99,8 @@ class AssignConfigTest {
 
   @Test
   void anEmptyVariableIsUnset() {
-    assertThat(good("keyFile: key\nkubernetes: {}", Map.of("STARLING_ASSIGN", "")).assignment())
-        .isEqualTo(AssignSettings.OFF);
+    assertThat(good("keyFile: key\nkubernetes: {}", Map.of("STARLING_ASSIGN", "")).assigns())
+        .isFalse();
   }
 
   @ParameterizedTest
@@ -182,12 +181,13 @@ class AssignConfigTest {
 
   @Test
   void aReloadAppliesThePoolsButNotTheSwitches() {
-    ExtendedConfig before = good(FULL, Map.of());
+    SpeakerSettings before = good(FULL, Map.of());
 
     assertThat(
-            before.assignmentChanged(good(FULL.replace("priority: 10", "priority: 1"), Map.of())))
+            RestartKeys.between(
+                before, good(FULL.replace("priority: 10", "priority: 1"), Map.of()), null))
         .isEmpty();
-    assertThat(before.assignmentChanged(good(FULL.replace("true", "false"), Map.of())))
+    assertThat(RestartKeys.between(before, good(FULL.replace("true", "false"), Map.of()), null))
         .containsExactly("kubernetes.assign", "kubernetes.generateKey");
   }
 
@@ -196,8 +196,8 @@ class AssignConfigTest {
     String before = "keyFile: key\nkubernetes: {}";
     String after = "keyFile: key\nkubernetes: {loadBalancerClass: a.b/c}";
 
-    assertThat(good(before, Map.of()).assignmentChanged(good(after, Map.of()))).isEmpty();
-    assertThat(good(before, ALL_SET).assignmentChanged(good(after, ALL_SET)))
+    assertThat(RestartKeys.between(good(before, Map.of()), good(after, Map.of()), null)).isEmpty();
+    assertThat(RestartKeys.between(good(before, ALL_SET), good(after, ALL_SET), null))
         .containsExactly("kubernetes.loadBalancerClass");
   }
 
@@ -212,13 +212,13 @@ class AssignConfigTest {
     return ConfigFile.read(yaml.getBytes(UTF_8), host, null, new Variables(environment));
   }
 
-  static ExtendedConfig good(String yaml, Map<String, String> environment) {
+  static SpeakerSettings good(String yaml, Map<String, String> environment) {
     ConfigFile.Reading reading = read(yaml, environment);
     assertThat(reading.result()).isInstanceOf(ConfigResult.Good.class);
     return requireNonNull(reading.config());
   }
 
-  private static KubernetesConfig kubernetes(ExtendedConfig config) {
-    return requireNonNull(config.base().kubernetes());
+  private static KubernetesSection kubernetes(SpeakerSettings config) {
+    return requireNonNull(config.kubernetes());
   }
 }

@@ -78,7 +78,7 @@ class BgpConfigTest {
         - {name: both, ips: [192.0.2.81], announce: [l2, static]}
       """;
 
-  private static ExtendedConfig read(String yaml, String node, @Nullable String sockets) {
+  private static SpeakerSettings read(String yaml, String node, @Nullable String sockets) {
     var reading =
         ConfigFile.read(yaml.getBytes(UTF_8), new Surroundings(node, null, "own"), sockets);
     return Objects.requireNonNull(reading.config(), reading.result().toString());
@@ -167,7 +167,7 @@ class BgpConfigTest {
 
     assertThat(read(cluster.formatted(""), "n1", null).bgp()).isEqualTo(BgpSettings.NONE);
     assertThat(read(cluster.formatted(", bgp: {}"), "n1", null).bgp().enabled()).isTrue();
-    ExtendedConfig byVariable = read(cluster.formatted(""), "n1", "/run/shared");
+    SpeakerSettings byVariable = read(cluster.formatted(""), "n1", "/run/shared");
     assertThat(byVariable.bgp().enabled()).isTrue();
     assertThat(byVariable.frr())
         .isEqualTo(new FrrSettings("/usr/lib/frr", "/run/shared", true, null));

@@ -50,7 +50,7 @@ class ChecksConfigTest {
 
   @Test
   void everySettingIsRead() {
-    ServiceOptions options = good(FULL);
+    ServiceSettings options = good(FULL);
     Duration half = Duration.ofMillis(500);
     var tcp = new Probe.Tcp(new Endpoint("localhost", 80));
     var http =
@@ -208,9 +208,9 @@ class ChecksConfigTest {
         : List.of();
   }
 
-  private static ServiceOptions good(String settings) {
+  private static ServiceSettings good(String settings) {
     assertThat(faults(service(settings))).isEmpty();
-    ExtendedConfig config = Objects.requireNonNull(read(service(settings)).config());
-    return config.services().firstEntry().getValue();
+    SpeakerSettings config = Objects.requireNonNull(read(service(settings)).config());
+    return config.services().getFirst();
   }
 }

@@ -51,13 +51,13 @@ class ClusterBgpConfigTest {
         yaml.getBytes(StandardCharsets.UTF_8), new Surroundings("n1", "192.0.2.1", null));
   }
 
-  private static ExtendedConfig config(String yaml) {
+  private static SpeakerSettings config(String yaml) {
     return Objects.requireNonNull(read(yaml).config(), read(yaml).result().toString());
   }
 
   @Test
   void poolsSelectorsAndDiscoveryAreRead() {
-    ExtendedConfig config = config(FULL);
+    SpeakerSettings config = config(FULL);
     ClusterSettings cluster = config.clusterBgp();
     assertThat(config.bgp().peers()).isEmpty();
     assertThat(cluster.peers())
@@ -130,11 +130,11 @@ class ClusterBgpConfigTest {
 
   @Test
   void onlyAChangeOfWhatIsWatchedNeedsARestart() {
-    ExtendedConfig full = config(FULL);
-    assertThat(full.watchesChanged(config(FULL.replace("peer-ip", "ip")))).isEmpty();
-    assertThat(full.watchesChanged(config(FULL.replace("peer-asn", "asn"))))
+    SpeakerSettings full = config(FULL);
+    assertThat(RestartKeys.between(full, config(FULL.replace("peer-ip", "ip")), null)).isEmpty();
+    assertThat(RestartKeys.between(full, config(FULL.replace("peer-asn", "asn")), null))
         .containsExactly("bgp.autodiscovery[].fromAnnotations");
-    assertThat(config("keyFile: key\nkubernetes: {namespace: lb}").watchesChanged(full))
+    assertThat(RestartKeys.between(config("keyFile: key\nkubernetes: {namespace: lb}"), full, null))
         .containsExactly("bgp");
   }
 }

@@ -48,7 +48,7 @@ final class ConfigCheck {
   }
 
   /** The model of FRR takes whatever the reader accepts, and the merge drops no peer of it. */
-  private static void hasAPlan(@Nullable ExtendedConfig config) {
+  private static void hasAPlan(@Nullable SpeakerSettings config) {
     BgpPlan plan = FilePlan.of(Objects.requireNonNull(config)).bgp();
     assertThat(plan.peering().rejected()).isEmpty();
     assertThat(RoutingSummary.lines(config))

@@ -91,8 +91,8 @@ class PlacementConfigTest {
 
   @Test
   void aServiceCanSwitchTheDefaultsOff() {
-    ExtendedConfig config = Objects.requireNonNull(read("prefer: [], failback: 0s").config());
-    Preference own = config.of(config.base().services().getFirst()).preference();
+    SpeakerSettings config = Objects.requireNonNull(read("prefer: [], failback: 0s").config());
+    Preference own = config.services().getFirst().preference();
 
     assertThat(own.orElse(new Preference(List.of("n2"), Preference.NEVER)))
         .isEqualTo(new Preference(List.of(), Duration.ZERO));

@@ -5,7 +5,7 @@ import static dev.starling.speaker.ServiceFiles.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.ServiceFiles;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.file.FileSource.Outcome;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ProgramAuditTest {
-  private static final ExtendedConfig COMMAND = config(web("onRelease: ['true']"));
+  private static final SpeakerSettings COMMAND = config(web("onRelease: ['true']"));
 
   @TempDir Path folder;
   private Path file;

@@ -6,7 +6,8 @@ import dev.starling.speaker.announce.address.AddressReport;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.apps.hooks.HookRunner;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -22,6 +23,7 @@ import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.report.overview.Verdicts;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -51,7 +53,7 @@ final class MixedHost {
   private final Cluster cluster;
   private final MixedSettings settings;
   private final SplittableRandom random;
-  private ExtendedConfig file;
+  private SpeakerSettings file;
   private CommandScheduler<Hooks> commands;
   private CommandScheduler.Election election = CommandScheduler.Election.NONE;
   private boolean tested;
@@ -135,9 +137,11 @@ final class MixedHost {
     if (!tested) {
       return;
     }
-    file.services()
+    file.services().stream()
+        .sorted(Comparator.comparing(ServiceSettings::name))
         .forEach(
-            (service, options) -> {
+            options -> {
+              String service = options.name();
               Penalty sum = settings.minorCheckFails() ? MINOR : Penalty.NONE;
               sum = sick ? sum.plus(options.checks().getFirst().penalty()) : sum;
               if (service.equals("db") && isBackingOff()) {
@@ -185,7 +189,7 @@ final class MixedHost {
 
   private void configureCommands() {
     commands.configure(
-        HookRunner.services(file), file.base().settle(), file.restartGrace(), cluster.nowNanos());
+        HookRunner.services(file), file.settle(), file.restartGrace(), cluster.nowNanos());
   }
 
   void afterStep(List<Effect> effects) {
@@ -254,7 +258,7 @@ final class MixedHost {
             null);
     return new Verdicts.Member(
         node.speaker.snapshot(node.detector.permitUntilNanos(), cluster.nowNanos()).get(),
-        file.base(),
+        file,
         findings);
   }
 

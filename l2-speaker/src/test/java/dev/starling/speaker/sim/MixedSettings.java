@@ -2,7 +2,7 @@ package dev.starling.speaker.sim;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Configs;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,7 +52,7 @@ record MixedSettings(
   }
 
   /** Returns the file of one host, as the product reads it. */
-  ExtendedConfig file(MixedHost host, ServiceNetwork network) {
+  SpeakerSettings file(MixedHost host, ServiceNetwork network) {
     List<String> peers = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       if (i != host.index) {

@@ -8,7 +8,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
@@ -43,7 +43,7 @@ class AssignFeedTest {
 
   private final AssignFeed feed = new AssignFeed(config(), Set::of);
 
-  private static ExtendedConfig config() {
+  private static SpeakerSettings config() {
     ConfigFile.Reading reading =
         ConfigFile.read(SETTINGS.getBytes(UTF_8), new Surroundings("n1", "192.0.2.1", null));
     return Objects.requireNonNull(reading.config(), reading.result().toString());

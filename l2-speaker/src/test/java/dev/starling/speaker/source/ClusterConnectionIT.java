@@ -3,7 +3,7 @@ package dev.starling.speaker.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.Configs;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.writes.Conflict;
@@ -70,8 +70,8 @@ class ClusterConnectionIT {
               context: {cluster: c, user: u}
             current-context: x
             """);
-    SpeakerConfig config =
-        Configs.of(
+    SpeakerSettings config =
+        Configs.extended(
             """
             node: n1
             bind: 192.0.2.1

@@ -7,8 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Peer;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
@@ -327,8 +326,7 @@ class ClusterPlannerTest {
   @ParameterizedTest
   @ValueSource(strings = {"ignoreExcludeLabel", "notReady", "outOfService", "cordoned"})
   void eachSettingOfNodesIsTheRuleOfItsName(String name) {
-    SpeakerConfig config =
-        config(POOLS + "  loadBalancerClass: a.b/c\n  " + name + ": true\n").base();
+    SpeakerSettings config = config(POOLS + "  loadBalancerClass: a.b/c\n  " + name + ": true\n");
     assertThat(ClusterPlanner.rules(Objects.requireNonNull(config.kubernetes())).toString())
         .contains(name + "=true", "loadBalancerClass=a.b/c")
         .containsOnlyOnce("=true");
@@ -377,7 +375,7 @@ class ClusterPlannerTest {
     return new Snapshot(rest.services(), rest.endpoints(), rest.nodes(), pods, null);
   }
 
-  private static ExtendedConfig config(String yaml) {
+  private static SpeakerSettings config(String yaml) {
     ConfigFile.Reading reading =
         ConfigFile.read(yaml.getBytes(UTF_8), new Surroundings("n1", "192.0.2.1", null));
     return Objects.requireNonNull(reading.config(), reading.result().toString());

@@ -6,7 +6,7 @@ import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.Configs;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.loop.EventQueue;
@@ -33,7 +33,7 @@ class ConfigReloaderTest {
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private final InstantSource clock = () -> now;
   private final List<Throwable> broken = new ArrayList<>();
-  private final List<SpeakerConfig> configured = new ArrayList<>();
+  private final List<SpeakerSettings> configured = new ArrayList<>();
   private final EventQueue queue = new EventQueue(() -> 0, broken::add);
   private final ScriptedMembership membership =
       new ScriptedMembership(MemberId.of("n1", 1), new MembershipEvents(queue));
@@ -49,8 +49,8 @@ class ConfigReloaderTest {
     var first = (FileSource.Outcome.Applied) source.poll(true);
     var targets =
         new ConfigReloader.Targets(
-            membership, all -> configured.add(all.base()), () -> refused++, () -> {}, broken::add);
-    reloader = new ConfigReloader(source, first, new KeyStretching("c"), targets, clock);
+            membership, all -> configured.add(all), () -> refused++, () -> {}, broken::add);
+    reloader = new ConfigReloader(source, first.keys(), new KeyStretching("c"), targets, clock);
   }
 
   @AfterEach

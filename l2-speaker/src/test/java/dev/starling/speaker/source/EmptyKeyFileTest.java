@@ -84,7 +84,7 @@ class EmptyKeyFileTest {
     var first = new FileSource.Outcome.Applied(empty.config(), List.of(new KeyText(FIRST)));
     var stretching = new KeyStretching("c");
     try (var reloader =
-        new ConfigReloader(source, first, stretching, targets, InstantSource.system())) {
+        new ConfigReloader(source, first.keys(), stretching, targets, InstantSource.system())) {
       reloader.poll(true);
       reloader.applySecret(KeyFile.single(SECOND));
       for (String text : List.of("", FIRST, "", SECOND)) {

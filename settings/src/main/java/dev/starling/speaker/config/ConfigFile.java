@@ -17,7 +17,8 @@ public final class ConfigFile {
   private ConfigFile() {}
 
   /**
-   * A file's result, and what is known of its key file even if other settings have faults.
+   * A file's settings or faults, and what is known of its key file even if other settings have
+   * faults.
    *
    * @param keyFile as the file spells it; null if the file names none that is usable
    * @param kubernetes whether the file has that section, so that its key file is a Secret
@@ -25,10 +26,17 @@ public final class ConfigFile {
    */
   @ApiStatus.Internal
   public record Reading(
-      ConfigResult result,
+      List<Fault> faults,
       @Nullable String keyFile,
       boolean kubernetes,
-      @Nullable ExtendedConfig config) {}
+      @Nullable SpeakerSettings config) {
+    /** Returns the released view. */
+    public ConfigResult result() {
+      return config == null
+          ? new ConfigResult.Bad(faults)
+          : new ConfigResult.Good(ReleasedViews.of(config));
+    }
+  }
 
   /**
    * The settings of a file, or all of its faults.
@@ -43,10 +51,16 @@ public final class ConfigFile {
 
   /** As {@link #parse(byte[], Surroundings)}, of decoded text. */
   public static ConfigResult parse(String content, Surroundings host) {
-    return read(content, false, host, null, Variables.NONE).result();
+    return read(content, host).result();
   }
 
-  /** As {@link #parse(byte[], Surroundings)}, for a caller that also checks the key file. */
+  /** As {@link #read(byte[], Surroundings)}, of decoded text. */
+  @ApiStatus.Internal
+  public static Reading read(String content, Surroundings host) {
+    return read(content, false, host, null, Variables.NONE);
+  }
+
+  /** As {@link #parse(byte[], Surroundings)}, with all settings. */
   @ApiStatus.Internal
   public static Reading read(byte[] content, Surroundings host) {
     return read(content, host, null);
@@ -83,11 +97,11 @@ public final class ConfigFile {
         root == null
             ? bad(faults.inOrder())
             : new ConfigReader(faults, host, frrSockets, variables).read(root);
-    if (!(reading.result() instanceof ConfigResult.Bad(List<Fault> found))) {
+    if (reading.config() != null) {
       return reading;
     }
     Fault other = Mistakes.otherFormat(content);
-    var shown = new ConfigResult.Bad(InlinePasswords.hidden(found, content));
+    List<Fault> shown = InlinePasswords.hidden(reading.faults(), content);
     return other == null
         ? new Reading(shown, reading.keyFile(), reading.kubernetes(), null)
         : bad(List.of(other));
@@ -119,6 +133,6 @@ public final class ConfigFile {
   }
 
   private static Reading bad(List<Fault> faults) {
-    return new Reading(new ConfigResult.Bad(faults), null, false, null);
+    return new Reading(faults, null, false, null);
   }
 }

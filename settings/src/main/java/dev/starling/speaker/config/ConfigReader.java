@@ -2,10 +2,8 @@ package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Observers;
-import dev.starling.speaker.config.SpeakerConfig.Detection;
-import dev.starling.speaker.config.SpeakerConfig.Peer;
-import dev.starling.speaker.config.SpeakerConfig.Policy;
-import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.SpeakerSettings.Detection;
+import dev.starling.speaker.config.SpeakerSettings.Peer;
 import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.BgpReader;
 import dev.starling.speaker.config.bgp.BgpSection;
@@ -52,16 +50,17 @@ final class ConfigReader {
   ConfigFile.Reading read(YamlNode root) {
     Section file = new Section(root, "", "", faults);
     if (!file.readable()) {
-      return new ConfigFile.Reading(bad(), null, false, null);
+      return new ConfigFile.Reading(faults.inOrder(), null, false, null);
     }
     String keyFile = text(file, Settings.KEY_FILE);
     boolean byFile = file.section(Settings.KUBERNETES) == null;
-    ExtendedConfig config = settings(file, keyFile, byFile);
-    ConfigResult result = config == null ? bad() : new ConfigResult.Good(config.base());
-    return new ConfigFile.Reading(result, keyFile.isEmpty() ? null : keyFile, !byFile, config);
+    SpeakerSettings config = settings(file, keyFile, byFile);
+
+    return new ConfigFile.Reading(
+        faults.inOrder(), keyFile.isEmpty() ? null : keyFile, !byFile, config);
   }
 
-  private @Nullable ExtendedConfig settings(Section file, String keyFile, boolean byFile) {
+  private @Nullable SpeakerSettings settings(Section file, String keyFile, boolean byFile) {
     String node = node(file);
     InetAddress bind = bind(file, node);
     int port = integer(file, Settings.PORT);
@@ -69,7 +68,7 @@ final class ConfigReader {
     boolean oneNodeCluster = flag(file, Settings.ONE_NODE_CLUSTER);
     var routes = new PoolRoutesReader(faults, file.section("bgp") != null || frrSockets != null);
     var kubernetesReader = new KubernetesReader(faults, host.namespace(), routes, variables);
-    KubernetesConfig kubernetes = kubernetesReader.read(file);
+    KubernetesSection kubernetes = kubernetesReader.read(file);
     PeersReader peersReader = new PeersReader(faults, new PeersReader.Self(node, bind, port));
     List<Peer> peers = byFile ? peersReader.read(file, oneNodeCluster) : List.of();
     Map<InetAddress, String> hosts = byFile ? hosts(bind, peers) : Map.of();
@@ -77,75 +76,49 @@ final class ConfigReader {
     BgpReader bgpReader = new BgpReader(faults, Speakers.of(node, bind, peers, nodes));
     BgpSection bgp = bgpReader.read(file, frrSockets);
     ServicesReader servicesReader = new ServicesReader(faults, nodes, hosts, bgpReader);
-    List<Service> services = byFile ? servicesReader.read(file) : List.of();
+    List<ServiceSettings> services = byFile ? servicesReader.read(file) : List.of();
     Preference defaults = new PreferenceReader(faults, nodes).defaults(file);
     List<InetAddress> witness = witness(file, hosts, services);
     boolean drain = flag(file, Settings.DRAIN);
     Section detecting = subsection(file, "detection");
     Detection detection = detection(detecting, byFile);
     checkUniqueObservers(detecting, services, peers.size(), detection.observers());
-    boolean hostProbe = flag(detecting, Settings.DETECTION_HOST_PROBE);
-    Duration stallGrace = stallGrace(detecting);
-    ProcessSettings process = process(file);
+    Section serving = subsection(file, "http");
+    Duration settle = duration(file, Settings.SETTLE);
+    Duration restartGrace =
+        new RestartGraceReader(faults, variables).read(file, Settings.RESTART_GRACE);
+    boolean realtime = flag(file, Settings.REALTIME);
+    var http =
+        new SpeakerSettings.Http(
+            http(serving), new Fields(serving, faults).hostNames(Settings.HTTP_HOSTS));
     if (faults.count() > 0 || bind == null) {
       return null;
     }
-    return new ExtendedConfig(
-        new SpeakerConfig(
-            node,
-            bind,
-            port,
-            cluster,
-            peers,
-            oneNodeCluster,
-            keyFile,
-            kubernetes,
-            services,
-            witness,
-            drain,
-            detection,
-            process.settle,
-            process.realtime,
-            process.http),
+    return new SpeakerSettings(
+        node,
+        bind,
+        port,
+        cluster,
+        peers,
+        oneNodeCluster,
+        keyFile,
+        kubernetes,
+        services,
         defaults,
-        servicesReader.options(),
         bgp,
-        routes.pools(),
-        kubernetesReader.assignment(),
-        kubernetesReader.deadNodes(),
-        !byFile && detecting.value(Settings.DETECTION_OBSERVERS) == null,
-        hostProbe,
-        process.httpHosts,
-        process.restartGrace,
-        stallGrace);
+        witness,
+        drain,
+        detection,
+        settle,
+        restartGrace,
+        realtime,
+        http);
   }
 
   private Duration stallGrace(Section detecting) {
     return RestartGraceReader.isOff(detecting.value(Settings.DETECTION_STALL_GRACE))
         ? Duration.ZERO
         : duration(detecting, Settings.DETECTION_STALL_GRACE);
-  }
-
-  /** The settings of the process itself, which depend on no other. */
-  private record ProcessSettings(
-      Duration settle,
-      Duration restartGrace,
-      boolean realtime,
-      InetSocketAddress http,
-      List<String> httpHosts) {}
-
-  private ProcessSettings process(Section file) {
-    Section serving = subsection(file, "http");
-    return new ProcessSettings(
-        duration(file, Settings.SETTLE),
-        new RestartGraceReader(faults, variables).read(file, Settings.RESTART_GRACE),
-        flag(file, Settings.REALTIME),
-        http(serving),
-        new Fields(serving, faults).hostNames(Settings.HTTP_HOSTS));
-  }
-
-  private ConfigResult bad() {
-    return new ConfigResult.Bad(faults.inOrder());
   }
 
   private String node(Section file) {
@@ -224,7 +197,7 @@ final class ConfigReader {
   }
 
   private List<InetAddress> witness(
-      Section file, Map<InetAddress, String> hosts, List<Service> services) {
+      Section file, Map<InetAddress, String> hosts, List<ServiceSettings> services) {
     YamlNode value = file.value(Settings.WITNESS);
     String path = file.pathOf(Settings.WITNESS);
     List<YamlNode> items = value == null ? List.of() : values.items(value, path, Settings.WITNESS);
@@ -243,9 +216,13 @@ final class ConfigReader {
 
   /* A witness is asked when the other speakers may be dead, and the service IPs without owner. */
   private void noneOfOurs(
-      YamlNode item, String path, ServiceIp ip, @Nullable String host, List<Service> services) {
+      YamlNode item,
+      String path,
+      ServiceIp ip,
+      @Nullable String host,
+      List<ServiceSettings> services) {
     String whose = host == null ? null : "the address of " + host;
-    for (Service service : services) {
+    for (ServiceSettings service : services) {
       if (service.ips().contains(ip)) {
         whose = "an IP of the service " + Faults.shown(service.name());
       }
@@ -282,7 +259,13 @@ final class ConfigReader {
       String remedy = "give at least " + Durations.text(least) + ", or a shorter interval";
       faults.add(at, section.pathOf(Settings.DETECTION_TIMEOUT), problem, remedy);
     }
-    return new Detection(interval, timeout, observers);
+    return new Detection(
+        interval,
+        timeout,
+        observers,
+        unsaid && !byFile,
+        flag(section, Settings.DETECTION_HOST_PROBE),
+        stallGrace(section));
   }
 
   private static Map<InetAddress, String> hosts(@Nullable InetAddress bind, List<Peer> peers) {
@@ -296,9 +279,9 @@ final class ConfigReader {
 
   /* Either all peers observe an owner, or enough of them to relay its quorum lease in time. */
   private void checkUniqueObservers(
-      Section section, List<Service> services, int peers, int observers) {
+      Section section, List<ServiceSettings> services, int peers, int observers) {
     int least = Math.min(peers, Observers.RELAYING_MIN);
-    if (observers >= least || services.stream().noneMatch(it -> it.policy() == Policy.UNIQUE)) {
+    if (observers >= least || services.stream().noneMatch(it -> it.unique())) {
       return;
     }
     YamlNode given = section.value(Settings.DETECTION_OBSERVERS);

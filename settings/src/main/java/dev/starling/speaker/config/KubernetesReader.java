@@ -1,15 +1,15 @@
 package dev.starling.speaker.config;
 
-import dev.starling.speaker.config.KubernetesConfig.NodeStates;
-import dev.starling.speaker.config.KubernetesConfig.Pool;
-import dev.starling.speaker.config.SpeakerConfig.Policy;
+import dev.starling.speaker.config.KubernetesSection.NodeStates;
+import dev.starling.speaker.config.KubernetesSection.Pool;
 import dev.starling.speaker.config.assign.AssignReader;
-import dev.starling.speaker.config.assign.AssignSettings;
+import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.PoolRoutesReader;
 import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,7 +28,6 @@ final class KubernetesReader {
   private final PoolRoutesReader routes;
   private final Variables variables;
   private final AssignReader assignment;
-  private DeadNodeMode deadNodes = DeadNodeMode.IGNORE;
 
   /**
    * A reader.
@@ -46,7 +45,7 @@ final class KubernetesReader {
   }
 
   /** The settings of the section, or null if the file has none or one with faults. */
-  @Nullable KubernetesConfig read(Section file) {
+  @Nullable KubernetesSection read(Section file) {
     YamlNode value = file.section(Settings.KUBERNETES);
     if (value == null) {
       return null;
@@ -61,7 +60,7 @@ final class KubernetesReader {
     String prefix = Settings.KUBERNETES + ".";
     Section section = new Section(Section.orEmpty(value), prefix, prefix, faults);
     assignment.readSwitches(section);
-    deadNodes = DeadNodeMode.read(section, faults, variables);
+    DeadNodeMode deadNodes = DeadNodeMode.read(section, faults, variables);
     String own = namespace(section);
     String metallb = optional(section, KubernetesSettings.METALLB_NAMESPACE);
     NodeStates states =
@@ -70,7 +69,7 @@ final class KubernetesReader {
             flag(section, KubernetesSettings.NOT_READY),
             flag(section, KubernetesSettings.OUT_OF_SERVICE),
             flag(section, KubernetesSettings.CORDONED));
-    return new KubernetesConfig(
+    return new KubernetesSection(
         own,
         optional(section, KubernetesSettings.KUBECONFIG),
         metallb == null ? own : metallb,
@@ -84,16 +83,10 @@ final class KubernetesReader {
         flag(section, KubernetesSettings.STATUS),
         flag(section, KubernetesSettings.EVENTS),
         optional(section, KubernetesSettings.CACHE_FILE),
-        autoRotate(section));
-  }
-
-  DeadNodeMode deadNodes() {
-    return deadNodes;
-  }
-
-  /** Returns the settings for assigning that {@link #read} found. */
-  AssignSettings assignment() {
-    return assignment.settings();
+        autoRotate(section),
+        assignment.assigns(),
+        assignment.generatesKey(),
+        deadNodes);
   }
 
   private static boolean isFalse(YamlNode given, Setting setting) {
@@ -124,7 +117,7 @@ final class KubernetesReader {
     Setting setting = KubernetesSettings.SECRET;
     YamlNode node = section.section(setting.name());
     if (node instanceof YamlNode.Scalar scalar && scalar.text().isEmpty()) {
-      if (assignment.settings().generateKey()) {
+      if (assignment.generatesKey()) {
         String remedy = "name a Secret, or write generateKey: false";
         faults.add(node, section.pathOf(setting), "is empty, but generateKey needs one", remedy);
       }
@@ -190,14 +183,16 @@ final class KubernetesReader {
             Faults.shown(name) + " is given twice",
             "keep one of them");
       }
-      routes.read(name, pool, KubernetesSettings.POOL_INTERFACES);
-      assignment.readPool(name, pool, at);
+      ClusterSettings.Pool routed = routes.read(pool, KubernetesSettings.POOL_INTERFACES);
+      PoolOptions options = assignment.readPool(pool, at);
       pools.add(
           new Pool(
               name,
               list(pool, KubernetesSettings.POOL_ADDRESSES, false),
               list(pool, KubernetesSettings.POOL_INTERFACES, true),
-              policy(pool)));
+              isUnique(pool),
+              options,
+              routed));
     }
     return pools;
   }
@@ -222,11 +217,11 @@ final class KubernetesReader {
     return texts;
   }
 
-  private Policy policy(Section pool) {
+  private boolean isUnique(Section pool) {
     YamlNode node = pool.value(KubernetesSettings.POOL_POLICY);
     String path = pool.pathOf(KubernetesSettings.POOL_POLICY);
     String word = node == null ? null : values.choice(node, path, List.of("available", "unique"));
-    return "unique".equals(word) ? Policy.UNIQUE : Policy.AVAILABLE;
+    return "unique".equals(word);
   }
 
   private @Nullable Duration autoRotate(Section section) {

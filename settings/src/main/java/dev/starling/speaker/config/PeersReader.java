@@ -1,7 +1,7 @@
 package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.SpeakerConfig.Peer;
+import dev.starling.speaker.config.SpeakerSettings.Peer;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import java.net.InetAddress;

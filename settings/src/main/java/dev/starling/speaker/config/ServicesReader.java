@@ -1,8 +1,6 @@
 package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.SpeakerConfig.Policy;
-import dev.starling.speaker.config.SpeakerConfig.Service;
 import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.config.bgp.AnnounceReader;
 import dev.starling.speaker.config.bgp.AnnounceTable;
@@ -20,9 +18,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Objects;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +53,7 @@ final class ServicesReader {
   private final Map<String, Integer> lineByName = new HashMap<>();
   private final Map<ServiceIp, Integer> lineByIp = new HashMap<>();
   private final SortedSet<String> linkNames = new TreeSet<>();
-  private final SortedMap<String, ServiceOptions> options = new TreeMap<>();
+
   private final ChecksReader checks;
   private final AnnounceReader announcements;
   private final RouteRules routes;
@@ -85,11 +82,11 @@ final class ServicesReader {
   }
 
   /** The services; what is wrong with them is told. */
-  List<Service> read(Section file) {
+  List<ServiceSettings> read(Section file) {
     YamlNode value = file.value(Settings.SERVICES);
     String path = file.pathOf(Settings.SERVICES);
     List<YamlNode> items = value == null ? List.of() : values.items(value, path, Settings.SERVICES);
-    List<Service> services = new ArrayList<>();
+    List<ServiceSettings> services = new ArrayList<>();
     for (int i = 0; i < items.size(); i++) {
       services.add(service(items.get(i), path + "[" + i + "]."));
     }
@@ -100,39 +97,57 @@ final class ServicesReader {
     return services;
   }
 
-  private Service service(YamlNode item, String path) {
+  private ServiceSettings service(YamlNode item, String path) {
     Section section = new Section(item, "services[].", path, faults);
-    String name = name(section);
+    String name = Objects.requireNonNullElse(name(section), "");
     Ips ips = ips(section);
     SortedSet<String> interfaces = interfaces(section, Settings.SERVICE_INTERFACES);
     SortedSet<String> nodes = new Fields(section, faults).nodes(Settings.SERVICE_NODES, knownNodes);
+    boolean unique = isUnique(section);
+    Announce given = announcements.read(section);
+    Announce announce = Objects.requireNonNullElse(given, Announce.L2);
+    AddressMode address = address(section, ips.all);
     var service =
-        new Service(name == null ? "" : name, ips.all, interfaces, nodes, policy(section));
-    ServiceOptions read = options(section, service.name(), ips, nodes, announce(section, service));
-    checkCards(new Fields(section, faults), service, read);
-    options.put(service.name(), read);
+        new ServiceSettings(
+            name,
+            ips.all,
+            interfaces,
+            nodes,
+            unique,
+            new Fields(section, faults).isSet(PlacementSettings.SERVICE_TOGETHER),
+            new PreferenceReader(faults, knownNodes).ofService(section, nodes),
+            address,
+            checks.read(section, name, announce.hasOwner()),
+            new CommandReader(faults).hooks(section),
+            announce,
+            ips.interfaces,
+            address == AddressMode.LINK ? ips.prefixes : Map.of());
+    if (given != null) {
+      checkAnnounce(section, service);
+    }
+    checkCards(new Fields(section, faults), service);
     return service;
   }
 
-  private static void checkCards(Fields fields, Service service, ServiceOptions read) {
-    Announce announce = read.announce();
-    if (!read.ipInterfaces().isEmpty()) {
+  private static void checkCards(Fields fields, ServiceSettings service) {
+    Announce announce = service.announce();
+    if (!service.ipInterfaces().isEmpty()) {
       if (!announce.l2()) {
         fields.fault(
             Settings.SERVICE_IPS,
             "names interfaces, but the service is not announced on layer 2",
             "remove them, or add l2 to announce");
-      } else if (!read.together() && service.ips().size() > 1) {
+      } else if (!service.together() && service.ips().size() > 1) {
         fields.fault(
             Settings.SERVICE_IPS,
             "names interfaces for an IP, which needs together: true",
             "add that, or give the IP a service of its own");
       }
     }
-    if (read.address() != AddressMode.LINK) {
+    if (service.address() != AddressMode.LINK) {
       return;
     }
-    if (service.policy() == Policy.UNIQUE) {
+    if (service.unique()) {
       fields.refuse(
           Settings.SERVICE_ADDRESS,
           "cannot keep policy: unique, because the kernel answers after its speaker has died",
@@ -147,17 +162,14 @@ final class ServicesReader {
           Settings.SERVICE_ADDRESS,
           "would let the kernel of every node with a route answer for the IPs",
           "give address: healthy, or bgp: {ownerOnly: true}");
-    } else if (read.cardPrefixes().containsValue(0)) {
+    } else if (service.cardPrefixes().containsValue(0)) {
       fields.fault(
           Settings.SERVICE_IPS, "has the prefix length 0", "give that of the card's subnet");
     }
   }
 
-  private Announce announce(Section section, Service service) {
-    Announce announce = announcements.read(section);
-    if (announce == null) {
-      return Announce.L2;
-    }
+  private void checkAnnounce(Section section, ServiceSettings service) {
+    Announce announce = service.announce();
     routes.check(section, service, announce);
     Fields fields = new Fields(section, faults);
     if (!announce.l2() && !service.interfaces().isEmpty()) {
@@ -176,7 +188,6 @@ final class ServicesReader {
                       "needs an owner, but every healthy node announces this service",
                       "remove it, or give the service bgp: {ownerOnly: true}"));
     }
-    return announce;
   }
 
   private static boolean asksForAnOwner(@Nullable YamlNode value, Setting setting) {
@@ -184,27 +195,6 @@ final class ServicesReader {
         && !value.isEmpty()
         && (setting.kind() != Setting.Kind.FLAG
             || Boolean.TRUE.equals(new Values(new Faults()).flag(value, "")));
-  }
-
-  /** Returns the options of the services that were read, by name. */
-  SortedMap<String, ServiceOptions> options() {
-    return options;
-  }
-
-  private ServiceOptions options(
-      Section section, String name, Ips ips, @Nullable SortedSet<String> nodes, Announce announce) {
-    Setting setting = PlacementSettings.SERVICE_TOGETHER;
-    YamlNode together = section.value(setting);
-    AddressMode address = address(section, ips.all);
-    return new ServiceOptions(
-        together != null && Boolean.TRUE.equals(values.flag(together, section.pathOf(setting))),
-        new PreferenceReader(faults, knownNodes).ofService(section, nodes),
-        address,
-        checks.read(section, name, announce.hasOwner()),
-        new CommandReader(faults).hooks(section),
-        announce,
-        ips.interfaces,
-        address == AddressMode.LINK ? ips.prefixes : Map.of());
   }
 
   private AddressMode address(Section section, List<ServiceIp> ips) {
@@ -330,12 +320,12 @@ final class ServicesReader {
     return names;
   }
 
-  private Policy policy(Section section) {
+  private boolean isUnique(Section section) {
     YamlNode node = section.value(Settings.SERVICE_POLICY);
     String path = section.pathOf(Settings.SERVICE_POLICY);
     String word = node == null ? null : values.choice(node, path, POLICIES);
     String given = word == null ? Settings.SERVICE_POLICY.defaultText() : word;
-    return "unique".equals(given) ? Policy.UNIQUE : Policy.AVAILABLE;
+    return "unique".equals(given);
   }
 
   private void twice(YamlNode node, String path, int firstLine) {

@@ -181,7 +181,7 @@ public final class Settings {
       optional(
               "detection.stallGrace",
               Kind.DURATION,
-              ExtendedConfig.STALL_GRACE.toSeconds() + "s",
+              SpeakerSettings.STALL_GRACE.toSeconds() + "s",
               0,
               8_000,
               true)

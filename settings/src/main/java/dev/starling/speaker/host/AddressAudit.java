@@ -5,8 +5,8 @@ import dev.starling.arpndp.link.HostNetwork.Address;
 import dev.starling.arpndp.link.HostNetwork.Device;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig.Service;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.core.address.AddressMode;
 import java.io.IOException;
@@ -24,14 +24,14 @@ public final class AddressAudit {
   private static final int LOOKUPS_MAX = 256;
 
   private final HostNetwork host;
-  private final ExtendedConfig config;
+  private final SpeakerSettings config;
   private final HostSnapshot now;
   private final ArpRules rules;
   private final AddressFindings findings = new AddressFindings();
   private final Map<String, List<String>> links = new HashMap<>();
   private int lookups;
 
-  private AddressAudit(HostNetwork host, ExtendedConfig config) throws IOException {
+  private AddressAudit(HostNetwork host, SpeakerSettings config) throws IOException {
     this.host = host;
     this.config = config;
     now = HostSnapshot.read(host);
@@ -40,11 +40,11 @@ public final class AddressAudit {
 
   /** Audits what {@link AddressKeeper} does not: gateways, and IPs with {@code address: none}. */
   public static AddressAudit ofRunning(
-      HostNetwork host, ExtendedConfig config, Gateways.Source gateways) throws IOException {
+      HostNetwork host, SpeakerSettings config, Gateways.Source gateways) throws IOException {
     AddressAudit audit = new AddressAudit(host, config);
     audit.gateways(gateways);
     audit.vrfDevices();
-    for (Service service : services(config, false)) {
+    for (ServiceSettings service : services(config, false)) {
       audit.unmanaged(service);
     }
     return audit;
@@ -57,38 +57,37 @@ public final class AddressAudit {
    * @param asSpeaker whether the speaker will have at most the capabilities of this process
    */
   public static List<Problem> beforeStart(
-      HostNetwork host, ExtendedConfig config, Gateways.Source gateways, boolean asSpeaker)
+      HostNetwork host, SpeakerSettings config, Gateways.Source gateways, boolean asSpeaker)
       throws IOException {
-    if (config.base().services().isEmpty()) {
+    if (config.services().isEmpty()) {
       return List.of();
     }
     AddressAudit audit = ofRunning(host, config, gateways);
-    List<Service> managed = services(config, true);
+    List<ServiceSettings> managed = services(config, true);
     boolean denied = asSpeaker && !managed.isEmpty() && !host.mayChange();
-    for (Service service : managed) {
+    for (ServiceSettings service : managed) {
       service.ips().forEach(ip -> audit.managed(ip, denied));
     }
     return audit.bindLinks().isEmpty() ? List.of() : audit.problems();
   }
 
   /** Returns the managed or the unmanaged services that this node may own. */
-  public static List<Service> services(ExtendedConfig config, boolean managed) {
-    return config.base().services().stream()
-        .filter(service -> (config.of(service).address() != AddressMode.NONE) == managed)
-        .filter(
-            service -> service.nodes() == null || service.nodes().contains(config.base().node()))
+  public static List<ServiceSettings> services(SpeakerSettings config, boolean managed) {
+    return config.services().stream()
+        .filter(service -> (service.address() != AddressMode.NONE) == managed)
+        .filter(service -> service.nodes() == null || service.nodes().contains(config.node()))
         .toList();
   }
 
   private List<String> bindLinks() {
-    return now.links(new ServiceIp(config.base().bind()));
+    return now.links(new ServiceIp(config.bind()));
   }
 
   /** Includes the services of other nodes, whose claim redirects this host's traffic too. */
   private void gateways(Gateways.Source source) {
     Set<ServiceIp> gateways = new HashSet<>();
     source.read().values().forEach(ofLink -> ofLink.forEach(ip -> gateways.add(new ServiceIp(ip))));
-    config.base().services().stream()
+    config.services().stream()
         .flatMap(service -> service.ips().stream())
         .filter(gateways::contains)
         .forEach(ip -> findings.add(AddressFindings.GATEWAY, ip));
@@ -97,8 +96,8 @@ public final class AddressAudit {
   /** IPv6 answers for the addresses of a VRF device on all links of that VRF. */
   private void vrfDevices() throws IOException {
     List<ServiceIp> ips =
-        config.base().services().stream()
-            .filter(service -> config.of(service).announce().l2())
+        config.services().stream()
+            .filter(service -> service.announce().l2())
             .flatMap(service -> service.ips().stream())
             .filter(ip -> ip.isIpv6() && !now.foreign(ip).isEmpty())
             .toList();
@@ -110,10 +109,10 @@ public final class AddressAudit {
     }
   }
 
-  private void unmanaged(Service service) throws IOException {
-    boolean layer2 = config.of(service).announce().l2();
+  private void unmanaged(ServiceSettings service) throws IOException {
+    boolean layer2 = service.announce().l2();
     for (ServiceIp ip : service.ips()) {
-      Collection<String> named = config.interfacesOf(service, ip);
+      Collection<String> named = service.interfacesOf(ip);
       Collection<String> names = named.isEmpty() ? bindLinks() : named;
       // The kernel's ARP matters only on the links on which the speaker answers.
       List<Device> used =
@@ -127,7 +126,7 @@ public final class AddressAudit {
       } else if (lookups++ >= LOOKUPS_MAX) {
         continue;
       } else if (!host.isLocal(ip.address())) {
-        findings.add(missing(config.of(service).announce()), ip);
+        findings.add(missing(service.announce()), ip);
         continue;
       }
       if (cards.stream().anyMatch(used::contains)) {

@@ -1,6 +1,6 @@
 package dev.starling.speaker.host;
 
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Program;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ final class ArgumentWarnings {
 
   private ArgumentWarnings() {}
 
-  static List<String> about(ExtendedConfig config) {
+  static List<String> about(SpeakerSettings config) {
     List<String> warnings = new ArrayList<>();
     ProgramAudit.programs(config)
         .forEach(

@@ -1,7 +1,7 @@
 package dev.starling.speaker.host;
 
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.ServiceOptions;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.config.health.Program;
@@ -20,7 +20,7 @@ public final class ProgramAudit {
   /**
    * Returns the fault of a settings file that names a program and that others can write, or null.
    */
-  public static @Nullable String fault(Path file, ExtendedConfig config) {
+  public static @Nullable String fault(Path file, SpeakerSettings config) {
     Map<Program, String> programs = programs(config);
     if (programs.isEmpty()) {
       return null;
@@ -38,7 +38,7 @@ public final class ProgramAudit {
   }
 
   /** Warns of each program that cannot run here, that others can change, or that lacks a shell. */
-  public static List<String> warnings(ExtendedConfig config) {
+  public static List<String> warnings(SpeakerSettings config) {
     List<String> warnings = new ArrayList<>();
     programs(config)
         .forEach(
@@ -58,10 +58,10 @@ public final class ProgramAudit {
   }
 
   /** Returns each distinct program, with the first setting that names it. */
-  static Map<Program, String> programs(ExtendedConfig config) {
+  static Map<Program, String> programs(SpeakerSettings config) {
     Map<Program, String> programs = new LinkedHashMap<>();
-    for (int i = 0; i < config.base().services().size(); i++) {
-      ServiceOptions options = config.of(config.base().services().get(i));
+    for (int i = 0; i < config.services().size(); i++) {
+      ServiceSettings options = config.services().get(i);
       String path = "services[" + i + "].";
       List<Check> checks = options.checks();
       for (int k = 0; k < checks.size(); k++) {

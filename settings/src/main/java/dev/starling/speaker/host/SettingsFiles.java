@@ -1,7 +1,6 @@
 package dev.starling.speaker.host;
 
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Encodings;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.Surroundings;
@@ -31,11 +30,6 @@ public final class SettingsFiles {
    *
    * @throws IOException if it cannot be read
    */
-  public static ConfigResult read(Path file) throws IOException {
-    return reading(file).result();
-  }
-
-  /** As {@link #read}, with what is known of the key file. */
   public static ConfigFile.Reading reading(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return ConfigFile.read(

@@ -1,7 +1,6 @@
 package dev.starling.speaker.keepalived;
 
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.Surroundings;
 import java.util.HashMap;
@@ -67,9 +66,7 @@ final class Validator {
   }
 
   private static @Nullable Fault firstFault(String settings, String node) {
-    return ConfigFile.parse(settings, new Surroundings(node, null, null))
-            instanceof ConfigResult.Bad(List<Fault> faults)
-        ? faults.getFirst()
-        : null;
+    List<Fault> faults = ConfigFile.read(settings, Surroundings.named(node)).faults();
+    return faults.isEmpty() ? null : faults.getFirst();
   }
 }

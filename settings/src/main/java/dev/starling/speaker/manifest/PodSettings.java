@@ -3,10 +3,8 @@ package dev.starling.speaker.manifest;
 import dev.starling.frr.commands.Needs;
 import dev.starling.frr.model.Daemon;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
-import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.Fault;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.config.bgp.PeerEntry;
@@ -58,21 +56,22 @@ public record PodSettings(
   /** Reads the file {@code name} as each of its nodes would. */
   public static PodSettings read(String name, byte[] content) throws Unfit {
     List<String> nodes = ConfigFile.nodeNames(content);
-    List<ExtendedConfig> configs = new ArrayList<>();
+    List<SpeakerSettings> configs = new ArrayList<>();
     for (String node : nodes.isEmpty() ? List.of("node") : nodes) {
       ConfigFile.Reading reading = ConfigFile.read(content, Surroundings.named(node));
-      if (reading.result() instanceof ConfigResult.Bad(List<Fault> faults)) {
+      List<Fault> faults = reading.faults();
+      if (!faults.isEmpty()) {
         throw new Unfit(
             faults.stream().map(fault -> fault.text(name)).collect(Collectors.joining("\n")));
       }
-      ExtendedConfig config = Objects.requireNonNull(reading.config());
+      SpeakerSettings config = Objects.requireNonNull(reading.config());
       if (config.bgp().enabled()) {
         // The Pod then has the variable.
         reading = ConfigFile.read(content, Surroundings.named(node), StaticPod.FRR_SOCKETS);
         config = Objects.requireNonNull(reading.config());
       }
       String obstacle =
-          nodes.isEmpty() || config.base().node().equals(node)
+          nodes.isEmpty() || config.node().equals(node)
               ? obstacle(config)
               : "node: all nodes get this file; leave it out, and list every node in peers";
       if (obstacle != null) {
@@ -88,8 +87,8 @@ public record PodSettings(
     return DAEMON_SET_PORTS.contains(port) || DAEMON_SET_PORTS.contains(httpPort);
   }
 
-  private static PodSettings of(List<ExtendedConfig> configs) {
-    ExtendedConfig first = configs.getFirst();
+  private static PodSettings of(List<SpeakerSettings> configs) {
+    SpeakerSettings first = configs.getFirst();
     int listenPort = first.bgp().listenPort();
     List<String> capabilities = List.of();
     if (configs.stream()
@@ -100,21 +99,20 @@ public record PodSettings(
       capabilities = List.of("NET_BIND_SERVICE");
     }
     return new PodSettings(
-        first.base().port(),
-        first.base().http().getPort(),
+        first.port(),
+        first.http().address().getPort(),
         first.bgp().enabled(),
         capabilities,
         passwordFiles(first));
   }
 
-  private static @Nullable String obstacle(ExtendedConfig config) {
-    SpeakerConfig base = config.base();
-    InetAddress http = base.http().getAddress();
+  private static @Nullable String obstacle(SpeakerSettings config) {
+    InetAddress http = config.http().address().getAddress();
     FrrSettings frr = config.frr();
-    if (base.kubernetes() != null) {
+    if (config.kubernetes() != null) {
       return "kubernetes: a static Pod runs without the API server; give peers and services";
     }
-    if (!Set.of("key", "./key", StaticPod.FOLDER + "/key").contains(base.keyFile())) {
+    if (!Set.of("key", "./key", StaticPod.FOLDER + "/key").contains(config.keyFile())) {
       return "keyFile: the Pod's key is " + StaticPod.FOLDER + "/key; write keyFile: key";
     }
     if (!http.isAnyLocalAddress() && !http.getHostAddress().equals("127.0.0.1")) {
@@ -138,7 +136,7 @@ public record PodSettings(
         && !file.contains("../");
   }
 
-  private static SortedSet<String> passwordFiles(ExtendedConfig config) {
+  private static SortedSet<String> passwordFiles(SpeakerSettings config) {
     return config.bgpSection().peers().stream()
         .map(PeerEntry::passwordFile)
         .filter(Objects::nonNull)

@@ -1,9 +1,8 @@
 package dev.starling.speaker.plan;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.ServiceOptions;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.core.Event;
@@ -40,30 +39,29 @@ public final class FilePlan {
    * Returns the plan of a file. The plan is equal on all nodes with the same services, whatever
    * their interfaces with the bind address are called.
    */
-  public static Event.PlanChanged of(ExtendedConfig extended) {
-    return of(extended, Peering.NONE);
+  public static Event.PlanChanged of(SpeakerSettings config) {
+    return of(config, Peering.NONE);
   }
 
-  /** As {@link #of(ExtendedConfig)}, after a plan with the BGP peers {@code before}. */
-  public static Event.PlanChanged of(ExtendedConfig extended, Peering before) {
-    SpeakerConfig config = extended.base();
+  /** As {@link #of(SpeakerSettings)}, after a plan with the BGP peers {@code before}. */
+  public static Event.PlanChanged of(SpeakerSettings config, Peering before) {
     SortedSet<String> expected = new TreeSet<>();
     expected.add(config.node());
     Set<InetAddress> speakers = new HashSet<>();
-    for (SpeakerConfig.Peer peer : config.peers()) {
+    for (SpeakerSettings.Peer peer : config.peers()) {
       expected.add(peer.name());
       speakers.add(peer.address().getAddress());
     }
     List<ServicePlan> services =
         config.services().stream()
-            .filter(service -> extended.of(service).announce().hasOwner())
-            .map(service -> service(service, extended))
+            .filter(service -> service.announce().hasOwner())
+            .map(service -> service(service, config))
             .toList();
     Map<ServiceIp, SortedSet<String>> ipLinks = new HashMap<>();
     Map<ServiceIp, Integer> cardPrefixes = new HashMap<>();
-    for (SpeakerConfig.Service service : config.services()) {
-      ipLinks.putAll(ipLinks(service, extended));
-      cardPrefixes.putAll(extended.of(service).cardPrefixes());
+    for (ServiceSettings service : config.services()) {
+      ipLinks.putAll(ipLinks(service, config));
+      cardPrefixes.putAll(service.cardPrefixes());
     }
     var policy =
         new LinkPolicy(
@@ -81,29 +79,27 @@ public final class FilePlan {
         policy,
         /* asked= */ true,
         /* fromFile= */ true,
-        placement(extended),
-        addresses(extended),
-        bgp(extended, before));
+        placement(config),
+        addresses(config),
+        bgp(config, before));
   }
 
-  private static BgpPlan bgp(ExtendedConfig extended, Peering before) {
-    BgpSettings settings = extended.bgp();
+  private static BgpPlan bgp(SpeakerSettings config, Peering before) {
+    BgpSettings settings = config.bgp();
     if (!settings.enabled()) {
       return BgpPlan.NONE;
     }
-    SpeakerConfig config = extended.base();
     return new BgpPlan(
         new PeerMerge(config.node(), config.bind()).merge(settings, List.of(), List.of(), before),
         config.services().stream()
-            .filter(service -> extended.of(service).announce().isRouted())
-            .map(service -> routed(service, extended.of(service).announce(), config.node()))
+            .filter(service -> service.announce().isRouted())
+            .map(service -> routed(service, service.announce(), config.node()))
             .toList(),
         settings.fastWithdrawal(),
         settings.announceDelay());
   }
 
-  private static RoutedService routed(
-      SpeakerConfig.Service service, Announce announce, String node) {
+  private static RoutedService routed(ServiceSettings service, Announce announce, String node) {
     Advertisement advertisement = announce.advertisement();
     SortedSet<String> nodes = service.nodes();
     return new RoutedService(
@@ -112,24 +108,23 @@ public final class FilePlan {
         advertisement == null ? List.of() : List.of(advertisement),
         announce.staticRoutes(),
         announce.ownerOnly(),
-        service.policy() == SpeakerConfig.Policy.UNIQUE,
+        service.unique(),
         nodes == null || nodes.contains(node) ? "" : "nodeNotListed");
   }
 
-  private static Map<String, AddressMode> addresses(ExtendedConfig config) {
+  private static Map<String, AddressMode> addresses(SpeakerSettings config) {
     Map<String, AddressMode> modes = new TreeMap<>();
-    config.services().forEach((name, options) -> modes.put(name, options.address()));
+    config.services().forEach(service -> modes.put(service.name(), service.address()));
     modes.values().removeIf(AddressMode.NONE::equals);
     return modes;
   }
 
-  private static PlacementRules placement(ExtendedConfig config) {
+  private static PlacementRules placement(SpeakerSettings config) {
     SortedMap<String, ServiceRule> rules = new TreeMap<>();
-    for (SpeakerConfig.Service service : config.base().services()) {
-      ServiceOptions options = config.of(service);
+    for (ServiceSettings service : config.services()) {
       // The first IP leads, so that an IP which is appended later moves nothing.
-      ServiceIp leader = options.together() ? service.ips().getFirst() : null;
-      var rule = new ServiceRule(preference(options, config.defaults()), leader, untested(options));
+      ServiceIp leader = service.together() ? service.ips().getFirst() : null;
+      var rule = new ServiceRule(preference(service, config.defaults()), leader, untested(service));
       if (!rule.equals(ServiceRule.NONE)) {
         rules.put(service.name(), rule);
       }
@@ -138,42 +133,38 @@ public final class FilePlan {
   }
 
   /** A node that cannot test its application must not take the IPs from one that works. */
-  private static Preference preference(ServiceOptions options, Preference defaults) {
-    return options.hasOwnerChecks() && defaults.failback() == null
-        ? options.preference().orElse(new Preference(null, Preference.NEVER))
-        : options.preference();
+  private static Preference preference(ServiceSettings service, Preference defaults) {
+    return service.hasOwnerChecks() && defaults.failback() == null
+        ? service.preference().orElse(new Preference(null, Preference.NEVER))
+        : service.preference();
   }
 
-  private static ServiceHealth untested(ServiceOptions options) {
-    return options.checks().stream()
+  private static ServiceHealth untested(ServiceSettings service) {
+    return service.checks().stream()
         .map(Check::onFailure)
         .reduce(ServiceHealth.HEALTHY, ServiceHealth::worst);
   }
 
   private static Map<ServiceIp, SortedSet<String>> ipLinks(
-      SpeakerConfig.Service service, ExtendedConfig config) {
+      ServiceSettings service, SpeakerSettings config) {
     Map<ServiceIp, SortedSet<String>> links = new HashMap<>();
-    if (!config.of(service).ipInterfaces().isEmpty()) {
+    if (!service.ipInterfaces().isEmpty()) {
       service.ips().forEach(ip -> links.put(ip, links(service, ip, config)));
     }
     return links;
   }
 
   private static SortedSet<String> links(
-      SpeakerConfig.Service service, ServiceIp ip, ExtendedConfig config) {
-    SortedSet<String> named = config.interfacesOf(service, ip);
-    String link = config.of(service).announce().l2() ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
+      ServiceSettings service, ServiceIp ip, SpeakerSettings config) {
+    SortedSet<String> named = service.interfacesOf(ip);
+    String link = service.announce().l2() ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
     return named.isEmpty() ? new TreeSet<>(List.of(link)) : named;
   }
 
-  private static ServicePlan service(SpeakerConfig.Service service, ExtendedConfig config) {
+  private static ServicePlan service(ServiceSettings service, SpeakerSettings config) {
     SortedSet<String> links = new TreeSet<>();
     service.ips().forEach(ip -> links.addAll(links(service, ip, config)));
     return ServicePlan.alike(
-        service.name(),
-        new TreeSet<>(service.ips()),
-        links,
-        service.nodes(),
-        service.policy() == SpeakerConfig.Policy.UNIQUE);
+        service.name(), new TreeSet<>(service.ips()), links, service.nodes(), service.unique());
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
 import dev.starling.speaker.config.Fault;
-import dev.starling.speaker.config.ServiceOptions;
+import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.keepalived.KeepalivedImport.Result;
 import java.io.IOException;
@@ -34,8 +34,11 @@ class ConversionTest {
         + "\nvirtual_ipaddress { 192.0.2.9 }\n}\n";
   }
 
-  static ServiceOptions options(Result result) {
-    return Objects.requireNonNull(ImportCheck.filled(result).services().get("i"));
+  static ServiceSettings options(Result result) {
+    return ImportCheck.filled(result).services().stream()
+        .filter(it -> it.name().equals("i"))
+        .findFirst()
+        .orElseThrow();
   }
 
   static String report(Result result) {
@@ -243,7 +246,9 @@ class ConversionTest {
   void instancesAreMatchedByTheirIpsAndLimitedToTheirHosts() {
     String other = "vrrp_instance j {\nvirtual_ipaddress { 192.0.2.10 }\n}\n";
     Result result = ImportCheck.hosts(instance("") + other, instance("").replace(" i ", " k "));
-    assertThat(ImportCheck.filled(result).services()).containsOnlyKeys("i", "j");
+    assertThat(ImportCheck.filled(result).services())
+        .extracting(ServiceSettings::name)
+        .containsExactly("i", "j");
     assertThat(result.settings()).containsOnlyOnce("nodes: [a]");
   }
 
@@ -384,7 +389,7 @@ class ConversionTest {
             random.ints(6, 0, lines.size()).mapToObj(lines::get).collect(Collectors.joining("; "));
         files[i] = instance("virtual_ipaddress { 192.0.2.8 }; " + body) + SCRIPT;
       }
-      assertThat(ImportCheck.filled(ImportCheck.hosts(files)).base().services()).isNotEmpty();
+      assertThat(ImportCheck.filled(ImportCheck.hosts(files)).services()).isNotEmpty();
     }
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.ConfigResult;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.keepalived.KeepalivedImport.Input;
 import dev.starling.speaker.keepalived.KeepalivedImport.Result;
@@ -56,7 +56,7 @@ final class ImportCheck {
   }
 
   /** Fills in the placeholders as a user would, and requires that the settings are good. */
-  static ExtendedConfig filled(Result result) {
+  static SpeakerSettings filled(Result result) {
     String settings = Objects.requireNonNull(result.settings());
     boolean ipv6 = IPV6_PEER.matcher(settings).find();
     Map<String, String> values = new HashMap<>();

@@ -6,9 +6,8 @@ import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.HostWarnings;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.config.ConfigFile;
-import dev.starling.speaker.config.ConfigResult;
-import dev.starling.speaker.config.ExtendedConfig;
 import dev.starling.speaker.config.Fault;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.doctor.BgpSessionCheck;
 import dev.starling.speaker.doctor.Finding;
 import dev.starling.speaker.doctor.MemberCheck;
@@ -52,7 +51,7 @@ final class Consultation {
    * @param named whether the user named the file, so that it must be readable
    */
   Report report(boolean named) {
-    ExtendedConfig config = null;
+    SpeakerSettings config = null;
     String unreadable = null;
     try {
       config = settings();
@@ -77,7 +76,7 @@ final class Consultation {
     var inputs =
         new Examination.Inputs(file, config, keys(config), hostWarnings(config), speakerRuns, view);
     found.addAll(Examination.run(inputs));
-    return Report.of(config.base().node(), found, "This host's network cannot be read.");
+    return Report.of(config.node(), found, "This host's network cannot be read.");
   }
 
   /** Returns how to run the checks that {@link #report} skipped for lack of a file, or "". */
@@ -121,9 +120,10 @@ final class Consultation {
     }
   }
 
-  private @Nullable ExtendedConfig settings() throws IOException {
+  private @Nullable SpeakerSettings settings() throws IOException {
     ConfigFile.Reading reading = SettingsFiles.reading(file);
-    if (reading.result() instanceof ConfigResult.Bad(List<Fault> all)) {
+    List<Fault> all = reading.faults();
+    if (!all.isEmpty()) {
       faults = all;
       for (Fault fault : faults) {
         found.add(Topic.SETTINGS.failure(fault.text(file.toString()), "Correct the file."));
@@ -132,7 +132,7 @@ final class Consultation {
     return reading.config();
   }
 
-  private @Nullable SpeakerView ask(@Nullable ExtendedConfig config) {
+  private @Nullable SpeakerView ask(@Nullable SpeakerSettings config) {
     try {
       byte[] cluster = client.getIfServed("/api/cluster");
       if (cluster == null) {
@@ -144,13 +144,13 @@ final class Consultation {
       }
       byte[] ips = client.get("/api/ips?limit=" + Examination.IPS_MAX);
       SpeakerView view = new SpeakerView(client.read(cluster), client.read(ips));
-      if (config == null || view.node().equals(config.base().node())) {
+      if (config == null || view.node().equals(config.node())) {
         return view;
       }
       found.add(
           Topic.SPEAKER.failure(
               "The speaker at %s is \"%s\", but the settings are those of \"%s\"."
-                  .formatted(client.address(), view.node(), config.base().node()),
+                  .formatted(client.address(), view.node(), config.node()),
               SAME_VARIABLES
                   + " Otherwise run it on that node with its settings, or restart the speaker."));
     } catch (Failure e) {
@@ -167,11 +167,11 @@ final class Consultation {
   }
 
   /** Only the inquiries need the key. A running speaker reports its own key file. */
-  private List<KeyText> keys(ExtendedConfig config) {
-    if (speakerRuns || config.base().kubernetes() != null) {
+  private List<KeyText> keys(SpeakerSettings config) {
+    if (speakerRuns || config.kubernetes() != null) {
       return List.of();
     }
-    Path path = SettingsFiles.keyFile(file, config.base().keyFile());
+    Path path = SettingsFiles.keyFile(file, config.keyFile());
     String fault;
     try {
       KeyFile keys = KeyFile.parse(SettingsFiles.readKey(path));
@@ -192,7 +192,7 @@ final class Consultation {
     return List.of();
   }
 
-  private List<String> hostWarnings(ExtendedConfig config) {
+  private List<String> hostWarnings(SpeakerSettings config) {
     try {
       return HostWarnings.ofThisHost().about(config);
     } catch (IOException e) {

@@ -8,8 +8,8 @@ import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.StaticBfdPeer;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.PeerEntry;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -30,9 +30,8 @@ public record RoutingHost(
     Predicate<String> isProgram) {
 
   /** Returns one line for each thing that the settings need and the host lacks. */
-  public List<String> warnings(ExtendedConfig config) {
+  public List<String> warnings(SpeakerSettings config) {
     List<String> warnings = new ArrayList<>();
-    SpeakerConfig base = config.base();
     Router router = config.router();
     List<String> folders = config.frr().programFolders();
     List<String> missing =
@@ -50,13 +49,13 @@ public record RoutingHost(
               + " or name the folder of its daemons");
     }
     // A file for another host has its own warning.
-    if (addresses.contains(base.bind())) {
-      config.bgpSection().peersOf(base.node()).forEach(entry -> peer(entry, warnings));
+    if (addresses.contains(config.bind())) {
+      config.bgpSection().peersOf(config.node()).forEach(entry -> peer(entry, warnings));
       for (StaticBfdPeer peer : router.staticBfd()) {
         session("bgp.staticBfd", peer.address().ip(), peer.source(), !peer.multihop(), warnings);
       }
       RoutingSummary.routed(config).stream()
-          .filter(service -> !config.of(service).announce().l2())
+          .filter(service -> !service.announce().l2())
           .forEach(service -> onLink(service, warnings));
     }
     return RoutingWarnings.capped(warnings);
@@ -94,7 +93,7 @@ public record RoutingHost(
     }
   }
 
-  private void onLink(SpeakerConfig.Service service, List<String> warnings) {
+  private void onLink(ServiceSettings service, List<String> warnings) {
     service.ips().stream()
         .filter(this::isOnLink)
         .findFirst()

@@ -7,8 +7,8 @@ import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.Router;
 import dev.starling.frr.model.StaticBfdPeer;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.config.bgp.PeerEntry;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
@@ -26,17 +26,17 @@ public final class RoutingSummary {
   private RoutingSummary() {}
 
   /** Returns the lines; none for a file without BGP. */
-  public static List<String> lines(ExtendedConfig config) {
+  public static List<String> lines(SpeakerSettings config) {
     if (!config.bgp().enabled()) {
       return List.of();
     }
     Router router = config.router();
     List<String> lines = new ArrayList<>(List.of(head(config, router)));
-    config.bgpSection().peersOf(config.base().node()).forEach(peer -> lines.add(peer(peer)));
+    config.bgpSection().peersOf(config.node()).forEach(peer -> lines.add(peer(peer)));
     for (StaticBfdPeer peer : router.staticBfd()) {
       lines.add("  static BFD with " + peer.address().text() + ": " + bfd(peer.profile()));
     }
-    List<SpeakerConfig.Service> routed = routed(config);
+    List<ServiceSettings> routed = routed(config);
     routed.stream().limit(SERVICES_MAX).forEach(service -> lines.add(service(config, service)));
     if (routed.size() > SERVICES_MAX) {
       lines.add("  and " + (routed.size() - SERVICES_MAX) + " more services");
@@ -44,17 +44,15 @@ public final class RoutingSummary {
     return lines;
   }
 
-  static List<SpeakerConfig.Service> routed(ExtendedConfig config) {
-    return config.base().services().stream()
-        .filter(service -> config.of(service).announce().isRouted())
-        .toList();
+  static List<ServiceSettings> routed(SpeakerSettings config) {
+    return config.services().stream().filter(service -> service.announce().isRouted()).toList();
   }
 
-  static boolean allows(SpeakerConfig.Service service, String node) {
+  static boolean allows(ServiceSettings service, String node) {
     return service.nodes() == null || service.nodes().contains(node);
   }
 
-  private static String head(ExtendedConfig config, Router router) {
+  private static String head(SpeakerSettings config, Router router) {
     List<String> parts = new ArrayList<>();
     if (router.neighbors().isEmpty()) {
       parts.add(
@@ -103,8 +101,8 @@ public final class RoutingSummary {
     return profile.multiplier() + " x " + profile.transmitMillis() + "ms";
   }
 
-  private static String service(ExtendedConfig config, SpeakerConfig.Service service) {
-    Announce announce = config.of(service).announce();
+  private static String service(SpeakerSettings config, ServiceSettings service) {
+    Announce announce = service.announce();
     Advertisement advertisement =
         Objects.requireNonNullElse(announce.advertisement(), Advertisement.PLAIN);
     List<String> prefixes =
@@ -121,6 +119,6 @@ public final class RoutingSummary {
             more > 0 ? " and " + more + " more" : "",
             String.join(" and ", announce.words()),
             announce.ownerOnly() ? "its owner" : "every healthy node",
-            allows(service, config.base().node()) ? "" : " (not this node)");
+            allows(service, config.node()) ? "" : " (not this node)");
   }
 }

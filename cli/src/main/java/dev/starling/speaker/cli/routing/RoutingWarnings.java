@@ -4,8 +4,8 @@ import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Export;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.config.bgp.BgpSection;
 import dev.starling.speaker.config.bgp.PeerEntry;
@@ -24,27 +24,26 @@ public final class RoutingWarnings {
   private static final int WARNINGS_MAX = 20;
   private static final int NODES_MAX = 4;
 
-  private final ExtendedConfig config;
+  private final SpeakerSettings config;
   private final BgpSection section;
   private final SortedMap<String, ServiceIp> nodes = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
 
-  private RoutingWarnings(ExtendedConfig config) {
+  private RoutingWarnings(SpeakerSettings config) {
     this.config = config;
     this.section = config.bgpSection();
-    nodes.put(config.base().node(), new ServiceIp(config.base().bind()));
+    nodes.put(config.node(), new ServiceIp(config.bind()));
     config
-        .base()
         .peers()
         .forEach(peer -> nodes.put(peer.name(), new ServiceIp(peer.address().getAddress())));
   }
 
   /** Returns the warnings for all nodes of the file. */
-  public static List<String> about(ExtendedConfig config) {
+  public static List<String> about(SpeakerSettings config) {
     RoutingWarnings review = new RoutingWarnings(config);
     review.sessions();
     review.routerIds();
-    if (config.base().kubernetes() == null) {
+    if (config.kubernetes() == null) {
       review.fastWithdrawal();
       review.services();
     }
@@ -79,7 +78,7 @@ public final class RoutingWarnings {
   /* A file with one host's ID is in order, so this needs a sign that other hosts have it too. */
   private void routerIds() {
     boolean shared = section.peers().stream().anyMatch(entry -> entry.nodes() != null);
-    ServiceIp own = new ServiceIp(config.base().bind());
+    ServiceIp own = new ServiceIp(config.bind());
     for (PeerEntry entry : section.peers()) {
       ServiceIp id = entry.candidate().routerId();
       if (id != null
@@ -117,10 +116,10 @@ public final class RoutingWarnings {
   }
 
   private void services() {
-    List<SpeakerConfig.Service> gating = new ArrayList<>();
+    List<ServiceSettings> gating = new ArrayList<>();
     boolean advertised = false;
-    for (SpeakerConfig.Service service : RoutingSummary.routed(config)) {
-      Announce announce = config.of(service).announce();
+    for (ServiceSettings service : RoutingSummary.routed(config)) {
+      Announce announce = service.announce();
       Advertisement advertisement = announce.advertisement();
       if (advertisement != null) {
         advertised = true;
@@ -141,21 +140,18 @@ public final class RoutingWarnings {
     gate(gating);
   }
 
-  private void gate(List<SpeakerConfig.Service> gating) {
+  private void gate(List<ServiceSettings> gating) {
     if (gating.isEmpty() && !section.staticBfd().isEmpty()) {
       warn(
           "bgp.staticBfd",
           "no service has announce: [static], so no health check closes these sessions");
     }
     for (String node : nodes.keySet()) {
-      List<SpeakerConfig.Service> own =
+      List<ServiceSettings> own =
           gating.stream().filter(service -> RoutingSummary.allows(service, node)).toList();
       int elections =
-          own.stream()
-              .mapToInt(service -> config.of(service).together() ? 1 : service.ips().size())
-              .sum();
-      if (elections > 1
-          && own.stream().anyMatch(service -> config.of(service).announce().ownerOnly())) {
+          own.stream().mapToInt(service -> service.together() ? 1 : service.ips().size()).sum();
+      if (elections > 1 && own.stream().anyMatch(service -> service.announce().ownerOnly())) {
         warn(
             "bgp.staticBfd",
             "one session stands for all static routes to a node, so it cannot follow the owners of several IPs; put them into one service with together: true");
@@ -164,7 +160,7 @@ public final class RoutingWarnings {
     }
   }
 
-  private void reach(SpeakerConfig.Service service, Export export) {
+  private void reach(ServiceSettings service, Export export) {
     for (boolean ipv6 : service.ips().stream().map(ServiceIp::isIpv6).distinct().toList()) {
       List<PeerEntry> peers =
           section.peers().stream().filter(entry -> export.reaches(entry.neighbor(), ipv6)).toList();
@@ -186,7 +182,7 @@ public final class RoutingWarnings {
     }
   }
 
-  private void without(SpeakerConfig.Service service, String what, Predicate<String> hasIt) {
+  private void without(ServiceSettings service, String what, Predicate<String> hasIt) {
     List<String> lacking =
         nodes.keySet().stream()
             .filter(node -> RoutingSummary.allows(service, node) && !hasIt.test(node))
@@ -206,7 +202,7 @@ public final class RoutingWarnings {
     }
   }
 
-  private void aggregates(SpeakerConfig.Service service, Advertisement advertisement) {
+  private void aggregates(ServiceSettings service, Advertisement advertisement) {
     if (advertisement.lengthV4() == Advertisement.PLAIN.lengthV4()
         && advertisement.lengthV6() == Advertisement.PLAIN.lengthV6()) {
       return;

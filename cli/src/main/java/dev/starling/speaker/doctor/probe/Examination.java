@@ -2,9 +2,8 @@ package dev.starling.speaker.doctor.probe;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.KeyText;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.doctor.AddressCheck;
 import dev.starling.speaker.doctor.AnnouncerCheck;
 import dev.starling.speaker.doctor.AnnouncerCheck.Question;
@@ -53,14 +52,14 @@ public final class Examination {
    */
   public record Inputs(
       Path file,
-      ExtendedConfig config,
+      SpeakerSettings config,
       List<KeyText> keys,
       List<String> hostWarnings,
       boolean speakerRuns,
       @Nullable SpeakerView view) {}
 
   private final Inputs inputs;
-  private final ExtendedConfig config;
+  private final SpeakerSettings config;
   private final @Nullable SpeakerView view;
   private final boolean kubernetes;
   private final boolean roomy = ProcessProbe.SELF.memoryHeadroom() >= HEADROOM_BYTES_MIN;
@@ -70,7 +69,7 @@ public final class Examination {
     this.inputs = inputs;
     config = inputs.config();
     view = inputs.view();
-    kubernetes = config.base().kubernetes() != null;
+    kubernetes = config.kubernetes() != null;
   }
 
   /** Returns the findings of every check that needs the settings. */
@@ -102,7 +101,7 @@ public final class Examination {
   }
 
   private List<Finding> rights() {
-    KubernetesConfig kube = config.base().kubernetes();
+    KubernetesSection kube = config.kubernetes();
     if (kube == null) {
       return List.of(Topic.API_RIGHTS.skipped("The settings do not use Kubernetes."));
     }
@@ -156,7 +155,7 @@ public final class Examination {
   private List<ServiceIp> routers() {
     Stream<String> addresses =
         view == null
-            ? config.bgpSection().peersOf(config.base().node()).stream()
+            ? config.bgpSection().peersOf(config.node()).stream()
                 .map(peer -> peer.neighbor().address().text())
             : view.routers().stream();
     return addresses
@@ -204,8 +203,8 @@ public final class Examination {
 
   private Map<ServiceIp, String> peersByAddress() {
     Map<ServiceIp, String> peers = new TreeMap<>();
-    config.base().peers().stream()
-        .filter(peer -> !peer.name().equals(config.base().node()))
+    config.peers().stream()
+        .filter(peer -> !peer.name().equals(config.node()))
         .forEach(peer -> peers.put(new ServiceIp(peer.address().getAddress()), peer.name()));
     return peers;
   }
@@ -233,18 +232,17 @@ public final class Examination {
 
   /** Checks the peers in place of a speaker, and returns those whose speakers may run. */
   private Set<String> peers(HostFacts host) {
-    SpeakerConfig base = config.base();
     String obstacle = obstacleToPeers(host);
     if (obstacle == null) {
       try {
-        List<PeerContact> contacts = PeerProbe.ask(base, inputs.keys());
-        found.addAll(ContactCheck.judge(base, contacts));
+        List<PeerContact> contacts = PeerProbe.ask(config, inputs.keys());
+        found.addAll(ContactCheck.judge(config, contacts));
         return contacts.stream()
             .filter(contact -> !contact.signs().isEmpty())
             .map(contact -> contact.peer().name())
             .collect(Collectors.toSet());
       } catch (IOException e) {
-        obstacle = "Cannot use UDP port " + base.port() + ": " + e.getMessage() + ".";
+        obstacle = "Cannot use UDP port " + config.port() + ": " + e.getMessage() + ".";
         found.add(
             Topic.PEER_PATH.failure(
                 obstacle,
@@ -260,7 +258,7 @@ public final class Examination {
   }
 
   private @Nullable String obstacleToPeers(HostFacts host) {
-    InetAddress bind = config.base().bind();
+    InetAddress bind = config.bind();
     if (inputs.speakerRuns()) {
       return "The speaker does not report its peers.";
     } else if (kubernetes) {

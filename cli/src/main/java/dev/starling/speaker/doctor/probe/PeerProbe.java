@@ -12,7 +12,7 @@ import dev.starling.membership.seal.Opened;
 import dev.starling.membership.seal.Opener;
 import dev.starling.membership.seal.Route;
 import dev.starling.membership.seal.Sealer;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.doctor.PeerContact;
 import dev.starling.speaker.doctor.PeerContact.Sign;
 import java.io.IOException;
@@ -38,14 +38,14 @@ final class PeerProbe {
   private static final Duration LIMIT = Duration.ofSeconds(2);
   private static final Duration ROUND = Duration.ofMillis(400);
 
-  private final SpeakerConfig config;
+  private final SpeakerSettings config;
   private final Keyring keys;
   private final Sealer sealer;
   private final Opener opener;
   private final Map<String, PeerContact> contacts = new LinkedHashMap<>();
   private final ByteBuffer buffer = ByteBuffer.allocate(FrameHeader.FRAME_LENGTH_MAX);
 
-  private PeerProbe(SpeakerConfig config, Keyring keys) {
+  private PeerProbe(SpeakerSettings config, Keyring keys) {
     this.config = config;
     this.keys = keys;
     long session = new SecureRandom().nextLong();
@@ -61,7 +61,7 @@ final class PeerProbe {
    *
    * @throws BindException if the cluster port is taken
    */
-  static List<PeerContact> ask(SpeakerConfig config, List<KeyText> keys) throws IOException {
+  static List<PeerContact> ask(SpeakerSettings config, List<KeyText> keys) throws IOException {
     PeerProbe probe = new PeerProbe(config, new KeyStretching(config.cluster()).ring(keys));
     try (Selector selector = Selector.open();
         DatagramChannel cluster = DatagramChannel.open();
@@ -96,7 +96,7 @@ final class PeerProbe {
   private void send(DatagramChannel channel) throws IOException {
     InetSocketAddress local = (InetSocketAddress) channel.getLocalAddress();
     for (PeerContact contact : contacts.values()) {
-      SpeakerConfig.Peer peer = contact.peer();
+      SpeakerSettings.Peer peer = contact.peer();
       // With silent set, the peer would report that its own datagrams are blocked.
       byte[] data =
           new Inquiry(false, false, false, config.port(), config.node(), peer.name()).encode();
@@ -127,7 +127,7 @@ final class PeerProbe {
   }
 
   /** A peer's inquiries come from any port. Peers that share an address differ by their port. */
-  private boolean isFrom(SpeakerConfig.Peer peer, InetSocketAddress source) {
+  private boolean isFrom(SpeakerSettings.Peer peer, InetSocketAddress source) {
     InetAddress address = source.getAddress();
     return peer.address().equals(source)
         || (peer.address().getAddress().equals(address)

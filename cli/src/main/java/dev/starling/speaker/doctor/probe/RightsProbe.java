@@ -1,7 +1,7 @@
 package dev.starling.speaker.doctor.probe;
 
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.doctor.Finding;
 import dev.starling.speaker.doctor.Right;
@@ -42,7 +42,7 @@ final class RightsProbe {
     this.requests = requests;
   }
 
-  static List<Finding> findings(ExtendedConfig config, KubernetesConfig kube) {
+  static List<Finding> findings(SpeakerSettings config, KubernetesSection kube) {
     String file = kube.kubeconfig();
     KubeAccess access =
         file == null
@@ -93,10 +93,10 @@ final class RightsProbe {
     }
   }
 
-  private static @Nullable Set<String> optedInNamespaces(ApiConnection api, ExtendedConfig config)
+  private static @Nullable Set<String> optedInNamespaces(ApiConnection api, SpeakerSettings config)
       throws IOException {
     try {
-      return new PodRequests(api, config.base().node()).optedInNamespaces();
+      return new PodRequests(api, config.node()).optedInNamespaces();
     } catch (RefusedException _) {
       // The right to list Services has a finding of its own.
       return null;

@@ -5,7 +5,8 @@ import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Effect.HoldAddresses;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.host.AddressAudit;
@@ -58,14 +59,14 @@ public final class AddressWorker {
   private @Nullable Long settledNanos;
   private boolean adopted;
   private volatile long auditNanos = System.nanoTime() + FIRST_AUDIT_NANOS;
-  private volatile ExtendedConfig config;
+  private volatile SpeakerSettings config;
   private volatile AddressReport audited = AddressReport.NONE;
   private volatile boolean joined;
   private volatile boolean closed;
   private volatile Set<ServiceIp> kept = Set.of();
 
   /** Starts the thread. An uncaught exception there ends the speaker. */
-  public AddressWorker(ExtendedConfig config, Consumer<Event> events, BooleanSupplier settled) {
+  public AddressWorker(SpeakerSettings config, Consumer<Event> events, BooleanSupplier settled) {
     this.settled = settled;
     this.config = config;
     keeper = new AddressKeeper(host, events, System::nanoTime, () -> joined);
@@ -87,16 +88,16 @@ public final class AddressWorker {
 
   /** Has {@link #close} leave the addresses that survive a restart, until their lifetime ends. */
   public void expectRestart() {
-    ExtendedConfig current = config;
+    SpeakerSettings current = config;
     kept =
-        current.base().services().stream()
-            .filter(current::survivesRestart)
+        current.services().stream()
+            .filter(ServiceSettings::survivesRestart)
             .flatMap(service -> service.ips().stream())
             .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Audits the host for changed settings. */
-  public void configure(ExtendedConfig changed) {
+  public void configure(SpeakerSettings changed) {
     config = changed;
     auditNanos = System.nanoTime() + VERIFY_NANOS;
     LockSupport.unpark(thread);
@@ -158,10 +159,10 @@ public final class AddressWorker {
     }
   }
 
-  private void audit(ExtendedConfig current) {
+  private void audit(SpeakerSettings current) {
     AddressReport next = AddressReport.NONE;
     try {
-      if (!current.base().services().isEmpty()) {
+      if (!current.services().isEmpty()) {
         AddressAudit audit = AddressAudit.ofRunning(host, current, Gateways::read);
         next = new AddressReport(Map.of(), audit.links(), audit.problems());
       }
@@ -191,10 +192,10 @@ public final class AddressWorker {
   }
 
   public AddressReport report() {
-    ExtendedConfig current = config;
+    SpeakerSettings current = config;
     AddressReport unmanaged = audited;
     Map<String, String> modes = new HashMap<>();
-    current.services().forEach((name, options) -> modes.put(name, options.address().word()));
+    current.services().forEach(service -> modes.put(service.name(), service.address().word()));
     Map<String, List<String>> links = new HashMap<>(unmanaged.links());
     links.putAll(keeper.links());
     return new AddressReport(modes, links, unmanaged.warnings());

@@ -1,6 +1,6 @@
 package dev.starling.speaker.apps.health;
 
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.health.HealthRange;
@@ -47,8 +47,8 @@ public final class HealthMonitor {
   }
 
   /** Starts the checks of {@code config}, which was read from {@code settingsFile}. */
-  public static HealthMonitor start(ExtendedConfig config, Path settingsFile) {
-    var monitor = new HealthMonitor(test -> Prober.of(test, config.base().bind(), settingsFile));
+  public static HealthMonitor start(SpeakerSettings config, Path settingsFile) {
+    var monitor = new HealthMonitor(test -> Prober.of(test, config.bind(), settingsFile));
     monitor.configure(config);
     return monitor;
   }
@@ -65,12 +65,12 @@ public final class HealthMonitor {
   }
 
   /** Applies new settings, after their plan is posted. An unchanged test keeps its state. */
-  public synchronized void configure(ExtendedConfig config) {
+  public synchronized void configure(SpeakerSettings config) {
     if (stopped) {
       return;
     }
     services = new TreeMap<>();
-    config.services().forEach((name, options) -> services.put(name, options.checks()));
+    config.services().forEach(service -> services.put(service.name(), service.checks()));
     health.keySet().retainAll(services.keySet());
     posted.keySet().removeIf(name -> services.getOrDefault(name, List.of()).isEmpty());
     Map<Check.Test, CheckWorker> unused = new HashMap<>(workers);

@@ -1,8 +1,8 @@
 package dev.starling.speaker.apps.hooks;
 
 import dev.starling.speaker.apps.exec.Exit;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.config.health.Program;
 import dev.starling.speaker.core.Owners;
@@ -78,19 +78,19 @@ public final class HookRunner {
   }
 
   /** Returns the services of a file as the scheduler takes them. */
-  public static List<CommandScheduler.Service<Hooks>> services(ExtendedConfig config) {
+  public static List<CommandScheduler.Service<Hooks>> services(SpeakerSettings config) {
     List<CommandScheduler.Service<Hooks>> services = new ArrayList<>();
-    for (SpeakerConfig.Service each : config.base().services()) {
-      Hooks hooks = config.of(each).hooks();
+    for (ServiceSettings each : config.services()) {
+      Hooks hooks = each.hooks();
       services.add(
           new CommandScheduler.Service<>(
               each.name(),
               each.ips(),
-              config.of(each).together(),
-              config.survivesRestart(each),
+              each.together(),
+              each.survivesRestart(),
               hooks.onClaim() != null,
               hooks.onRelease() != null,
-              config.of(each).hasOwnerChecks(),
+              each.hasOwnerChecks(),
               hooks));
     }
     return services;
@@ -102,10 +102,10 @@ public final class HookRunner {
   }
 
   /** Applies new settings. */
-  public synchronized void configure(ExtendedConfig config) {
+  public synchronized void configure(SpeakerSettings config) {
     long now = System.nanoTime();
     List<CommandScheduler.Service<Hooks>> services = services(config);
-    scheduler.configure(services, config.base().settle(), config.restartGrace(), now);
+    scheduler.configure(services, config.settle(), config.restartGrace(), now);
     for (CommandScheduler.Service<Hooks> each : services) {
       list(HookStatus.unused(each.name(), Invocation.ON_CLAIM, now), each.hasOnClaim());
       list(HookStatus.unused(each.name(), Invocation.ON_RELEASE, now), each.hasOnRelease());

@@ -6,8 +6,8 @@ import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Usage;
 import dev.starling.membership.Problem;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.AssignReview;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param subnets returns those in which this node has an address
  */
 public record AssignmentReport(
-    AllocatorStatus status, String leader, ExtendedConfig config, Supplier<List<Subnet>> subnets) {
+    AllocatorStatus status, String leader, SpeakerSettings config, Supplier<List<Subnet>> subnets) {
   private static final int FINDINGS_MAX = 200;
   private static final Usage UNCOUNTED = new Usage(0, 0, 0, 0);
 
@@ -33,7 +33,7 @@ public record AssignmentReport(
   public static @Nullable AssignmentReport of(
       @Nullable AllocatorStatus status,
       String leader,
-      ExtendedConfig config,
+      SpeakerSettings config,
       Supplier<List<Subnet>> subnets) {
     return status == null ? null : new AssignmentReport(status, leader, config, subnets);
   }
@@ -49,7 +49,7 @@ public record AssignmentReport(
 
   /** Returns the JSON fields. */
   public Map<String, Object> fields() {
-    KubernetesConfig kubernetes = Objects.requireNonNull(config.base().kubernetes());
+    KubernetesSection kubernetes = Objects.requireNonNull(config.kubernetes());
     List<Finding> findings = status.findings();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("role", word(status.role()));

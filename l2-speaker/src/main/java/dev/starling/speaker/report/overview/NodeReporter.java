@@ -9,8 +9,8 @@ import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
 import dev.starling.speaker.apps.health.CheckStatus;
 import dev.starling.speaker.apps.hooks.ApplicationStatus;
-import dev.starling.speaker.config.KubernetesConfig;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.SpeakerStatus.IpStatus;
@@ -67,7 +67,7 @@ public final class NodeReporter {
       String version,
       Instant started,
       String scheduling,
-      SpeakerConfig config,
+      SpeakerSettings config,
       List<String> faults,
       MembershipStatus membership,
       Findings findings,
@@ -175,13 +175,13 @@ public final class NodeReporter {
   }
 
   private static JsonObject settings(Facts facts) {
-    SpeakerConfig config = facts.config();
+    SpeakerSettings config = facts.config();
     JsonObject values =
         new JsonObject()
             .with("detection.interval", config.detection().interval().toMillis() + "ms")
             .with("detection.timeout", config.detection().timeout().toMillis() + "ms")
             .with("detection.observers", String.valueOf(config.detection().observers()));
-    KubernetesConfig kubernetes = config.kubernetes();
+    KubernetesSection kubernetes = config.kubernetes();
     if (kubernetes != null) {
       values
           .with("kubernetes.loadBalancerClass", kubernetes.loadBalancerClass())

@@ -9,7 +9,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.ServiceFiles;
 import dev.starling.speaker.apps.exec.Exit;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.health.CommandScheduler;
@@ -182,7 +182,7 @@ class HookRunnerTest {
     assertThat(next()).isEqualTo("web claim MASTER start");
   }
 
-  private static ExtendedConfig with(String setting, String service) {
+  private static SpeakerSettings with(String setting, String service) {
     return Configs.extended(ServiceFiles.text(service) + "\n" + setting + "\n");
   }
 

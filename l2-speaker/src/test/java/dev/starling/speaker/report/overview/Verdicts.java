@@ -1,7 +1,7 @@
 package dev.starling.speaker.report.overview;
 
 import dev.starling.membership.MembershipStatus;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.report.overview.peers.PeerReport;
@@ -25,7 +25,7 @@ public final class Verdicts {
           new TreeMap<>());
 
   /** What a running speaker knows. */
-  public record Member(ElectionSnapshot election, SpeakerConfig config, Findings findings) {}
+  public record Member(ElectionSnapshot election, SpeakerSettings config, Findings findings) {}
 
   private Verdicts() {}
 

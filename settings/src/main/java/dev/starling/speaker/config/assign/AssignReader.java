@@ -7,10 +7,8 @@ import dev.starling.speaker.config.Values;
 import dev.starling.speaker.config.assign.PoolOptions.ServiceAllocation;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +19,7 @@ public final class AssignReader {
 
   private final Faults faults;
   private final Variables variables;
-  private final Map<String, PoolOptions> pools = new HashMap<>();
+
   private boolean assign;
   private boolean generateKey;
 
@@ -41,14 +39,12 @@ public final class AssignReader {
    *
    * @param path where it stands, with a dot at the end
    */
-  public void readPool(String name, Section pool, String path) {
+  public PoolOptions readPool(Section pool, String path) {
     Fields fields = new Fields(pool, faults);
-    pools.put(
-        name,
-        new PoolOptions(
-            !Boolean.FALSE.equals(fields.flag(AssignTable.AUTO_ASSIGN)),
-            fields.isSet(AssignTable.AVOID_BUGGY_IPS),
-            allocation(pool.section(AssignTable.ALLOCATION), path + AssignTable.ALLOCATION + ".")));
+    return new PoolOptions(
+        !Boolean.FALSE.equals(fields.flag(AssignTable.AUTO_ASSIGN)),
+        fields.isSet(AssignTable.AVOID_BUGGY_IPS),
+        allocation(pool.section(AssignTable.ALLOCATION), path + AssignTable.ALLOCATION + "."));
   }
 
   /** Returns whether an element of the pools is a whole IPAddressPool, and notes that fault. */
@@ -78,9 +74,12 @@ public final class AssignReader {
     return entry;
   }
 
-  /** Returns what has been read. */
-  public AssignSettings settings() {
-    return new AssignSettings(assign, generateKey, pools);
+  public boolean assigns() {
+    return assign;
+  }
+
+  public boolean generatesKey() {
+    return generateKey;
   }
 
   private boolean isOn(Section section, Setting setting, String variable) {

@@ -2,9 +2,9 @@ package dev.starling.speaker.config.assign;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.speaker.config.ExtendedConfig;
-import dev.starling.speaker.config.KubernetesConfig;
-import dev.starling.speaker.config.KubernetesConfig.Pool;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.KubernetesSection.Pool;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.kube.model.AddressRange;
@@ -19,8 +19,8 @@ public final class AssignReview {
   private static final int WARNINGS_MAX = 32;
   private static final int SUBNETS_SHOWN = 4;
 
-  private final ExtendedConfig config;
-  private final AssignSettings settings;
+  private final SpeakerSettings config;
+
   private final List<Advice> warnings = new ArrayList<>();
 
   private record Entry(Pool pool, String text, AddressRange range) {
@@ -30,14 +30,13 @@ public final class AssignReview {
     }
   }
 
-  private AssignReview(ExtendedConfig config) {
+  private AssignReview(SpeakerSettings config) {
     this.config = config;
-    settings = config.assignment();
   }
 
   /** Returns at most 32 warnings. Each begins with the key of its setting. */
-  public static List<Advice> warnings(ExtendedConfig config) {
-    KubernetesConfig kubernetes = config.base().kubernetes();
+  public static List<Advice> warnings(SpeakerSettings config) {
+    KubernetesSection kubernetes = config.kubernetes();
     return kubernetes == null ? List.of() : new AssignReview(config).review(kubernetes);
   }
 
@@ -45,8 +44,8 @@ public final class AssignReview {
    * Warns of at most 32 ranges that are assigned automatically, announced on layer 2 only, and not
    * within the node's {@code subnets}. Without a known subnet there is no warning.
    */
-  public static List<Advice> outsideSubnets(ExtendedConfig config, List<Subnet> subnets) {
-    KubernetesConfig kubernetes = config.base().kubernetes();
+  public static List<Advice> outsideSubnets(SpeakerSettings config, List<Subnet> subnets) {
+    KubernetesSection kubernetes = config.kubernetes();
     List<Subnet> segments =
         subnets.stream()
             .filter(each -> each.length() < (each.first().isIpv6() ? 128 : 32))
@@ -55,15 +54,14 @@ public final class AssignReview {
             .sorted()
             .toList();
     if (kubernetes == null
-        || !config.assignment().assign()
-        || config.base().bind().isLoopbackAddress()
+        || !config.assigns()
+        || config.bind().isLoopbackAddress()
         || segments.isEmpty()) {
       return List.of();
     }
     var review = new AssignReview(config);
     for (Pool pool : kubernetes.pools()) {
-      if (review.settings.of(pool.name()).autoAssign()
-          && !config.routedPools().containsKey(pool.name())) {
+      if (pool.options().autoAssign() && pool.routes() == null) {
         review.compare(pool, segments);
       }
     }
@@ -89,13 +87,15 @@ public final class AssignReview {
     }
   }
 
-  private List<Advice> review(KubernetesConfig kubernetes) {
+  private List<Advice> review(KubernetesSection kubernetes) {
     List<Entry> entries = new ArrayList<>();
     kubernetes.pools().forEach(pool -> addEntries(pool, entries));
     overlaps(entries);
-    if (settings.assign()) {
+    if (config.assigns()) {
       entries.forEach(this::unusable);
-    } else if (!settings.pools().values().stream().allMatch(PoolOptions.DEFAULT::equals)) {
+    } else if (!config.pools().stream()
+        .map(KubernetesSection.Pool::options)
+        .allMatch(PoolOptions.DEFAULT::equals)) {
       warn(
           "autoAssign, avoidBuggyIPs and serviceAllocation have no effect without assigning",
           "set kubernetes.assign: true, unless the Pods have " + Variables.ASSIGN + "=true");
@@ -117,7 +117,7 @@ public final class AssignReview {
 
   private void overlaps(List<Entry> entries) {
     String effect =
-        settings.assign()
+        config.assigns()
             ? ", and a pool with an overlap gives out no IP"
             : ", and an IP in both belongs to the pool whose name sorts first";
     Entry widest = null;
@@ -134,14 +134,14 @@ public final class AssignReview {
 
   /** Warns of the first sign that the allocator would give out addresses that do not work. */
   private void unusable(Entry entry) {
-    PoolOptions options = settings.of(entry.pool.name());
+    PoolOptions options = entry.pool.options();
     if (!options.autoAssign()) {
       return;
     }
     AddressRange range = entry.range;
     InetAddress first = range.first().address();
     ServiceIp written = ServiceIp.parse(entry.text.replaceFirst("/.*", ""));
-    ClusterSettings.Pool routed = config.routedPools().get(entry.pool.name());
+    ClusterSettings.Pool routed = entry.pool.routes();
     if (first.isAnyLocalAddress() || first.isLoopbackAddress() || first.isMulticastAddress()) {
       warn(
           entry + " starts at " + range.first() + ", which no client can reach",
@@ -150,7 +150,7 @@ public final class AssignReview {
       warn(
           "%s means all of %s-%s".formatted(entry, range.first(), range.last()),
           "to start at " + written + ", give a range");
-    } else if (range.contains(new ServiceIp(config.base().bind()))) {
+    } else if (range.contains(new ServiceIp(config.bind()))) {
       warn(
           entry + " contains this node's address, and so may contain those of other hosts",
           "list only addresses that no host has and no DHCP server gives out");

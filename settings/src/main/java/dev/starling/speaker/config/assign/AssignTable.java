@@ -12,13 +12,13 @@ public final class AssignTable {
   static final String ALLOCATION = "serviceAllocation";
   static final String ALLOCATION_PREFIX = POOL + ALLOCATION + ".";
 
-  static final Setting ASSIGN =
+  public static final Setting ASSIGN =
       ofVariable(
           "assign",
           Variables.ASSIGN,
           "Assign IPs from the pools to Services of type LoadBalancer. Needs the rights of the"
               + " kustomize component `assign`.");
-  static final Setting GENERATE_KEY =
+  public static final Setting GENERATE_KEY =
       ofVariable(
           "generateKey",
           Variables.GENERATE_KEY,

@@ -6,8 +6,8 @@ import dev.starling.frr.model.Export;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.speaker.config.Fields;
 import dev.starling.speaker.config.Section;
+import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.Setting;
-import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
@@ -43,7 +43,7 @@ public final class RouteRules {
   }
 
   /** Notes what is wrong with one service. */
-  public void check(Section keys, SpeakerConfig.Service service, Announce announce) {
+  public void check(Section keys, ServiceSettings service, Announce announce) {
     Fields fields = new Fields(keys, faults);
     YamlNode ips = Objects.requireNonNullElse(keys.section("ips"), keys.node());
     String path = fields.path(ANNOUNCE).replaceFirst("announce$", "ips");
@@ -83,7 +83,7 @@ public final class RouteRules {
   private static void checkPeers(
       Fields fields,
       BgpSection section,
-      SpeakerConfig.Service service,
+      ServiceSettings service,
       Announce announce,
       Export export) {
     List<Neighbor> peers =
@@ -126,7 +126,7 @@ public final class RouteRules {
 
   /* A peer gets one route for a prefix, so it gets only one local preference. */
   private void checkAggregates(
-      Fields fields, SpeakerConfig.Service service, Advertisement advertisement) {
+      Fields fields, ServiceSettings service, Advertisement advertisement) {
     Export export = advertisement.export();
     for (Subnet prefix : service.ips().stream().map(advertisement::prefixOf).distinct().toList()) {
       Map<Export, String> earlier = aggregates.computeIfAbsent(prefix, _ -> new LinkedHashMap<>());

@@ -1,7 +1,7 @@
 package dev.starling.speaker.config.bgp;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.SpeakerConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ public record Speakers(
   public static Speakers of(
       String node,
       @Nullable InetAddress bind,
-      List<SpeakerConfig.Peer> peers,
+      List<SpeakerSettings.Peer> peers,
       @Nullable SortedSet<String> names) {
     Map<InetAddress, String> byAddress = new HashMap<>();
     peers.forEach(peer -> byAddress.put(peer.address().getAddress(), peer.name()));

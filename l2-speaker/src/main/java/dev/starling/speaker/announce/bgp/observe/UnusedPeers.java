@@ -1,7 +1,7 @@
 package dev.starling.speaker.announce.bgp.observe;
 
 import dev.starling.membership.Problem;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import java.util.List;
 
 /** Finds a host's file that has BGP peers and nothing to announce to them. */
@@ -9,11 +9,11 @@ public final class UnusedPeers {
   private UnusedPeers() {}
 
   /** Returns no problem on Kubernetes, where a cluster without a Service is normal. */
-  public static List<Problem> problems(ExtendedConfig config) {
-    if (config.base().kubernetes() != null
+  public static List<Problem> problems(SpeakerSettings config) {
+    if (config.kubernetes() != null
         || config.bgpSection().peers().isEmpty()
-        || config.base().services().stream()
-            .anyMatch(service -> config.of(service).announce().advertisement() != null)) {
+        || config.services().stream()
+            .anyMatch(service -> service.announce().advertisement() != null)) {
       return List.of();
     }
     return List.of(

@@ -1,0 +1,57 @@
+package dev.starling.speaker.config;
+
+import dev.starling.speaker.config.assign.PoolOptions;
+import dev.starling.speaker.config.deadnode.DeadNodeMode;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
+import java.time.Duration;
+import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The section {@code kubernetes}: a cluster supplies the peers and the services.
+ *
+ * @param kubeconfig null for the access of a Pod
+ * @param secret empty for none
+ * @param loadBalancerClass empty for Services without one
+ * @param excludeInterfaces regular expressions, all of which compile
+ * @param autoRotate null for never
+ */
+@Internal
+public record KubernetesSection(
+    String namespace,
+    @Nullable String kubeconfig,
+    String metallbNamespace,
+    String podSelector,
+    String secret,
+    String loadBalancerClass,
+    NodeStates nodeStates,
+    @Nullable String drainAnnotation,
+    List<String> excludeInterfaces,
+    List<Pool> pools,
+    boolean status,
+    boolean events,
+    @Nullable String cacheFile,
+    @Nullable Duration autoRotate,
+    boolean assign,
+    boolean generateKey,
+    DeadNodeMode deadNodes) {
+  /** Which states of a Node count. */
+  public record NodeStates(
+      boolean ignoreExcludeLabel, boolean notReady, boolean outOfService, boolean cordoned) {}
+
+  /**
+   * An element of {@code kubernetes.pools}.
+   *
+   * @param addresses prefixes and ranges, in MetalLB's syntax
+   * @param interfaces empty for all
+   * @param routes null if routers do not reach the pool
+   */
+  public record Pool(
+      String name,
+      List<String> addresses,
+      List<String> interfaces,
+      boolean unique,
+      PoolOptions options,
+      ClusterSettings.@Nullable Pool routes) {}
+}

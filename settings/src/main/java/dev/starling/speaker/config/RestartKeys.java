@@ -1,0 +1,67 @@
+package dev.starling.speaker.config;
+
+import dev.starling.speaker.config.assign.AssignTable;
+import dev.starling.speaker.config.bgp.FrrSettings;
+import dev.starling.speaker.config.deadnode.DeadNodeMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the changed settings that a reload cannot apply. */
+@Internal
+public final class RestartKeys {
+  private final SpeakerSettings was;
+  private final SpeakerSettings next;
+  private final List<String> keys;
+
+  private RestartKeys(SpeakerSettings was, SpeakerSettings next) {
+    this.was = was;
+    this.next = next;
+    keys = new ArrayList<>(ReleasedViews.restartNeeded(was, next));
+  }
+
+  /**
+   * Returns their keys.
+   *
+   * @param frrInUse from the first settings with BGP, so that a reload can add or remove BGP
+   */
+  public static List<String> between(
+      SpeakerSettings was, SpeakerSettings next, @Nullable FrrSettings frrInUse) {
+    var found = new RestartKeys(was, next);
+    if (frrInUse != null && next.bgp().enabled()) {
+      found.keys.addAll(frrInUse.restartNeeded(next.frr()));
+    }
+    found.compareKubernetes();
+    if (was.detection().observers() == next.detection().observers()) {
+      found.compare(Settings.DETECTION_OBSERVERS.key(), it -> it.detection().fewerObservers());
+    }
+    found.compare(Settings.DETECTION_HOST_PROBE.key(), it -> it.detection().hostProbe());
+    return found.keys;
+  }
+
+  private void compareKubernetes() {
+    compare(DeadNodeMode.SETTING.key(), SpeakerSettings::deadNodes);
+    // These two decide which objects are watched.
+    if (was.kubernetes() != null && was.bgp().enabled() != next.bgp().enabled()) {
+      keys.add("bgp");
+    } else if (was.kubernetes() != null) {
+      compare("bgp.autodiscovery[].fromAnnotations", it -> it.clusterBgp().annotations());
+    }
+    compare(AssignTable.ASSIGN.key(), SpeakerSettings::assigns);
+    compare(AssignTable.GENERATE_KEY.key(), SpeakerSettings::generatesKey);
+    if (was.assigns() && next.kubernetes() != null) {
+      compare(
+          KubernetesSettings.LOAD_BALANCER_CLASS.key(),
+          it -> Objects.requireNonNull(it.kubernetes()).loadBalancerClass());
+    }
+  }
+
+  private void compare(String key, Function<SpeakerSettings, Object> value) {
+    if (!value.apply(was).equals(value.apply(next))) {
+      keys.add(key);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package dev.starling.speaker.config;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.bgp.Announce;
+import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.config.health.Hooks;
+import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.placement.Preference;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An element of {@code services}.
+ *
+ * @param ips each once, in the order of the file
+ * @param interfaces the links to answer on; empty for the one that has {@code bind}
+ * @param nodes the nodes that may own it; null for any
+ * @param unique whether its policy is {@code unique}
+ * @param together whether all of its IPs have one owner
+ * @param ipInterfaces the interfaces of the IPs that name their own
+ * @param cardPrefixes with {@code address: link}, the prefix length of each IP
+ */
+@Internal
+public record ServiceSettings(
+    String name,
+    List<ServiceIp> ips,
+    SortedSet<String> interfaces,
+    @Nullable SortedSet<String> nodes,
+    boolean unique,
+    boolean together,
+    Preference preference,
+    AddressMode address,
+    List<Check> checks,
+    Hooks hooks,
+    Announce announce,
+    Map<ServiceIp, SortedSet<String>> ipInterfaces,
+    Map<ServiceIp, Integer> cardPrefixes) {
+  /** Copies the collections. */
+  public ServiceSettings {
+    ips = List.copyOf(ips);
+    interfaces = Collections.unmodifiableSortedSet(new TreeSet<>(interfaces));
+    nodes = nodes == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
+  }
+
+  /** Whether {@code nodes} lets a node serve it. */
+  public boolean allows(String node) {
+    return nodes == null || nodes.contains(node);
+  }
+
+  /** Whether a check has {@code when: owner}. */
+  public boolean hasOwnerChecks() {
+    return checks.stream().anyMatch(check -> check.test().owner() != null);
+  }
+
+  /** Whether a node keeps its IPs during a restart. An owner's route must move. */
+  public boolean survivesRestart() {
+    return !announce.ownerOnly();
+  }
+
+  /** Returns the interfaces of one IP; none for the link that has {@code bind}. */
+  public SortedSet<String> interfacesOf(ServiceIp ip) {
+    return ipInterfaces.getOrDefault(ip, interfaces);
+  }
+}

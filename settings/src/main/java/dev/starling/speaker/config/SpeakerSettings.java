@@ -1,0 +1,156 @@
+package dev.starling.speaker.config;
+
+import dev.starling.frr.model.Password;
+import dev.starling.frr.model.Router;
+import dev.starling.speaker.config.bgp.BgpSection;
+import dev.starling.speaker.config.bgp.FrrSettings;
+import dev.starling.speaker.config.deadnode.DeadNodeMode;
+import dev.starling.speaker.core.bgp.plan.BgpSettings;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
+import dev.starling.speaker.core.bgp.plan.PeerMerge;
+import dev.starling.speaker.core.bgp.plan.Peering;
+import dev.starling.speaker.core.placement.Preference;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All settings of a speaker, validated. The table {@link Settings} describes each of them.
+ *
+ * @param peers the other speakers, in the order of the file
+ * @param keyFile as the file spells it: a relative path starts at the file's folder
+ * @param kubernetes null if the file lists the peers and the services
+ * @param services in the order of the file
+ * @param defaults {@code prefer} and {@code failback} at the top of the file
+ * @param witness empty for the default gateway of each link
+ * @param restartGrace zero if a restart hands the IPs over
+ */
+@Internal
+public record SpeakerSettings(
+    String node,
+    InetAddress bind,
+    int port,
+    String cluster,
+    List<Peer> peers,
+    boolean oneNodeCluster,
+    String keyFile,
+    @Nullable KubernetesSection kubernetes,
+    List<ServiceSettings> services,
+    Preference defaults,
+    BgpSection bgpSection,
+    List<InetAddress> witness,
+    boolean drain,
+    Detection detection,
+    Duration settle,
+    Duration restartGrace,
+    boolean realtime,
+    Http http) {
+  /** The default of {@code detection.stallGrace}. */
+  public static final Duration STALL_GRACE = Duration.ofSeconds(3);
+
+  /** Another speaker. */
+  public record Peer(String name, InetSocketAddress address) {}
+
+  /**
+   * The section {@code detection}.
+   *
+   * @param fewerObservers whether {@code observers} is the default of Kubernetes, which holds only
+   *     beside older speakers
+   */
+  public record Detection(
+      Duration interval,
+      Duration timeout,
+      int observers,
+      boolean fewerObservers,
+      boolean hostProbe,
+      Duration stallGrace) {}
+
+  /** The section {@code http}. Its hosts are in lower case and have no final dot. */
+  public record Http(InetSocketAddress address, List<String> hosts) {}
+
+  /** Copies the lists. */
+  public SpeakerSettings {
+    peers = List.copyOf(peers);
+    services = List.copyOf(services);
+    witness = List.copyOf(witness);
+  }
+
+  /** Returns the services that this node may serve. */
+  public List<ServiceSettings> ownServices() {
+    return services.stream().filter(service -> service.allows(node)).toList();
+  }
+
+  /** Returns {@code kubernetes.pools}; none on hosts. */
+  public List<KubernetesSection.Pool> pools() {
+    return kubernetes == null ? List.of() : kubernetes.pools();
+  }
+
+  /** Whether the speakers assign IPs to Services. */
+  public boolean assigns() {
+    return kubernetes != null && kubernetes.assign();
+  }
+
+  /** Whether the speakers write the first key into an empty Secret. */
+  public boolean generatesKey() {
+    return kubernetes != null && kubernetes.generateKey();
+  }
+
+  /** Returns what happens to the Pods on a dead node. */
+  public DeadNodeMode deadNodes() {
+    return kubernetes == null ? DeadNodeMode.IGNORE : kubernetes.deadNodes();
+  }
+
+  /** Returns the section {@code bgp} as it applies to this node. */
+  public BgpSettings bgp() {
+    return bgpSection.settingsOf(node);
+  }
+
+  /** Returns the sessions that the file alone gives this node. */
+  public Router router() {
+    return new PeerMerge(node, bind).merge(bgp(), List.of(), List.of(), Peering.NONE).router();
+  }
+
+  /** Returns the settings for BGP that need Kubernetes. */
+  public ClusterSettings clusterBgp() {
+    Map<String, ClusterSettings.Pool> routed = new HashMap<>();
+    for (KubernetesSection.Pool pool : pools()) {
+      if (pool.routes() != null) {
+        routed.put(pool.name(), pool.routes());
+      }
+    }
+    return bgpSection.clusterOf(node, routed);
+  }
+
+  /** Returns how FRR's daemons are run. */
+  public FrrSettings frr() {
+    return bgpSection.frr();
+  }
+
+  /** Returns these settings with the contents of this node's password files, by file name. */
+  public SpeakerSettings withPasswords(Map<String, Password> passwords) {
+    return new SpeakerSettings(
+        node,
+        bind,
+        port,
+        cluster,
+        peers,
+        oneNodeCluster,
+        keyFile,
+        kubernetes,
+        services,
+        defaults,
+        bgpSection.withPasswords(passwords),
+        witness,
+        drain,
+        detection,
+        settle,
+        restartGrace,
+        realtime,
+        http);
+  }
+}
