@@ -380,7 +380,7 @@ final class ModuleRulesTest {
   static final ArchRule PLAN_SOURCES_DO_NOT_REACH_THE_LINK_THREAD =
       noClasses()
           .that()
-          .resideInAPackage("dev.starling.speaker.source")
+          .resideInAPackage("dev.starling.speaker.source..")
           .should()
           .dependOnClassesThat()
           .haveNameMatching(".*\\.link\\.(LinkWorker|Ports?|PortTable)");

@@ -120,7 +120,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "keepalived.Repetition", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Script", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "keepalived.Words", "KeepalivedFuzzTest"),
-          Map.entry(SPEAKER + "keepalived.analysis.ScriptText", "KeepalivedFuzzTest"),
+          Map.entry(SPEAKER + "keepalived.ScriptText", "KeepalivedFuzzTest"),
           Map.entry(SPEAKER + "kube.assign.json.ClaimFormat", "AssignFuzzTest"),
           Map.entry(SPEAKER + "kube.deadnode.json.MarksCodec", "DeadNodeFuzzTest"),
           Map.entry(SPEAKER + "kube.inputs.ApiStatus", "InputsFuzzTest"),

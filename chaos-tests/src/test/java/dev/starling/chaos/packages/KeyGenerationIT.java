@@ -13,7 +13,7 @@ import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.KubeTimes;
 import dev.starling.speaker.kube.SecretWatch;
-import dev.starling.speaker.source.FirstKey;
+import dev.starling.speaker.source.kubernetes.FirstKey;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

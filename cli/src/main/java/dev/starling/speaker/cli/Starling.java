@@ -1,5 +1,6 @@
 package dev.starling.speaker.cli;
 
+import dev.starling.speaker.cli.check.CheckCommand;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.cli.doctor.DoctorCommand;

@@ -70,8 +70,10 @@ import dev.starling.speaker.serve.control.Control;
 import dev.starling.speaker.serve.systemd.StatusLine;
 import dev.starling.speaker.serve.systemd.SystemdNotifier;
 import dev.starling.speaker.source.ConfigReloader;
+import dev.starling.speaker.source.FilePlanSource;
 import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.source.PlanSource;
+import dev.starling.speaker.source.kubernetes.KubernetesPlanSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -171,7 +173,10 @@ final class RunningSpeaker {
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
     configureRestart(config);
     control.restore(queue::post);
-    plans = PlanSource.of(config, targets, restart, fatalErrors);
+    plans =
+        config.kubernetes() == null
+            ? new FilePlanSource(config, targets)
+            : new KubernetesPlanSource(config, targets, restart, fatalErrors);
     plans.start();
     applications = new Applications(config, health, queue::post, permit, this::stallGraceNanos);
     groups = new MulticastGroups(fatalErrors);

@@ -25,7 +25,8 @@ public record ClusterService(
     String detail,
     Map<String, NodeExclusion> excluded) {
 
-  static List<ClusterService> all(Snapshot snapshot, Planned planned) {
+  /** Returns the Services of a snapshot, each with the verdict of the plan. */
+  public static List<ClusterService> all(Snapshot snapshot, Planned planned) {
     Map<String, Unplanned> reports = new HashMap<>();
     planned.unplanned().forEach(each -> reports.putIfAbsent(each.what(), each));
     List<ClusterService> all = new ArrayList<>();

@@ -13,7 +13,7 @@ public final class FilePlanSource implements PlanSource {
   private final Targets targets;
   private Peering peering = Peering.NONE;
 
-  FilePlanSource(SpeakerSettings first, Targets targets) {
+  public FilePlanSource(SpeakerSettings first, Targets targets) {
     this.first = first;
     this.targets = targets;
   }

@@ -33,18 +33,6 @@ public interface PlanSource extends AutoCloseable {
    */
   record Targets(Consumer<List<Peer>> expect, Consumer<Event.PlanChanged> plans, Runnable join) {}
 
-  /**
-   * Creates the source that the settings ask for.
-   *
-   * @param restart ends the process, so that its supervisor starts a new one
-   */
-  static PlanSource of(
-      SpeakerSettings config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
-    return config.kubernetes() == null
-        ? new FilePlanSource(config, targets)
-        : new KubernetesPlanSource(config, targets, restart, fatalErrors);
-  }
-
   /** Does the part of the start that needs no I/O. It runs first, so that the join begins early. */
   void start();
 

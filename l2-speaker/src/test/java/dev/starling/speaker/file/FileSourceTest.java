@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +59,19 @@ class FileSourceTest {
               assertThat(applied.keys()).hasSize(1);
             });
     assertThat(source.poll(false)).isInstanceOf(Outcome.Unchanged.class);
+  }
+
+  @Test
+  void aProgramIsRefusedUntilTheModeOfTheFileIsMended() throws IOException {
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+    assertThat(source.poll(true)).isInstanceOf(Outcome.Applied.class);
+
+    Files.writeString(file, GOOD.replace("[eth0]", "[eth0], checks: {exec: ['true']}"));
+    assertThat(source.poll(true)).asString().contains("Refused", "checks[0].exec", "chmod");
+    assertThat(source.poll(false)).isInstanceOf(Outcome.Unchanged.class);
+
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    assertThat(source.poll(false)).isInstanceOf(Outcome.Applied.class);
   }
 
   @ParameterizedTest

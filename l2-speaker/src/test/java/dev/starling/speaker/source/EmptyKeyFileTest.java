@@ -14,6 +14,7 @@ import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.ScriptedMembership;
+import dev.starling.speaker.source.kubernetes.FirstKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

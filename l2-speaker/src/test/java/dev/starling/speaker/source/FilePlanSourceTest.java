@@ -18,11 +18,9 @@ import org.junit.jupiter.api.Test;
 class FilePlanSourceTest {
   private final List<Object> calls = new ArrayList<>();
   private final PlanSource source =
-      PlanSource.of(
+      new FilePlanSource(
           Configs.extended(Configs.THREE),
-          new PlanSource.Targets(calls::add, calls::add, () -> calls.add("join")),
-          () -> calls.add("restart"),
-          calls::add);
+          new PlanSource.Targets(calls::add, calls::add, () -> calls.add("join")));
 
   @Test
   void theStartJoinsAndPostsThePlan() {

@@ -8,12 +8,12 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /** What a class says in the log. */
-final class LogLines implements AutoCloseable {
+public final class LogLines implements AutoCloseable {
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
   private final Logger logger;
 
   /** Listens from now on. */
-  LogLines(Class<?> of) {
+  public LogLines(Class<?> of) {
     logger = (Logger) LoggerFactory.getLogger(of);
     logger.setLevel(Level.INFO);
     lines.start();
@@ -21,7 +21,7 @@ final class LogLines implements AutoCloseable {
   }
 
   /** The lines so far, each with its level. */
-  List<String> all() {
+  public List<String> all() {
     return lines.list.stream()
         .map(line -> line.getLevel() + " " + line.getFormattedMessage())
         .toList();

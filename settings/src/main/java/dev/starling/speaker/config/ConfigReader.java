@@ -9,7 +9,6 @@ import dev.starling.speaker.config.bgp.BgpReader;
 import dev.starling.speaker.config.bgp.BgpSection;
 import dev.starling.speaker.config.bgp.PoolRoutesReader;
 import dev.starling.speaker.config.bgp.Speakers;
-import dev.starling.speaker.config.restart.RestartGraceReader;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.placement.Preference;

@@ -6,7 +6,6 @@ import dev.starling.speaker.config.assign.AssignReader;
 import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.PoolRoutesReader;
-import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;

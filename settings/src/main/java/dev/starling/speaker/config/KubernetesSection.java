@@ -1,7 +1,6 @@
 package dev.starling.speaker.config;
 
 import dev.starling.speaker.config.assign.PoolOptions;
-import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import java.time.Duration;
 import java.util.List;

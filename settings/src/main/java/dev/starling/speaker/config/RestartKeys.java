@@ -2,7 +2,6 @@ package dev.starling.speaker.config;
 
 import dev.starling.speaker.config.assign.AssignTable;
 import dev.starling.speaker.config.bgp.FrrSettings;
-import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -6,7 +6,6 @@ import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.AnnounceTable;
 import dev.starling.speaker.config.bgp.BgpTable;
 import dev.starling.speaker.config.bgp.ClusterTable;
-import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.config.health.HealthSettings;
 import java.util.List;
 import java.util.stream.Stream;

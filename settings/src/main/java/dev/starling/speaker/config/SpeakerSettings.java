@@ -4,7 +4,6 @@ import dev.starling.frr.model.Password;
 import dev.starling.frr.model.Router;
 import dev.starling.speaker.config.bgp.BgpSection;
 import dev.starling.speaker.config.bgp.FrrSettings;
-import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.bgp.plan.PeerMerge;

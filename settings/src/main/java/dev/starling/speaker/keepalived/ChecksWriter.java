@@ -5,8 +5,6 @@ import dev.starling.speaker.keepalived.Instance.Vip;
 import dev.starling.speaker.keepalived.Report.Kind;
 import dev.starling.speaker.keepalived.Service.Member;
 import dev.starling.speaker.keepalived.Tracker.Probe;
-import dev.starling.speaker.keepalived.analysis.ScriptText;
-import dev.starling.speaker.keepalived.analysis.WeightSums;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package dev.starling.speaker.keepalived;
 
-import dev.starling.speaker.keepalived.analysis.ScriptText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;

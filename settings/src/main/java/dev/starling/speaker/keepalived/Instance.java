@@ -1,7 +1,6 @@
 package dev.starling.speaker.keepalived;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.keepalived.analysis.ScriptText;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.keepalived.Instance.Notification;
 import dev.starling.speaker.keepalived.Instance.Peer;
 import dev.starling.speaker.keepalived.Instance.Vip;
-import dev.starling.speaker.keepalived.analysis.ScriptText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,6 @@
 package dev.starling.speaker.keepalived;
 
 import dev.starling.speaker.keepalived.Instance.Vip;
-import dev.starling.speaker.keepalived.analysis.ScriptText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package dev.starling.speaker.cli.doctor;
 import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.speaker.cli.Failure;
-import dev.starling.speaker.cli.HostWarnings;
+import dev.starling.speaker.cli.check.HostWarnings;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.Fault;

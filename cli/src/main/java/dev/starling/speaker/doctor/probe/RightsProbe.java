@@ -1,8 +1,8 @@
 package dev.starling.speaker.doctor.probe;
 
+import dev.starling.speaker.config.DeadNodeMode;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.deadnode.DeadNodeMode;
 import dev.starling.speaker.doctor.Finding;
 import dev.starling.speaker.doctor.Right;
 import dev.starling.speaker.doctor.RightsCheck;

@@ -1,0 +1,28 @@
+package dev.starling.speaker.cli.check;
+
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.host.AddressAudit;
+import dev.starling.speaker.host.Gateways;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The warnings of {@code starling check} about this host's addresses and ARP settings. */
+final class AddressWarnings {
+  private AddressWarnings() {}
+
+  static List<String> about(SpeakerSettings config) {
+    try {
+      Netlink host = new Netlink();
+      // Another user's own capabilities say nothing about those that systemd gives the speaker.
+      boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+      return AddressAudit.beforeStart(host, config, Gateways::read, root).stream()
+          .map(problem -> "address: " + problem.message() + " " + problem.remedy())
+          .toList();
+    } catch (IOException e) {
+      return List.of("address: cannot read this host's addresses: " + e.getMessage());
+    }
+  }
+}

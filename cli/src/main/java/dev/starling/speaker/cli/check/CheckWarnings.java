@@ -1,0 +1,69 @@
+package dev.starling.speaker.cli.check;
+
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.config.health.Probe;
+import dev.starling.speaker.core.address.AddressMode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Finds health checks and probes that are valid, but cannot work as they are meant to. */
+final class CheckWarnings {
+  private CheckWarnings() {}
+
+  static List<String> about(Path file, SpeakerSettings config) {
+    List<String> warnings = new ArrayList<>();
+    List<ServiceSettings> services = config.services();
+    for (int i = 0; i < services.size(); i++) {
+      ServiceSettings options = services.get(i);
+      for (int k = 0; k < options.checks().size(); k++) {
+        String path = "services[" + i + "].checks[" + k + "]: ";
+        Probe probe = options.checks().get(k).test().probe();
+        if (options.address() != AddressMode.NONE && aimsAt(probe, services.get(i))) {
+          warnings.add(
+              path
+                  + "a node without the service IP on its own host checks the owner instead of"
+                  + " itself; check localhost or bind, or use exec");
+        }
+        Probe.Tls tls = probe instanceof Probe.Http http ? http.tls() : null;
+        if (tls != null) {
+          Stream.of(tls.caFile(), tls.certFile(), tls.keyFile())
+              .filter(Objects::nonNull)
+              .distinct()
+              .map(file::resolveSibling)
+              .filter(pem -> !Files.isReadable(pem))
+              .forEach(pem -> warnings.add(path + "the check fails until " + pem + " is readable"));
+        }
+      }
+    }
+    boolean pair =
+        config.kubernetes() == null
+            && config.peers().stream().filter(peer -> !peer.name().equals(config.node())).count()
+                < 2;
+    if (config.detection().hostProbe() && (pair || config.detection().observers() < 2)) {
+      warnings.add(
+          "detection.hostProbe: it has no effect with fewer than three nodes or two observers");
+    }
+    Duration grace = config.detection().stallGrace();
+    boolean chosen = grace.isPositive() && !grace.equals(SpeakerSettings.STALL_GRACE);
+    if (chosen && grace.compareTo(config.detection().timeout()) <= 0) {
+      warnings.add("detection.stallGrace: it has no effect unless it exceeds detection.timeout");
+    }
+    return warnings;
+  }
+
+  private static boolean aimsAt(Probe probe, ServiceSettings service) {
+    String host =
+        switch (probe) {
+          case Probe.Tcp tcp -> tcp.endpoint().host();
+          case Probe.Http http -> http.endpoint().host();
+          case Probe.Exec _ -> "";
+        };
+    return service.ips().stream().anyMatch(ip -> ip.text().equals(host));
+  }
+}

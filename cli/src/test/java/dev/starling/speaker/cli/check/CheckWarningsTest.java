@@ -1,0 +1,57 @@
+package dev.starling.speaker.cli.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.Configs;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CheckWarningsTest {
+  @ParameterizedTest
+  @CsvSource({"2,4,1", "3,4,0", "3,1,1"})
+  void aHostProbeThatCannotWorkIsAWarning(int nodes, int observers, int warnings) {
+    String peers =
+        IntStream.rangeClosed(1, nodes)
+            .mapToObj(i -> "{name: n" + i + ", address: 192.0.2." + i + "}")
+            .collect(Collectors.joining(", "));
+    String yaml =
+        """
+        node: n1
+        keyFile: key
+        peers: [%s]
+        detection: {hostProbe: true, observers: %s}
+        services: [{name: web, ips: [192.0.2.100]}]
+        """
+            .formatted(peers, observers);
+
+    assertThat(CheckWarnings.about(Path.of("starling.yaml"), Configs.extended(yaml)))
+        .hasSize(warnings);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "stallGrace: 100ms, 100, 1",
+    "stallGrace: 5s, 5000, 0",
+    "stallGrace: off, 0, 0",
+    "stallGrace: 0, 0, 0",
+    "timeout: 5s, 3000, 0"
+  })
+  void aChosenStallGraceWithinTheTimeoutGetsAWarning(String setting, long millis, int warnings) {
+    var config =
+        Configs.extended(
+            """
+        node: n1
+        keyFile: key
+        peers: [{name: n1, address: 192.0.2.1}, {name: n2, address: 192.0.2.2}]
+        detection: {%s}
+        services: [{name: web, ips: [192.0.2.100]}]
+        """
+                .formatted(setting));
+
+    assertThat(config.detection().stallGrace()).hasMillis(millis);
+    assertThat(CheckWarnings.about(Path.of("starling.yaml"), config)).hasSize(warnings);
+  }
+}

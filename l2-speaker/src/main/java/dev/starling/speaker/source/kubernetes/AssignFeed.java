@@ -1,0 +1,195 @@
+package dev.starling.speaker.source.kubernetes;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.ipam.Role;
+import dev.starling.ipam.claims.Claim;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import dev.starling.speaker.announce.link.AddressProbe;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.config.assign.PoolOptions;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.host.Gateways;
+import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.KubeSource;
+import dev.starling.speaker.kube.KubeTimes;
+import dev.starling.speaker.kube.assign.AssignOptions;
+import dev.starling.speaker.kube.assign.Assigner;
+import dev.starling.speaker.kube.assign.ClusterFacts;
+import dev.starling.speaker.kube.assign.json.PoolSpec;
+import dev.starling.speaker.kube.model.Snapshot;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the allocator its role, the pools of the settings and the facts of each live snapshot. */
+final class AssignFeed implements AutoCloseable {
+  private final String node;
+  private final long nodeHash;
+  private final Supplier<Set<ServiceIp>> gateways;
+  private List<PoolSpec> pools;
+  private List<MemberId> members = List.of();
+  private Set<String> nodes = Set.of();
+  private boolean leader;
+  private @Nullable Assigner assigner;
+
+  AssignFeed(SpeakerSettings config, Supplier<Set<ServiceIp>> gateways) {
+    this.gateways = gateways;
+    node = config.node();
+    nodeHash = MemberId.hash(node);
+    pools = pools(config);
+  }
+
+  static Set<ServiceIp> hostGateways() {
+    return Gateways.read().values().stream()
+        .flatMap(List::stream)
+        .map(ServiceIp::new)
+        .collect(Collectors.toSet());
+  }
+
+  /** Starts the allocator's thread. */
+  void connect(ApiConnection api, KubernetesSection config, KubeSource source) {
+    var options =
+        new AssignOptions(
+            node,
+            config.namespace(),
+            config.metallbNamespace(),
+            config.loadBalancerClass(),
+            config.events(),
+            KubeTimes.DEFAULTS);
+    var started =
+        new Assigner(api, options, () -> source.status().kinds(), gateways, AddressProbe::holders);
+    synchronized (this) {
+      assigner = started;
+      started.setSettingsPools(pools);
+      started.setRole(role());
+    }
+    started.start();
+  }
+
+  /** Takes a snapshot from the API server. One from the cache file must not come here. */
+  void snapshot(Snapshot snapshot) {
+    Assigner running = running();
+    if (running != null) {
+      running.setCluster(ClusterFacts.of(snapshot));
+    }
+  }
+
+  void configure(SpeakerSettings config) {
+    List<PoolSpec> next = pools(config);
+    synchronized (this) {
+      pools = next;
+      if (assigner != null) {
+        assigner.setSettingsPools(next);
+      }
+    }
+  }
+
+  synchronized void viewInstalled(View view) {
+    members = view.members();
+    applyRole();
+  }
+
+  synchronized void ownersChanged(Owners owners) {
+    leader = owners.leader();
+    nodes = owners.nodes();
+    applyRole();
+  }
+
+  private void applyRole() {
+    if (assigner != null) {
+      assigner.setRole(role());
+    }
+  }
+
+  /** The oldest member is a standby until it has settled, so that it keeps its watches. */
+  synchronized Role role() {
+    if (leader) {
+      return Role.LEADER;
+    }
+    return members.stream().limit(2).anyMatch(member -> member.node() == nodeHash)
+        ? Role.STANDBY
+        : Role.NONE;
+  }
+
+  /** Returns this node if it leads, or else that of the oldest member; empty if it is not known. */
+  String leaderNode() {
+    List<MemberId> view;
+    Set<String> names;
+    synchronized (this) {
+      if (leader) {
+        return node;
+      }
+      view = members;
+      names = nodes;
+    }
+    return names.stream()
+        .filter(name -> !view.isEmpty() && MemberId.hash(name) == view.getFirst().node())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Lists the claims, and blocks meanwhile. Returns null if the API server does not answer. */
+  @Nullable List<Claim> readClaims() {
+    Assigner running = running();
+    return running == null ? null : running.readClaims();
+  }
+
+  AllocatorStatus status() {
+    Assigner running = running();
+    return running != null
+        ? running.status()
+        : new AllocatorStatus(
+            role(),
+            "the speaker has no connection to the API server",
+            Collections.emptySortedMap(),
+            Collections.emptySortedMap(),
+            List.of(),
+            0,
+            0,
+            0);
+  }
+
+  static List<PoolSpec> pools(SpeakerSettings config) {
+    List<PoolSpec> specs = new ArrayList<>();
+    for (KubernetesSection.Pool pool : Objects.requireNonNull(config.kubernetes()).pools()) {
+      PoolOptions options = pool.options();
+      PoolOptions.ServiceAllocation scope = options.serviceAllocation();
+      specs.add(
+          new PoolSpec(
+              pool.name(),
+              "",
+              pool.addresses(),
+              options.autoAssign(),
+              options.avoidBuggyIps(),
+              scope == null
+                  ? null
+                  : new PoolSpec.Allocation(
+                      scope.priority(),
+                      scope.namespaces().stream().sorted().toList(),
+                      scope.namespaceSelectors(),
+                      scope.serviceSelectors()),
+              ""));
+    }
+    return specs;
+  }
+
+  private synchronized @Nullable Assigner running() {
+    return assigner;
+  }
+
+  @Override
+  public void close() {
+    Assigner running = running();
+    if (running != null) {
+      running.close();
+    }
+  }
+}

@@ -1,0 +1,444 @@
+package dev.starling.speaker.source.kubernetes;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Peer;
+import dev.starling.speaker.config.CommandValues;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.bgp.plan.BgpSettings;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.kube.model.NodeRules;
+import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.model.OwnPool;
+import dev.starling.speaker.kube.model.Resolution;
+import dev.starling.speaker.kube.model.Resolver;
+import dev.starling.speaker.kube.model.Rules;
+import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.bgp.BgpObjects;
+import dev.starling.speaker.kube.plan.Absence;
+import dev.starling.speaker.kube.plan.CheckedSnapshot;
+import dev.starling.speaker.kube.plan.OwnershipRecord;
+import dev.starling.speaker.kube.plan.PlacementPlanner;
+import dev.starling.speaker.kube.plan.Planned;
+import dev.starling.speaker.kube.plan.Planner;
+import dev.starling.speaker.kube.plan.Self;
+import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
+import dev.starling.speaker.kube.writes.Conflict;
+import dev.starling.speaker.kube.writes.Members;
+import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.speaker.source.ClusterService;
+import dev.starling.speaker.source.PlanSource;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Plans from the latest snapshot of the cluster, on one thread. It passes the peers to the
+ * membership, the plan to the loop, and the owners to the writer.
+ *
+ * <p>A speaker joins only when the cluster lists a Pod for its node. Its peers would not count it
+ * otherwise, and with a wrong Pod list each speaker would be alone. It drains if that Pod goes
+ * away.
+ */
+final class ClusterPlanner {
+  /** The annotation of a Service or a pool that tells its policy. */
+  static final String POLICY_ANNOTATION = "starling.dev/policy";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterPlanner.class);
+
+  private final PlanSource.Targets targets;
+  private final Consumer<List<dev.starling.speaker.kube.model.Peer>> located;
+  private final Records records;
+  private final Executor thread;
+  private final AtomicReference<@Nullable Snapshot> arrived = new AtomicReference<>();
+  private SpeakerSettings config;
+
+  private final BgpPlanner bgpPlanner = new BgpPlanner();
+  private volatile BgpObjects bgpObjects = BgpObjects.NONE;
+  private @Nullable BgpObjects plannedObjects;
+  private @Nullable Retention retention;
+  private Set<ObjectName> withoutLayer2 = Set.of();
+  private @Nullable Snapshot snapshot;
+  private @Nullable Planned last;
+  private Event.@Nullable PlanChanged posted;
+  private final AtomicReference<@Nullable Owners> elected = new AtomicReference<>();
+  private @Nullable Owners owners;
+  private @Nullable Ownership recorded;
+  private Map<String, String> warnings = Map.of();
+  private boolean begun;
+  private boolean doubting;
+  private final UnplannedLog log;
+  private volatile List<Unplanned> unplanned = List.of();
+  private volatile Supplier<List<ClusterService>> services = List::of;
+  private volatile String problem = "";
+  private String countingPools = "";
+
+  /** Takes what is to be written to the API server, or read from it. */
+  interface Records {
+    /** Who lives, and who announces which Service. */
+    void owners(Members members, Ownership ownership);
+
+    /** A stranger claims an IP of {@code service}. */
+    void conflict(ObjectName service, Conflict conflict);
+
+    /** The password Secrets that this node needs now. */
+    void needSecrets(Set<ObjectName> secrets);
+  }
+
+  /**
+   * Creates a planner without a snapshot.
+   *
+   * @param located receives the addresses of all speakers, this one included
+   * @param thread runs one task after the other, and reports their exceptions
+   * @param clock in nanoseconds
+   */
+  ClusterPlanner(
+      SpeakerSettings config,
+      PlanSource.Targets targets,
+      Consumer<List<dev.starling.speaker.kube.model.Peer>> located,
+      Records records,
+      Executor thread,
+      LongSupplier clock) {
+    this.config = config;
+
+    this.targets = targets;
+    this.located = located;
+    this.records = records;
+    this.thread = thread;
+    log = new UnplannedLog(clock, (level, line) -> LOG.atLevel(level).log(line));
+  }
+
+  /** Keeps IPs announced until they are renumbered. Call it before the first snapshot. */
+  void enableRetention(Retention enabled) {
+    retention = enabled;
+  }
+
+  void replan() {
+    thread.execute(this::plan);
+  }
+
+  /** A changed file. */
+  void configure(SpeakerSettings next) {
+    thread.execute(
+        () -> {
+          config = next;
+
+          plan();
+        });
+  }
+
+  /** What the cluster wants now. */
+  void accept(Snapshot next) {
+    arrived.set(next);
+    thread.execute(
+        () -> {
+          // Several may have come while the last one was planned: the latest says it all.
+          Snapshot latest = arrived.getAndSet(null);
+          if (latest != null) {
+            snapshot = check(latest);
+            plan();
+          }
+        });
+  }
+
+  /** What the cluster has for BGP now. */
+  void acceptBgp(BgpObjects next) {
+    bgpObjects = next;
+    thread.execute(
+        () -> {
+          if (!bgpObjects.equals(plannedObjects)) {
+            plan();
+          }
+        });
+  }
+
+  /** Who owns what now. */
+  void elected(Owners now) {
+    elected.set(now);
+    thread.execute(
+        () -> {
+          Owners latest = elected.getAndSet(null);
+          if (latest != null) {
+            owners = latest;
+            record();
+          }
+        });
+  }
+
+  /** Sets the Warnings that this speaker posts, by Service. */
+  void warn(Map<String, String> texts) {
+    thread.execute(
+        () -> {
+          warnings = texts;
+          record();
+        });
+  }
+
+  /** A stranger claims {@code ip}. */
+  void conflict(String ip, Conflict heard) {
+    thread.execute(
+        () -> {
+          Planned current = last;
+          if (current != null) {
+            OwnershipRecord.having(current.verdicts(), ip)
+                .forEach(name -> records.conflict(name, heard));
+          }
+        });
+  }
+
+  private Snapshot check(Snapshot next) {
+    CheckedSnapshot checked = CheckedSnapshot.of(next, snapshot);
+    if (checked.speakersAreStale() && !doubting) {
+      LOG.warn("no speaker has a Pod any more, {}: those known last still count", place());
+    }
+    doubting = checked.speakersAreStale();
+    return checked.snapshot();
+  }
+
+  private String place() {
+    KubernetesSection kubernetes = config.kubernetes();
+    return kubernetes == null
+        ? ""
+        : "in namespace " + kubernetes.namespace() + " by the selector " + kubernetes.podSelector();
+  }
+
+  private void record() {
+    Owners now = owners;
+    Snapshot known = snapshot;
+    Planned planned = last;
+    // Between a plan and the election by it the one knows Services that the other does not.
+    if (now == null || known == null || planned == null || !now.wanted().equals(planned.plan())) {
+      return;
+    }
+    SortedMap<ObjectName, String> uids = new TreeMap<>();
+    known.services().forEach((name, service) -> uids.put(name, service.uid()));
+    uids.values().removeIf(String::isEmpty);
+    SortedMap<ObjectName, String> onLayer2 = new TreeMap<>(uids);
+    onLayer2.keySet().removeAll(withoutLayer2);
+    Ownership plain = OwnershipRecord.of(planned.verdicts(), onLayer2, now, recorded);
+    Ownership next = OwnershipRecord.warned(plain, uids, warnings);
+    recorded = next;
+    records.owners(new Members(now.nodes(), now.leader()), next);
+  }
+
+  /** What is not announced as the cluster asks. */
+  List<Unplanned> unplanned() {
+    return unplanned;
+  }
+
+  /** Lists the Services of the last plan, on the caller's thread. */
+  List<ClusterService> services() {
+    return services.get();
+  }
+
+  /** Why this speaker takes no part; empty if it does. */
+  String problem() {
+    return problem;
+  }
+
+  private void plan() {
+    Snapshot known = snapshot;
+    KubernetesSection kubernetes = config.kubernetes();
+    if (known == null || kubernetes == null) {
+      return;
+    }
+    Snapshot marked = retention == null ? known : retention.mark(known, rules(kubernetes).pools());
+    BgpPlanner.Result result = resolve(marked, kubernetes);
+    Resolution resolved = result.resolution();
+    located.accept(resolved.peers());
+    Planned next = result.planned();
+    withoutLayer2 = result.withoutLayer2();
+    logPoolSource(known, kubernetes);
+    PlacementPlanner.Result placement =
+        PlacementPlanner.plan(known, next, config.defaults(), CommandValues::failback);
+    unplanned =
+        Stream.concat(next.unplanned().stream(), placement.faults().stream()).sorted().toList();
+    log.update(unplanned);
+    reportAbsence(next.absence(), resolved.peers().size());
+    Planned shared = last == null ? next : next.after(last);
+    services = () -> ClusterService.all(known, shared);
+    if (begun || next.absence() == null) {
+      apply(shared, placement.rules(), result.bgp(), kubernetes);
+    }
+  }
+
+  private BgpPlanner.Result resolve(Snapshot known, KubernetesSection kubernetes) {
+    var self =
+        new Self(
+            config.node(), config.detection().observers(), new ServiceIp(config.bind()).isIpv6());
+    BgpSettings bgp = config.bgp();
+    if (!bgp.enabled()) {
+      Resolution resolved = Resolver.resolve(known, rules(kubernetes), config.node());
+      return new BgpPlanner.Result(
+          resolved, Planner.plan(resolved, self), BgpPlan.NONE, Set.of(), Set.of());
+    }
+    var setup =
+        new BgpPlanner.Setup(
+            self,
+            config.bind(),
+            kubernetes.namespace(),
+            kubernetes.metallbNamespace(),
+            rules(kubernetes),
+            bgp,
+            config.clusterBgp(),
+            config.bgpSection().peers().stream()
+                .map(peer -> peer.candidate().neighbor().name())
+                .collect(Collectors.toSet()));
+    BgpObjects objects = bgpObjects;
+    plannedObjects = objects;
+    BgpPlanner.Result result = bgpPlanner.plan(known, objects, setup);
+    records.needSecrets(result.secrets());
+    return result;
+  }
+
+  /** Says which pools count, at the start and whenever that is another matter than before. */
+  private void logPoolSource(Snapshot known, KubernetesSection kubernetes) {
+    boolean metalLb = known.metalLb() != null;
+    int own = kubernetes.pools().size();
+    String all =
+        (metalLb ? "the IPAddressPools" : "no IPAddressPool")
+            + " in namespace "
+            + kubernetes.metallbNamespace();
+    String now;
+    if (metalLb) {
+      now = all + (own == 0 ? " count" : " count, and those of the settings do not");
+    } else if (own == 0) {
+      now = all + " and none in the settings: no Service is announced";
+    } else {
+      now = all + ": those of the settings count, " + own + " in all";
+    }
+    if (!now.equals(countingPools)) {
+      countingPools = now;
+      // One source of pools is as it should be; none, or two, is what nobody can want.
+      LOG.atLevel(metalLb == (own == 0) ? Level.INFO : Level.WARN).log(now);
+    }
+  }
+
+  private void apply(
+      Planned next, PlacementRules placement, BgpPlan bgp, KubernetesSection kubernetes) {
+    Planned before = last;
+    last = next;
+    boolean peersChanged = before == null || !before.peers().equals(next.peers());
+    if (peersChanged) {
+      targets.expect().accept(peers(next));
+    }
+    var policy =
+        new LinkPolicy(
+            config.node(),
+            config.bind(),
+            new LinkPolicy.AllExcept(kubernetes.excludeInterfaces()),
+            config.witness(),
+            addresses(next),
+            /* reservesHostAddresses= */ true);
+    var change =
+        new Event.PlanChanged(
+            next.plan(),
+            policy,
+            /* asked= */ false,
+            /* fromFile= */ false,
+            placement,
+            Map.of(),
+            bgp);
+    if (!change.equals(posted)) {
+      posted = change;
+      targets.plans().accept(change);
+    }
+    if (!begun) {
+      begun = true;
+      targets.join().run();
+    }
+    record();
+  }
+
+  private void reportAbsence(@Nullable Absence absence, int speakers) {
+    String now =
+        switch (absence) {
+          case null -> "";
+          case NO_POD ->
+              "no Pod of ours: of "
+                  + speakers
+                  + " nodes with a speaker's Pod "
+                  + place()
+                  + " none is "
+                  + config.node();
+          case TOO_MANY_SPEAKERS ->
+              speakers
+                  + " nodes have a speaker's Pod, and "
+                  + config.node()
+                  + " is beyond those that a group may have";
+        };
+    if (!now.isEmpty() && problem.isEmpty()) {
+      LOG.error("{}: {}", now, begun ? "its IPs are handed over" : "waiting for it");
+    } else if (now.isEmpty() && !problem.isEmpty()) {
+      LOG.info("{} is one of the speakers", config.node());
+    }
+    problem = now;
+  }
+
+  private static Set<InetAddress> addresses(Planned planned) {
+    Set<InetAddress> addresses = new HashSet<>();
+    for (dev.starling.speaker.kube.model.Peer peer : planned.peers()) {
+      for (boolean ofIpv6 : new boolean[] {false, true}) {
+        ServiceIp host = peer.host(ofIpv6);
+        if (host != null) {
+          addresses.add(host.address());
+        }
+      }
+    }
+    return addresses;
+  }
+
+  private List<Peer> peers(Planned planned) {
+    boolean ipv6 = new ServiceIp(config.bind()).isIpv6();
+    List<Peer> peers = new ArrayList<>();
+    for (dev.starling.speaker.kube.model.Peer peer : planned.peers()) {
+      ServiceIp host = peer.host(ipv6);
+      if (host != null) {
+        peers.add(new Peer(peer.node(), new InetSocketAddress(host.address(), config.port())));
+      }
+    }
+    return peers;
+  }
+
+  /** The rules of the model, as the settings spell them. */
+  static Rules rules(KubernetesSection kubernetes) {
+    KubernetesSection.NodeStates states = kubernetes.nodeStates();
+    List<OwnPool> pools = new ArrayList<>();
+    for (KubernetesSection.Pool pool : kubernetes.pools()) {
+      boolean unique = pool.unique();
+      pools.add(new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), unique));
+    }
+    return new Rules(
+        kubernetes.loadBalancerClass(),
+        new NodeRules(
+            states.ignoreExcludeLabel(),
+            states.notReady(),
+            states.outOfService(),
+            states.cordoned(),
+            kubernetes.drainAnnotation()),
+        POLICY_ANNOTATION,
+        pools);
+  }
+}

@@ -1,0 +1,130 @@
+package dev.starling.speaker.source.kubernetes;
+
+import dev.starling.membership.KeyFile;
+import dev.starling.membership.KeyText;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.file.FileSource;
+import dev.starling.speaker.http.HostGuard;
+import dev.starling.speaker.http.HttpEndpoint;
+import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.KubeAccess;
+import dev.starling.speaker.kube.KubeTimes;
+import dev.starling.speaker.kube.SecretWatch;
+import dev.starling.speaker.log.ProblemLog;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets the first key of a speaker whose key file is empty: from the Secret, which it fills if
+ * necessary, or from the file if the kubelet is faster. Meanwhile the speaker is healthy and not
+ * ready, so the kubelet does not restart it, and its log and status keep the cause.
+ */
+@Internal
+public final class FirstKey {
+  private static final Logger LOG = LoggerFactory.getLogger(FirstKey.class);
+  private static final long POLL_MILLIS = 250;
+
+  private final FileSource source;
+  private final KubernetesSection config;
+  private final KubeAccess access;
+  private final KeyProblems problems;
+  private final ProblemLog log = new ProblemLog(LOG);
+  private final Semaphore arrivals = new Semaphore(0);
+  private volatile @Nullable KeyFile fromSecret;
+  private volatile Problem problem;
+  private @Nullable ApiConnection api;
+  private @Nullable SecretWatch watch;
+  private String connectFault = "";
+
+  /** Prepares the wait of a speaker whose settings, in force in {@code source}, name a cluster. */
+  public FirstKey(FileSource source) {
+    this.source = source;
+    config = Objects.requireNonNull(source.inForce().kubernetes());
+    access = Objects.requireNonNull(ClusterConnection.access(config, System.getenv()));
+    problems = new KeyProblems(config);
+    problem = problems.pending();
+  }
+
+  /** Returns the key; an empty list if {@code stopped} became true first. */
+  public List<KeyText> await(BooleanSupplier stopped) throws InterruptedException {
+    LOG.info("the key file is empty; reading Secret {}/{}", config.namespace(), config.secret());
+    HostGuard guard = HostGuard.of(source.inForce());
+    try (var _ =
+        HttpEndpoint.startWaiting(source.inForce().http().address(), () -> problem, guard)) {
+      while (!stopped.getAsBoolean()) {
+        connect();
+        var _ = arrivals.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        List<KeyText> keys = poll();
+        Problem found = keys.isEmpty() ? diagnose() : null;
+        problem = found == null ? problems.pending() : found;
+        log.update(found == null ? List.of() : List.of(found), System.nanoTime());
+        if (!keys.isEmpty()) {
+          return keys;
+        }
+      }
+      return List.of();
+    } finally {
+      disconnect();
+    }
+  }
+
+  private void connect() {
+    if (watch != null) {
+      return;
+    }
+    try {
+      api = new ApiConnection(access, KubeTimes.DEFAULTS);
+      watch =
+          SecretWatch.generating(
+              api, config.namespace(), config.secret(), KubeTimes.DEFAULTS, this::secretChanged);
+      watch.start();
+    } catch (IOException e) {
+      connectFault = String.valueOf(e.getMessage());
+    }
+  }
+
+  private void secretChanged(String text) {
+    fromSecret = KeyFile.single(text);
+    arrivals.release();
+  }
+
+  private List<KeyText> poll() {
+    if (source.poll(false) instanceof FileSource.Outcome.Refused(List<String> faults, _)) {
+      LOG.error("a change of {} is refused: {}", source.name(), String.join(" | ", faults));
+    }
+    KeyFile secret = fromSecret;
+    return secret != null && secret.faults().isEmpty() ? secret.keys() : source.keys();
+  }
+
+  private @Nullable Problem diagnose() {
+    if (watch == null) {
+      return problems.unreadable(connectFault);
+    }
+    SecretWatch.Trouble trouble = watch.trouble();
+    if (trouble != null) {
+      return problems.of(trouble);
+    }
+    KeyFile secret = fromSecret;
+    return secret == null || secret.faults().isEmpty() || watch.status().objects() == 0
+        ? null
+        : problems.malformed(secret.faults().getFirst().reason().message());
+  }
+
+  private void disconnect() {
+    if (watch != null) {
+      watch.close();
+    }
+    if (api != null) {
+      api.close();
+    }
+  }
+}

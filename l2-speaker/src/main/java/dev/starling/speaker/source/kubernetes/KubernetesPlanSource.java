@@ -1,0 +1,313 @@
+package dev.starling.speaker.source.kubernetes;
+
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.membership.Problem;
+import dev.starling.membership.View;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.announce.link.HostInterfaces;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
+import dev.starling.speaker.core.l2.ReservedAddresses;
+import dev.starling.speaker.kube.KubeAccess;
+import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.WithheldReason;
+import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.speaker.kube.termination.Termination;
+import dev.starling.speaker.kube.writes.Conflict;
+import dev.starling.speaker.kube.writes.Members;
+import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.speaker.loop.GuardedExecutor;
+import dev.starling.speaker.source.ClusterService;
+import dev.starling.speaker.source.KubernetesReport;
+import dev.starling.speaker.source.PlanSource;
+import dev.starling.speaker.source.deadnode.DeadNodes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the peers and the services from a Kubernetes cluster, and reports the owners to it. It
+ * connects a {@link ClusterConnection} to a {@link ClusterPlanner}.
+ */
+public final class KubernetesPlanSource implements PlanSource {
+  private static final Logger LOG = LoggerFactory.getLogger(KubernetesPlanSource.class);
+  private static final long PLAN_LIMIT_MILLIS = 10_000;
+
+  private final SpeakerSettings first;
+  private final @Nullable ClusterSettings bgp;
+  private final boolean generatesKey;
+  private final Consumer<Throwable> fatalErrors;
+  private final GuardedExecutor planning;
+  private final ClusterPlanner planner;
+  private final @Nullable AssignFeed assign;
+  private @Nullable Retention retention;
+  private volatile @Nullable ClusterConnection connection;
+  private @Nullable DeadNodes deadNodes;
+  private Consumer<Event> events = _ -> {};
+
+  public KubernetesPlanSource(
+      SpeakerSettings config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
+    first = config;
+    bgp = config.bgp().enabled() ? config.clusterBgp() : null;
+    generatesKey = config.generatesKey();
+    this.fatalErrors = fatalErrors;
+    assign = config.assigns() ? new AssignFeed(config, AssignFeed::hostGateways) : null;
+    planning = new GuardedExecutor("kube-plan", fatalErrors);
+    var host = new HostInterfaces();
+    var addressWatch =
+        new NodeAddressWatch(
+            first.node(), first.bind(), ip -> host.withAddress(ip) != null, restart);
+    planner =
+        new ClusterPlanner(
+            config, targets, addressWatch::check, new Recorder(), planning, System::nanoTime);
+  }
+
+  /** Whether the settings or the Pod's environment name an API server. */
+  public static boolean hasApiServer(KubernetesSection kubernetes) {
+    return ClusterConnection.access(kubernetes, System.getenv()) != null;
+  }
+
+  /** Nothing is known before the first snapshot, which {@link #watch} brings. */
+  @Override
+  public void start() {}
+
+  @Override
+  public void watch(Consumer<String> key, BooleanSupplier keyConverged) {
+    KubernetesSection kubernetes = first.kubernetes();
+    KubeAccess access =
+        kubernetes == null ? null : ClusterConnection.access(kubernetes, System.getenv());
+    if (kubernetes == null || access == null) {
+      throw new IllegalStateException("the settings were not checked");
+    }
+    var listeners = new ClusterConnection.Listeners(this::plan, key, keyConverged, fatalErrors);
+    var opened =
+        new ClusterConnection(
+            first.node(), kubernetes, access, ClusterConnection.pod(System.getenv()), listeners);
+    if (bgp != null) {
+      opened.enableBgp(bgp, planner::acceptBgp);
+    }
+    if (generatesKey) {
+      opened.enableKeyGeneration();
+    }
+    if (assign != null) {
+      opened.enableAssign(assign);
+      retention = new Retention(assign::readClaims, planner::replan, System::nanoTime, fatalErrors);
+      planner.enableRetention(retention);
+    }
+    if (deadNodes != null) {
+      opened.enableDeadNodes(deadNodes);
+    }
+    opened.enableMonitor(events);
+    connection = opened;
+    opened.start();
+  }
+
+  @Internal
+  @Override
+  public void supply(DeadNodes receiver) {
+    deadNodes = receiver;
+  }
+
+  @Internal
+  @Override
+  public Runnable monitor(Consumer<Event> receiver) {
+    events = receiver;
+    return () -> Optional.ofNullable(connection).ifPresent(ClusterConnection::probe);
+  }
+
+  @Override
+  public List<Problem> keyProblems() {
+    ClusterConnection open = connection;
+    return open == null ? List.of() : open.keyProblems();
+  }
+
+  /** Blocks until the snapshot is planned: the caller paces its snapshots by that time. */
+  private void plan(Snapshot snapshot) {
+    planner.accept(snapshot);
+    var planned = new CountDownLatch(1);
+    planning.execute(planned::countDown);
+    try {
+      if (!planned.await(PLAN_LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
+        LOG.debug("the plan takes long, or the process ends");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void reconfigure(SpeakerSettings changed) {
+    planner.configure(changed);
+    if (assign != null) {
+      assign.configure(changed);
+    }
+  }
+
+  @Override
+  public void ownersChanged(Owners owners) {
+    planner.elected(owners);
+    if (assign != null) {
+      assign.ownersChanged(owners);
+    }
+  }
+
+  @Internal
+  @Override
+  public void viewInstalled(View view) {
+    if (assign != null) {
+      assign.viewInstalled(view);
+    }
+  }
+
+  @Internal
+  @Override
+  public @Nullable AllocatorStatus allocatorStatus() {
+    return assign == null ? null : assign.status();
+  }
+
+  @Internal
+  @Override
+  public List<String> unadvertisedServices() {
+    String reason = WithheldReason.NO_MATCHING_ADVERTISEMENT.word();
+    List<String> services =
+        planner.unplanned().stream()
+            .filter(each -> each.reason().equals(reason))
+            .map(Unplanned::what)
+            .toList();
+    ClusterConnection open = connection;
+    return services.isEmpty() || open == null || open.mayLeaveBgpToMetalLb() ? List.of() : services;
+  }
+
+  @Internal
+  @Override
+  public Map<String, String> withheldServices() {
+    Map<String, String> reasons = new HashMap<>();
+    planner.unplanned().stream()
+        .filter(each -> Unplanned.isService(each.what()))
+        .forEach(each -> reasons.putIfAbsent(each.what(), each.reason()));
+    if (unadvertisedServices().isEmpty()) {
+      // MetalLB's speaker may announce them by BGP.
+      reasons.values().removeIf(WithheldReason.NO_MATCHING_ADVERTISEMENT.word()::equals);
+    }
+    return reasons;
+  }
+
+  @Internal
+  @Override
+  public void warn(Map<String, String> texts) {
+    planner.warn(texts);
+  }
+
+  @Internal
+  @Override
+  public List<ClusterService> clusterServices() {
+    return planner.services();
+  }
+
+  @Internal
+  @Override
+  public String allocatorLeader() {
+    return assign == null ? "" : assign.leaderNode();
+  }
+
+  @Internal
+  @Override
+  public boolean isRestarting() throws InterruptedException {
+    ClusterConnection open = connection;
+    Termination termination =
+        open == null ? Termination.stop("the speaker has not started") : open.termination();
+    LOG.atInfo()
+        .addKeyValue("event", "termination")
+        .addKeyValue("restart", termination.restart())
+        .log(
+            "SIGTERM is a {}: {}",
+            termination.restart() ? "restart" : "stop",
+            termination.reason());
+    return termination.restart();
+  }
+
+  @Override
+  public void routesChanged(BgpReport report) {
+    ClusterConnection open = connection;
+    if (open != null) {
+      open.routesChanged(report);
+    }
+  }
+
+  /** Address conflicts become Events on the Service. */
+  @Override
+  public void onNote(Note note) {
+    if (note instanceof Note.ConflictHeard(String ip, String link, String mac, String member)
+        && member.isEmpty()) {
+      planner.conflict(ip, new Conflict(ip, link, mac));
+    }
+  }
+
+  @Override
+  public KubernetesReport report(List<ReservedAddresses.Withheld> withheld) {
+    List<Unplanned> all = new ArrayList<>();
+    withheld.forEach(each -> all.add(new Unplanned(each.what(), each.reason(), "", true)));
+    all.addAll(planner.unplanned());
+    ClusterConnection open = connection;
+    return new KubernetesReport(
+        open == null ? null : open.status(),
+        open == null ? null : open.writerStatus(),
+        all,
+        planner.problem());
+  }
+
+  @Override
+  public void close() {
+    planning.close();
+    if (retention != null) {
+      retention.close();
+    }
+    ClusterConnection open = connection;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  /** Forwards records to the connection, once it exists. */
+  private final class Recorder implements ClusterPlanner.Records {
+    @Override
+    public void owners(Members members, Ownership ownership) {
+      ClusterConnection open = connection;
+      if (open != null) {
+        open.owners(members, ownership);
+      }
+    }
+
+    @Override
+    public void conflict(ObjectName service, Conflict conflict) {
+      ClusterConnection open = connection;
+      if (open != null) {
+        open.conflict(service, conflict);
+      }
+    }
+
+    @Override
+    public void needSecrets(Set<ObjectName> secrets) {
+      ClusterConnection open = connection;
+      if (open != null) {
+        open.needSecrets(secrets);
+      }
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package dev.starling.speaker.source.kubernetes;
+
+import static dev.starling.speaker.core.time.Instants.NEVER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.core.Event;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class SourceMonitorTest {
+  @Test
+  void onlyAResponseBesideWorkingWatchesCountsAndOnlyNewsIsPosted() {
+    List<Event> events = new ArrayList<>();
+    var monitor = new SourceMonitor(events::add);
+
+    monitor.poll(true, OptionalLong.of(1));
+    monitor.poll(true, OptionalLong.empty());
+    monitor.poll(false, OptionalLong.of(2));
+
+    assertThat(events)
+        .containsExactly(
+            new Event.SourceSeen(true, 1, NEVER), new Event.SourceSeen(false, 1, NEVER));
+  }
+}

@@ -1,0 +1,32 @@
+package dev.starling.speaker.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DeadNodeModeTest {
+  static final String FULL = file("deadNodes: log");
+
+  @Test
+  void theFileOverridesTheVariableWhichOverridesTheDefault() {
+    Map<String, String> mark = Map.of("STARLING_DEAD_NODES", "mark");
+
+    assertThat(AssignConfigTest.good(file(""), Map.of()).deadNodes())
+        .isEqualTo(DeadNodeMode.IGNORE);
+    assertThat(AssignConfigTest.good(file(""), mark).deadNodes()).isEqualTo(DeadNodeMode.MARK);
+    assertThat(AssignConfigTest.good(FULL, mark).deadNodes()).isEqualTo(DeadNodeMode.LOG);
+  }
+
+  @Test
+  void anUnknownModeNamesTheKnownOnes() {
+    assertThat(AssignConfigTest.faults(file("deadNodes: true"), Map.of()).toString())
+        .contains("kubernetes.deadNodes", "ignore or log or mark");
+    assertThat(AssignConfigTest.faults(file(""), Map.of("STARLING_DEAD_NODES", "on")).toString())
+        .contains("STARLING_DEAD_NODES", "ignore or log or mark");
+  }
+
+  private static String file(String setting) {
+    return "keyFile: key\nkubernetes: {" + setting + "}";
+  }
+}
