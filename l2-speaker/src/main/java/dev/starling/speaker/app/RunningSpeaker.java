@@ -352,7 +352,7 @@ final class RunningSpeaker {
             peers);
     WhyRoute why = new WhyRoute(this::localState, subject -> peers.ask(WhyRoute.KIND, subject));
     peers.register(WhyRoute.KIND, why::answerPeer);
-    overview.start(membership);
+    overview.start(membership::send);
     var kubernetes = inForce.kubernetes();
     if (kubernetes != null && kubernetes.events()) {
       Supplier<SpeakerStatus> status = () -> loop.status(Duration.ofMillis(500));

@@ -84,6 +84,24 @@ class DrainProcedureTest {
   }
 
   @Test
+  void theJsonOfAMoveAndOfARefusalKeepsItsBytes() {
+    run(true, true, () -> cluster = new Cluster(DRAINED, "n2", false, 0, 0));
+    assertThat(out.toString())
+        .isEqualTo(
+"""
+{"node":"n1","action":"drain","outcome":"done","summary":"n1 is drained: 1 IP moved.",\
+"moveCount":1,"moves":[{"ip":"fd00::0","service":"","from":["n1"],"to":["n2"]}],\
+"lostCount":0,"lost":[],"notes":[]}
+""");
+    lost = List.of(new JsonObject().with("ip", "fd00::0").with("reason", "NO_ROUTE"));
+    run(true, true, () -> {});
+    assertThat(out.toString())
+        .contains(
+"""
+"lostCount":1,"lost":[{"ip":"fd00::0","service":"","reason":"NO_ROUTE"}],""");
+  }
+
+  @Test
   void aSessionThatIsDownIsMentioned() {
     assertThat(run(true, false, () -> cluster = new Cluster(DRAINED, "n2", false, 0, 1))).isZero();
     assertThat(out.toString()).contains("1 BGP session down", "graceful restart");

@@ -2,7 +2,6 @@ package dev.starling.speaker.report.overview;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
-import dev.starling.membership.Membership;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.http.Query;
 import dev.starling.speaker.http.Reply;
@@ -14,6 +13,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -54,12 +54,12 @@ public final class Overview {
     this.peers = peers;
   }
 
-  /** Starts to answer the other members, through {@code membership}. */
-  public void start(Membership membership) {
+  /** Starts to answer the other members, through {@code send}. */
+  public void start(BiConsumer<MemberId, byte[]> send) {
     peers.start(
         new PeerExchange.Local(
             self,
-            membership::send,
+            send,
             election,
             snapshot -> reporter.report(snapshot, facts.get()),
             () -> cached = null));

@@ -33,7 +33,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** The overview of a real core whose members have all described themselves. */
-final class LargeCluster {
+public final class LargeCluster {
   final List<String> nodes;
   final Map<String, PeerReport> reports = new HashMap<>();
   final ClusterAssembler assembler = new ClusterAssembler();
@@ -47,7 +47,7 @@ final class LargeCluster {
   }
 
   /** Only the first {@code up} nodes are members; with none, the core has no view. */
-  LargeCluster(int up, int size, int ips) {
+  public LargeCluster(int up, int size, int ips) {
     nodes = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
     List<MemberId> members = nodes.stream().map(node -> MemberId.of(node, 1)).toList();
     core =
@@ -104,6 +104,10 @@ final class LargeCluster {
     reports.put(node, new PeerReport(NodeReporter.read(fields), now, 0L));
   }
 
+  public ElectionSnapshot election() {
+    return core.snapshot(Long.MAX_VALUE, now).get();
+  }
+
   ClusterState state() {
     var membership =
         new MembershipStatus(
@@ -114,7 +118,7 @@ final class LargeCluster {
             List.of(),
             new MembershipStatus.Counts(0, 0, 0, 0, 0, 0, 0, 0),
             new TreeMap<>());
-    ElectionSnapshot real = core.snapshot(Long.MAX_VALUE, now).get();
+    ElectionSnapshot real = election();
     return assembler.assemble(
         new ElectionSnapshot(
             real.status(), real.outcome(), real.facts(), real.expected(), real.reporters(), graces),

@@ -29,7 +29,7 @@ public final class WhySamples {
     return new WhyRoute(() -> state, asked -> asked.equals("far") ? Map.of("n2", FAR) : Map.of());
   }
 
-  static LocalState state(List<ClusterService> cluster) {
+  public static LocalState state(List<ClusterService> cluster) {
     return new LocalState(
         Samples.status(),
         List.of(service("web", "10.0.0.80"), service("mail", "10.0.0.81")),

@@ -92,6 +92,19 @@ class ControlTest {
   }
 
   @Test
+  void theRepliesKeepTheirBytes() throws IOException {
+    start("a");
+    assertThat(exchange("identify\n"))
+        .isEqualTo(
+"""
+{"node":"n1","cluster":"a","httpAddress":"%s","httpPort":1}
+"""
+                .formatted(LOOPBACK.getHostAddress()));
+    assertThat(exchange("x\n"))
+        .isEqualTo("{\"error\":\"the speaker does not know this request\"}\n");
+  }
+
+  @Test
   void aSecondSpeakerLeavesTheSocketToTheFirst() throws IOException {
     start("first");
     start("second").close();
@@ -127,12 +140,7 @@ class ControlTest {
   void badAndSilentClientsChangeNothingAndBlockNoOther() throws IOException {
     start("a").post(plan(""));
     for (String bad : List.of("\n", "DRAIN\n", "drain \n", "drain\ndrain\n", "drain".repeat(99))) {
-      try (var client = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
-        Lines.write(client, bad.getBytes(UTF_8));
-        assertThat(Lines.read(client, 999, Duration.ofSeconds(10)))
-            .asString(UTF_8)
-            .contains("does not know this request");
-      }
+      assertThat(exchange(bad)).contains("does not know this request");
     }
     try (var silent = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
       Lines.write(silent, "drain".getBytes(UTF_8));
@@ -155,6 +163,13 @@ class ControlTest {
     started.add(control);
     control.listen();
     return control;
+  }
+
+  private String exchange(String line) throws IOException {
+    try (var client = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
+      Lines.write(client, line.getBytes(UTF_8));
+      return new String(Lines.read(client, 999, Duration.ofSeconds(10)), UTF_8);
+    }
   }
 
   private Path socket() {

@@ -1,0 +1,195 @@
+package dev.starling.speaker.compat;
+
+import dev.starling.membership.MemberId;
+import dev.starling.membership.MembershipStatus;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.Configs;
+import dev.starling.speaker.Samples;
+import dev.starling.speaker.announce.address.AddressReport;
+import dev.starling.speaker.announce.bgp.observe.BgpSamples;
+import dev.starling.speaker.apps.hooks.ApplicationSamples;
+import dev.starling.speaker.apps.hooks.ApplicationStatus;
+import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.linkcheck.Reach;
+import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.http.Route;
+import dev.starling.speaker.kube.model.NodeExclusion;
+import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.speaker.report.assignment.AllocatorSamples;
+import dev.starling.speaker.report.assignment.AssignmentReport;
+import dev.starling.speaker.report.overview.LargeCluster;
+import dev.starling.speaker.report.overview.NodeReporter;
+import dev.starling.speaker.report.overview.Overview;
+import dev.starling.speaker.report.overview.peers.PeerExchange;
+import dev.starling.speaker.report.why.LocalState;
+import dev.starling.speaker.report.why.WhyRoute;
+import dev.starling.speaker.report.why.WhySamples;
+import dev.starling.speaker.source.ClusterService;
+import dev.starling.speaker.source.KubernetesReport;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The routes of a speaker n1 that has one fault of each kind. Its peer n2 is a mirror: each message
+ * to n2 returns as one from n2. The member n3 is too old to report.
+ */
+final class TroubledCluster implements AutoCloseable {
+  private static final MemberId N1 = MemberId.of("n1", 1);
+  private static final MemberId N2 = MemberId.of("n2", 1);
+  private static final ExtendedConfig CONFIG =
+      Configs.extended(
+          "{bind: 192.0.2.1, keyFile: key, kubernetes: {namespace: lb, drainAnnotation: a.b/drain}}");
+  private static final MembershipStatus MEMBERSHIP =
+      new MembershipStatus(
+          "shop",
+          "",
+          true,
+          List.of(new MembershipStatus.Key("ab12", true, true, 5, List.of())),
+          List.of(
+              new MembershipStatus.PeerState("n2", true, 9, true, "cd34", 12),
+              new MembershipStatus.PeerState("n4", true, 9, false, "", MembershipStatus.NEVER)),
+          new MembershipStatus.Counts(0, 0, 0, 0, 0, 0, 0, 0),
+          new TreeMap<>());
+  private static final List<ClusterService> SERVICES =
+      List.of(
+          new ClusterService("shop/web", List.of(), "noIPAllocated", "", Map.of()),
+          new ClusterService(
+              "shop/db",
+              List.of("192.0.2.9"),
+              "noCandidate",
+              "all 2",
+              Map.of("n1", NodeExclusion.CORDONED, "n2", NodeExclusion.NO_LOCAL_ENDPOINT)),
+          new ClusterService("test/db", List.of("10.0.0.80"), "ipTaken", "", Map.of()),
+          new ClusterService("shop/mail", List.of("10.0.0.81"), "", "", Map.of()));
+  private static final KubernetesReport KUBERNETES =
+      new KubernetesReport(
+          null,
+          null,
+          List.of(
+              new Unplanned("shop/a", "ipNotAllowed", ""),
+              new Unplanned("shop/b", "ipNotAllowed", ""),
+              new Unplanned("shop/idle", "noServableEndpoint", ""),
+              new Unplanned("IPAddressPool lb/x", "invalid", "")),
+          "");
+
+  /** The last message of each kind to n2, without its header. */
+  final Map<Integer, String> sent = new ConcurrentHashMap<>();
+
+  final WhyRoute why;
+  final LoopbackPages pages;
+  private final PeerExchange peers = new PeerExchange();
+
+  TroubledCluster(boolean kubernetes) {
+    ElectionSnapshot election = election();
+    Findings findings = findings(kubernetes);
+    var facts =
+        new NodeReporter.Facts(
+            "1.2.3",
+            Instant.ofEpochMilli(1_000),
+            "normal",
+            kubernetes ? CONFIG.base() : Configs.of(Configs.THREE),
+            List.of("line 3: no such setting"),
+            MEMBERSHIP,
+            findings,
+            Map.of("eth1", "it is a port of br0"),
+            kubernetes ? KUBERNETES.trouble() : "",
+            kubernetes ? KUBERNETES.unplanned() : List.of());
+    LocalState plain = WhySamples.state(List.of());
+    var state =
+        new LocalState(
+            plain.status(),
+            plain.services(),
+            plain.links(),
+            findings,
+            kubernetes ? SERVICES : List.of(),
+            null);
+    why = new WhyRoute(() -> state, this::answers);
+    var overview = new Overview(N1, () -> election, () -> facts, peers);
+    overview.start(this::mirror);
+
+    peers.onNote(new Note.Failover(Samples.FLIGHT));
+    Map<String, Route> routes = new HashMap<>(overview.routes());
+    routes.put("/api/why", why);
+    pages = new LoopbackPages(true, routes);
+  }
+
+  /** Whether the report of n2 and the failover have arrived. */
+  boolean isComplete() {
+    return peers.reports(List.of(N2)).containsKey(N2) && sent.size() == 3;
+  }
+
+  private Map<String, String> answers(String subject) {
+    return Map.of("n2", why.answerPeer(subject));
+  }
+
+  private void mirror(MemberId to, byte[] payload) {
+    sent.put(
+        (int) payload[1], new String(payload, 10, payload.length - 10, StandardCharsets.UTF_8));
+    peers.accept(to, payload);
+  }
+
+  private static ElectionSnapshot election() {
+    ElectionSnapshot real = new LargeCluster(3, 5, 3).election();
+    SpeakerStatus it = real.status();
+    var status =
+        new SpeakerStatus(
+            "n1",
+            it.atNanos(),
+            it.state(),
+            0,
+            it.why(),
+            true,
+            5,
+            true,
+            it.permit(),
+            it.view(),
+            Samples.status().links(),
+            it.ips(),
+            List.of());
+    return new ElectionSnapshot(
+        status,
+        real.outcome(),
+        real.facts(),
+        real.expected(),
+        List.of(new ElectionSnapshot.Reporter(N1, "n1"), new ElectionSnapshot.Reporter(N2, "n2")),
+        List.of(new Grace("n5", true, 0, new TreeMap<>(), Set.of())));
+  }
+
+  private static Findings findings(boolean kubernetes) {
+    List<Problem> problems = new ArrayList<>();
+    for (int i = 0; i < (kubernetes ? 0 : 9); i++) {
+      problems.add(new Problem("peer_silent", "p" + i, "A peer is silent.", "Start it."));
+    }
+    problems.add(
+        new Problem("clock_offset", "", "\"ü\" " + "x".repeat(kubernetes ? 400 : 1), "Run NTP."));
+    return new Findings(
+        problems,
+        Map.of("eth0", new LinkEvidence(Reach.PEER, true, false, List.of())),
+        new AddressReport(
+            Map.of(), Map.of(), List.of(new Problem("address", "", "It is odd.", "Look."))),
+        kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing(),
+        kubernetes ? BgpSamples.many(130) : BgpSamples.full(),
+        kubernetes
+            ? new AssignmentReport(AllocatorSamples.troubled(), "n1", CONFIG, List::of)
+            : null,
+        kubernetes ? List.of() : List.of(Samples.grace("10.0.0.80")));
+  }
+
+  @Override
+  public void close() {
+    pages.close();
+    peers.close();
+  }
+}
