@@ -134,7 +134,8 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.writer.Replies", "WriterFuzzTest"),
           Map.entry(SPEAKER + "kube.writes.KeyRotation", "WriterFuzzTest"),
           Map.entry(SPEAKER + "report.overview.peers.OverviewMessage", "OverviewFuzzTest"),
-          Map.entry(SPEAKER + "report.overview.RouteTable", "OverviewFuzzTest"),
+          Map.entry(SPEAKER + "status.cluster.RouteTable", "OverviewFuzzTest"),
+          Map.entry(SPEAKER + "status.cluster.Drain", "OverviewFuzzTest"),
           Map.entry(SPEAKER + "host.Gateways", "GatewaysFuzzTest"));
 
   private static final Map<String, String> NEEDS_NONE =
@@ -157,9 +158,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "cli.StatusCommand", "what the caller himself has typed"),
           Map.entry(SPEAKER + "cli.client.SpeakerClient", "hands over to JsonTree"),
           Map.entry(SPEAKER + "cli.client.SpeakerOption", "the JDK parses the caller's address"),
-          Map.entry(SPEAKER + "report.overview.Simulation", "splits a list of names"),
-          Map.entry(SPEAKER + "cli.drain.NodeState", "splits a speaker's list of reasons"),
-          Map.entry(SPEAKER + "report.why.NodeAnswer", "splits this speaker's list of reasons"),
+          Map.entry(SPEAKER + "report.overview.Overview", "splits a list of names"),
           Map.entry(
               SPEAKER + "report.why.Suspects", "splits the names that the planner has joined"),
           Map.entry(SPEAKER + "cli.kubectl.PortForward", "one port number that kubectl prints"),
@@ -167,7 +166,8 @@ class ParsersTest {
           Map.entry(SPEAKER + "cli.status.UnknownNames", "splits a name that a speaker has sent"),
           Map.entry(SPEAKER + "doctor.MemberCheck", "splits a sentence that a speaker has sent"),
           Map.entry(SPEAKER + "status.json.JsonObject", "reads what it has written"),
-          Map.entry(SPEAKER + "cli.why.WhyCommand", "hands over to JsonTree"),
+          Map.entry(SPEAKER + "cli.explain.WhyCommand", "prints what Json has read"),
+          Map.entry(SPEAKER + "cli.explain.SimulateCommand", "prints what Json has read"),
           Map.entry(SPEAKER + "config.ConfigReader", "reads the defaults of the settings"),
           Map.entry(SPEAKER + "doctor.probe.KernelFiles", "the kernel's numbers, by patterns"),
           Map.entry(SPEAKER + "doctor.probe.ProcessProbe", "the kernel's numbers, by patterns"),

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.ToIntFunction;
-import org.junit.jupiter.api.Timeout;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,16 +29,16 @@ class ClusterOutputTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"hosts", "kubernetes"})
-  @Timeout(120)
-  void routesMessagesAndCommandsKeepTheirOutput(String kind) throws Exception {
+  void routesMessagesAndCommandsKeepTheirOutput(String kind) throws IOException {
     String file = "cluster-" + kind + ".txt";
     String golden = Baseline.text(file);
     StringBuilder current = new StringBuilder();
     try (var cluster = new TroubledCluster(kind.equals("kubernetes"))) {
       for (String line : golden.lines().filter(it -> it.startsWith("> ")).toList()) {
-        while (!cluster.isComplete()) {
-          Thread.sleep(20);
-        }
+        Awaitility.await()
+            .pollDelay(Duration.ZERO)
+            .atMost(Duration.ofMinutes(1))
+            .until(cluster::isComplete);
         String[] words = line.split(" ", 3);
         String output = answer(cluster, words[1], words[2]).replaceAll(CLOCKS, "\"$1\":_");
         current.append(line).append('\n').append(output).append('\n');

@@ -1,12 +1,21 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.report.overview.OverviewSamples;
+import dev.starling.speaker.status.cluster.LargeCluster;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class OverviewSurfaceTest {
   @Test
   void theRoutesKeepTheirFields() throws IOException {
-    Baseline.assertKept("overview.txt", Lines.jsonTypes(OverviewSamples.bodies().text()));
+    LargeCluster small = new LargeCluster(3, 6);
+    small.routes = LargeCluster.routes(6, 2);
+    small.report(
+        "n2",
+        Map.of("routes", small.routes.encode(route -> route.ip().equals(LargeCluster.ip(6)))));
+    var bodies =
+        Map.of("cluster", small.cluster(), "ips", small.ips(), "simulate", small.simulate("n2"));
+    Baseline.assertKept("overview.txt", Lines.jsonTypes(Json.text(bodies)));
   }
 }

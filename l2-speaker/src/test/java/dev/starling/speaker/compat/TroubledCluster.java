@@ -9,7 +9,7 @@ import dev.starling.speaker.announce.address.AddressReport;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import dev.starling.speaker.apps.hooks.ApplicationSamples;
 import dev.starling.speaker.apps.hooks.ApplicationStatus;
-import dev.starling.speaker.config.ExtendedConfig;
+import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
@@ -22,7 +22,6 @@ import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.assignment.AssignmentReport;
-import dev.starling.speaker.report.overview.LargeCluster;
 import dev.starling.speaker.report.overview.NodeReporter;
 import dev.starling.speaker.report.overview.Overview;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
@@ -31,6 +30,7 @@ import dev.starling.speaker.report.why.WhyRoute;
 import dev.starling.speaker.report.why.WhySamples;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.source.KubernetesReport;
+import dev.starling.speaker.status.cluster.LargeCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class TroubledCluster implements AutoCloseable {
   private static final MemberId N1 = MemberId.of("n1", 1);
   private static final MemberId N2 = MemberId.of("n2", 1);
-  private static final ExtendedConfig CONFIG =
+  private static final SpeakerSettings CONFIG =
       Configs.extended(
           "{bind: 192.0.2.1, keyFile: key, kubernetes: {namespace: lb, drainAnnotation: a.b/drain}}");
   private static final MembershipStatus MEMBERSHIP =
@@ -99,7 +99,7 @@ final class TroubledCluster implements AutoCloseable {
             "1.2.3",
             Instant.ofEpochMilli(1_000),
             "normal",
-            kubernetes ? CONFIG.base() : Configs.of(Configs.THREE),
+            kubernetes ? CONFIG : Configs.extended(Configs.THREE),
             List.of("line 3: no such setting"),
             MEMBERSHIP,
             findings,

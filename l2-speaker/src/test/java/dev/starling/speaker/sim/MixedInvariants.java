@@ -117,7 +117,7 @@ final class MixedInvariants {
   private List<String> verdicts() {
     List<Verdicts.Member> running =
         where(MixedHost::isAwake).stream().map(MixedHost::report).toList();
-    return running.stream().map(each -> Verdicts.of(each, running).text("level")).toList();
+    return running.stream().map(each -> Verdicts.of(each, running).level()).toList();
   }
 
   /** Checks a cluster that has had time to settle, and holds it to its primary from now on. */

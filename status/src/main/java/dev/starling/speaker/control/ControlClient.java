@@ -1,6 +1,6 @@
 package dev.starling.speaker.control;
 
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -15,8 +15,7 @@ public final class ControlClient {
 
   private ControlClient() {}
 
-  /** Returns the reply: the speaker's identity, or else {@code error}. */
-  public static JsonTree send(Path socket, ControlRequest request) throws IOException {
+  public static ControlReply send(Path socket, ControlRequest request) throws IOException {
     try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       // A blocking connect would wait without limit for a frozen speaker whose backlog is full.
       channel.configureBlocking(false);
@@ -24,7 +23,7 @@ public final class ControlClient {
         throw new IOException("the speaker accepts no connection");
       }
       Lines.write(channel, request.bytes());
-      return JsonTree.read(Lines.read(channel, MAX_REPLY_BYTES, LIMIT));
+      return Json.read(Lines.read(channel, MAX_REPLY_BYTES, LIMIT), ControlReply.class);
     }
   }
 }

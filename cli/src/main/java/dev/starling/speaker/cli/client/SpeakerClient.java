@@ -2,6 +2,7 @@ package dev.starling.speaker.cli.client;
 
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.json.JsonTree;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,6 +80,11 @@ public final class SpeakerClient {
     return body;
   }
 
+  /** Returns the body of a route as a record. */
+  public <T extends Record> T get(String route, Class<T> type) {
+    return read(get(route), type);
+  }
+
   /** Like {@link #get}, but returns null where the speaker is too old to have the route. */
   public byte @Nullable [] getIfServed(String route) {
     for (String next : addresses) {
@@ -104,6 +110,16 @@ public final class SpeakerClient {
   public JsonTree read(byte[] body) {
     try {
       return JsonTree.read(body);
+    } catch (IOException _) {
+      throw new Failure(
+          address + " answers, but not as a speaker does; give http.address and http.port of one");
+    }
+  }
+
+  /** Reads a body that {@link #get} has returned. */
+  public <T extends Record> T read(byte[] body, Class<T> type) {
+    try {
+      return Json.read(body, type);
     } catch (IOException _) {
       throw new Failure(
           address + " answers, but not as a speaker does; give http.address and http.port of one");

@@ -6,8 +6,9 @@ import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.table.Table;
 import dev.starling.speaker.control.ControlClient;
+import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.AccessDeniedException;
@@ -73,9 +74,9 @@ public final class DrainCommand implements Command {
         arguments.matchedOptionValue(
             "--control-dir", inherited.isEmpty() ? DEFAULT_FOLDER : inherited);
     Path socket = Path.of(folder, ControlRequest.SOCKET_NAME);
-    JsonTree speaker = send(socket, ControlRequest.IDENTIFY);
+    ControlReply.Speaker speaker = send(socket, ControlRequest.IDENTIFY);
     DrainRequest request =
-        DrainOptions.request(arguments, speaker.text("node"), ControlRequest.REASON, drain);
+        DrainOptions.request(arguments, speaker.node(), ControlRequest.REASON, drain);
     Runnable change = () -> send(socket, drain ? ControlRequest.DRAIN : ControlRequest.UNDRAIN);
     SpeakerClient client;
     try {
@@ -92,29 +93,27 @@ public final class DrainCommand implements Command {
   }
 
   /* The speaker may have lost its HTTP port to the speaker of another cluster. */
-  private static SpeakerClient clientOf(JsonTree speaker) {
-    String host = speaker.text("httpAddress");
+  private static SpeakerClient clientOf(ControlReply.Speaker speaker) {
+    String host = speaker.httpAddress();
     if (host.matches("[0:.]*")) {
       host = "127.0.0.1";
     }
-    String address =
-        (host.contains(":") ? "[" + host + "]" : host) + ":" + speaker.whole("httpPort");
+    String address = (host.contains(":") ? "[" + host + "]" : host) + ":" + speaker.httpPort();
     var client = new SpeakerClient(List.of(address), _ -> {});
-    JsonTree found;
+    ClusterStatus found;
     try {
-      found = client.read(client.get("/api/cluster"));
+      found = client.get("/api/cluster", ClusterStatus.class);
     } catch (Failure _) {
       throw new Failure("the speaker does not answer at " + address + "; see its log");
     }
-    if (!found.text("node").equals(speaker.text("node"))
-        || !found.text("cluster").equals(speaker.text("cluster"))) {
+    if (!found.node().equals(speaker.node()) || !found.cluster().equals(speaker.cluster())) {
       throw new Failure("another speaker answers at " + address + "; give each its own http.port");
     }
     return client;
   }
 
-  private JsonTree send(Path socket, ControlRequest request) {
-    JsonTree reply;
+  private ControlReply.Speaker send(Path socket, ControlRequest request) {
+    ControlReply reply;
     try {
       reply = ControlClient.send(socket, request);
     } catch (ConnectException _) {
@@ -122,10 +121,13 @@ public final class DrainCommand implements Command {
     } catch (IOException e) {
       throw new Failure(explain(socket, e));
     }
-    if (reply.has("error")) {
-      throw new Failure(Table.shown(reply.text("error")));
+    if (!reply.error().isEmpty()) {
+      throw new Failure(Table.shown(reply.error()));
     }
-    return reply;
+    if (reply.speaker() == null) {
+      throw new Failure(socket + " answers, but not as a speaker does");
+    }
+    return reply.speaker();
   }
 
   private String explain(Path socket, IOException failure) {

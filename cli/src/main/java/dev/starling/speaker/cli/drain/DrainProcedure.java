@@ -6,7 +6,8 @@ import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.drain.DrainProgress.Observation;
 import dev.starling.speaker.cli.drain.DrainResult.Lost;
 import dev.starling.speaker.cli.drain.DrainResult.Outcome;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.Forecast;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -44,11 +45,11 @@ public final class DrainProcedure {
    *     also if the node is already in that state
    */
   public int run(Runnable change, Console console) {
-    JsonTree cluster = client.read(client.get("/api/cluster"));
-    boolean cutOff = cluster.has("majority") && !cluster.flag("majority");
+    ClusterStatus cluster = client.get("/api/cluster", ClusterStatus.class);
+    boolean cutOff = !cluster.majority();
     DrainResult result = result(change, cutOff);
     if (cutOff) {
-      result = result.withoutQuorum(cluster.text("node"));
+      result = result.withoutQuorum(cluster.node());
     }
     result.print(request, console.out());
     return result.outcome().exitCode;
@@ -58,8 +59,8 @@ public final class DrainProcedure {
     long losses = 0;
     if (request.drain()) {
       String node = SpeakerClient.encoded(request.node());
-      JsonTree forecast = client.read(client.get("/api/simulate?down=" + node + "&drain=true"));
-      losses = forecast.whole("lostCount");
+      Forecast forecast = client.get("/api/simulate?down=" + node + "&drain=true", Forecast.class);
+      losses = forecast.lostCount();
       if (losses > 0 && !request.force()) {
         return refusal(forecast);
       }
@@ -69,8 +70,8 @@ public final class DrainProcedure {
     return await(progress);
   }
 
-  private DrainResult refusal(JsonTree forecast) {
-    long count = forecast.whole("lostCount");
+  private DrainResult refusal(Forecast forecast) {
+    long count = forecast.lostCount();
     return new DrainResult(
         Outcome.REFUSED,
         "Refused: a drain of "
@@ -79,9 +80,7 @@ public final class DrainProcedure {
             + DrainResult.count(count, "IP")
             + " without an owner or a route.",
         List.of(),
-        forecast.objects("lost").stream()
-            .map(ip -> new Lost(ip.text("ip"), ip.text("service"), ip.text("reason")))
-            .toList(),
+        forecast.lost().stream().map(ip -> new Lost(ip.ip(), ip.service(), ip.reason())).toList(),
         count,
         List.of("Nothing has changed. Bring another node into service, or give --force."));
   }

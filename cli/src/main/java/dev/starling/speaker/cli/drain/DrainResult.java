@@ -1,9 +1,9 @@
 package dev.starling.speaker.cli.drain;
 
 import dev.starling.speaker.cli.client.SpeakerOption;
-import dev.starling.speaker.cli.simulate.SimulateCommand;
+import dev.starling.speaker.cli.explain.SimulateCommand;
 import dev.starling.speaker.cli.table.Table;
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.Json;
 import java.io.PrintWriter;
 import java.util.List;
 
@@ -50,6 +50,18 @@ record DrainResult(
     }
   }
 
+  /** What {@code --json} prints. */
+  record Output(
+      String node,
+      String action,
+      String outcome,
+      String summary,
+      int moveCount,
+      List<Move> moves,
+      long lostCount,
+      List<Lost> lost,
+      List<String> notes) {}
+
   static String count(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
@@ -62,7 +74,19 @@ record DrainResult(
 
   void print(DrainRequest request, PrintWriter out) {
     if (request.json()) {
-      out.println(json(request).text());
+      String action = request.drain() ? "drain" : "undrain";
+      var output =
+          new Output(
+              request.node(),
+              action,
+              outcome.word,
+              summary,
+              moves.size(),
+              moves,
+              lostCount,
+              lost,
+              notes);
+      out.println(Json.text(output));
       return;
     }
     out.println(Table.shown(summary));
@@ -92,28 +116,5 @@ record DrainResult(
 
   private static String names(List<String> nodes) {
     return nodes.isEmpty() ? "-" : String.join(",", nodes);
-  }
-
-  private JsonObject json(DrainRequest request) {
-    return new JsonObject()
-        .with("node", request.node())
-        .with("action", request.drain() ? "drain" : "undrain")
-        .with("outcome", outcome.word)
-        .with("summary", summary)
-        .with("moveCount", moves.size())
-        .with(
-            "moves",
-            moves.stream()
-                .map(move -> row(move.ip, move.service).with("from", move.from).with("to", move.to))
-                .toList())
-        .with("lostCount", lostCount)
-        .with(
-            "lost",
-            lost.stream().map(ip -> row(ip.ip, ip.service).with("reason", ip.reason)).toList())
-        .with("notes", notes);
-  }
-
-  private static JsonObject row(String ip, String service) {
-    return new JsonObject().with("ip", ip).with("service", service);
   }
 }

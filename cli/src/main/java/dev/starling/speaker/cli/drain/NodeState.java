@@ -2,15 +2,18 @@ package dev.starling.speaker.cli.drain;
 
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.client.SpeakerClient;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.Drain;
+import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.speaker.status.json.Json;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
 
 /** One node's entry in {@code /api/cluster}. A speaker of an older release sends no report. */
-record NodeState(JsonTree entry) {
+record NodeState(ClusterStatus.Node entry) {
   static NodeState read(SpeakerClient client, String node) {
-    return client.read(client.get("/api/cluster")).objects("nodes").stream()
-        .filter(each -> each.text("name").equals(node))
+    return client.get("/api/cluster", ClusterStatus.class).nodes().stream()
+        .filter(each -> each.name().equals(node))
         .map(NodeState::new)
         .findFirst()
         .orElseThrow(
@@ -18,52 +21,52 @@ record NodeState(JsonTree entry) {
   }
 
   boolean isMember() {
-    return entry.flag("member");
+    return entry.member();
   }
 
   boolean isDraining() {
-    return entry.flag("draining") || state().equals("DRAINING");
+    return entry.draining() || state().equals("DRAINING");
   }
 
   String state() {
-    return entry.has("report") ? report().text("state") : entry.text("state");
+    return entry.report() != null ? report().state() : entry.state();
   }
 
-  /** Returns the reasons of the drain, from a text such as "drain: true, CORDONED; drained". */
   List<String> drainReasons() {
-    if (!report().text("state").equals("DRAINING")) {
-      return List.of();
-    }
-    return Stream.of(report().text("why").split(";", 2)[0].split(", ", -1)).toList();
+    return report().state().equals("DRAINING") ? Drain.parse(report().why()).reasons() : List.of();
   }
 
   /** Whether a report is due and has not come. The node's routes are then unknown. */
   boolean lacksReport() {
-    return isMember() && entry.flag("reports") && !entry.has("report");
+    return isMember() && entry.reports() && entry.report() == null;
   }
 
   boolean isHandingOver() {
-    return report().text("why").endsWith("; handing over");
+    return Drain.parse(report().why()).handingOver();
   }
 
   /** Whether the node's own election gives it as many IPs as that of the speaker that answered. */
   boolean agreesOnOwned() {
-    return !entry.has("report") || report().whole("owned") == entry.whole("owned");
+    return entry.report() == null || report().owned() == entry.owned();
   }
 
   long routes() {
-    return report().object("bgp").whole("routes");
+    return bgp().routes();
   }
 
   long sessionsUp() {
-    return report().object("bgp").whole("establishedCount");
+    return bgp().establishedCount();
   }
 
   long sessionsDown() {
-    return report().object("bgp").whole("sessionCount") - sessionsUp();
+    return bgp().sessionCount() - sessionsUp();
   }
 
-  private JsonTree report() {
-    return entry.object("report");
+  private NodeReport.Bgp bgp() {
+    return Objects.requireNonNullElse(report().bgp(), Json.empty(NodeReport.Bgp.class));
+  }
+
+  private NodeReport report() {
+    return entry.reported();
   }
 }

@@ -1,10 +1,11 @@
 package dev.starling.speaker.cli.drain;
 
 import dev.starling.speaker.cli.client.SpeakerClient;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.IpPage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Which nodes announce an IP.
@@ -21,7 +22,7 @@ record Placement(
     List<String> routedBy,
     boolean problem,
     boolean awaitsFailback) {
-  private static final int PAGE = 500;
+  private static final int PAGE = IpPage.LIMIT_MAX;
   private static final int MAX_PAGES = 400;
 
   /** Returns every IP of the cluster, by its text. */
@@ -37,26 +38,24 @@ record Placement(
   private static Map<String, Placement> read(SpeakerClient client, String node, String filter) {
     Map<String, Placement> ips = new LinkedHashMap<>();
     for (int offset = 0; offset < PAGE * MAX_PAGES; offset += PAGE) {
-      JsonTree page =
-          client.read(client.get("/api/ips?limit=" + PAGE + "&offset=" + offset + filter));
-      page.objects("ips").forEach(ip -> ips.putIfAbsent(ip.text("ip"), of(ip, node)));
-      if (offset + PAGE >= page.whole("matching")) {
+      IpPage page =
+          client.get("/api/ips?limit=" + PAGE + "&offset=" + offset + filter, IpPage.class);
+      page.ips().forEach(ip -> ips.putIfAbsent(ip.ip(), of(ip, node)));
+      if (offset + PAGE >= page.matching()) {
         break;
       }
     }
     return ips;
   }
 
-  private static Placement of(JsonTree ip, String node) {
+  private static Placement of(IpPage.Ip ip, String node) {
     return new Placement(
-        ip.text("ip"),
-        ip.text("service"),
-        ip.text("owner"),
-        ip.texts("routedBy"),
-        ip.flag("problem"),
-        ip.objects("excluded").stream()
-            .anyMatch(
-                each -> each.text("node").equals(node) && each.text("reason").equals("FAILBACK")));
+        ip.ip(),
+        ip.service(),
+        Objects.requireNonNullElse(ip.owner(), ""),
+        ip.routedBy(),
+        ip.problem(),
+        ip.excluded().contains(new IpPage.Exclusion(node, "FAILBACK")));
   }
 
   /** Returns the owner, or else the nodes with a route. */

@@ -7,7 +7,8 @@ import dev.starling.speaker.cli.drain.DrainOptions;
 import dev.starling.speaker.cli.drain.DrainProcedure;
 import dev.starling.speaker.cli.drain.DrainRequest;
 import dev.starling.speaker.cli.table.Table;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.NodeReport;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code kubectl starling drain} and {@code undrain}, which set and remove a Node annotation. */
 record DrainAction(boolean drain) implements ClusterCommand.Action {
-  private static final String SETTING = "kubernetes.drainAnnotation";
+  private static final String SETTING = NodeReport.Settings.DRAIN_ANNOTATION;
 
   /** Both become arguments of kubectl, and must not pass for options. */
   private static final Pattern NODE = Pattern.compile("[a-z0-9][a-z0-9.-]*");
@@ -71,8 +72,9 @@ record DrainAction(boolean drain) implements ClusterCommand.Action {
       return ForwardAction.through(
           tunnel,
           () -> {
-            List<JsonTree> nodes = client.read(client.get("/api/cluster")).objects("nodes");
-            if (nodes.stream().noneMatch(each -> each.text("name").equals(node))) {
+            List<ClusterStatus.Node> nodes =
+                client.get("/api/cluster", ClusterStatus.class).nodes();
+            if (nodes.stream().noneMatch(each -> each.name().equals(node))) {
               throw wrong(arguments, "the speakers know no node " + node);
             }
             String annotation = annotation(nodes, node);
@@ -83,19 +85,20 @@ record DrainAction(boolean drain) implements ClusterCommand.Action {
   }
 
   /** Each speaker reads its own Node. One that is down will start with its peers' settings. */
-  private static String annotation(List<JsonTree> nodes, String node) {
-    List<JsonTree> reporting = nodes.stream().filter(each -> each.has("report")).toList();
-    JsonTree source =
+  private static String annotation(List<ClusterStatus.Node> nodes, String node) {
+    List<ClusterStatus.Node> reporting =
+        nodes.stream().filter(each -> each.report() != null).toList();
+    ClusterStatus.Node source =
         reporting.stream()
-            .filter(each -> each.text("name").equals(node))
+            .filter(each -> each.name().equals(node))
             .findFirst()
             .or(() -> reporting.stream().findFirst())
             .orElseThrow(() -> new Failure("no speaker has reported its settings; try again"));
-    String annotation = source.object("report").object("settings").object("values").text(SETTING);
+    String annotation = source.reported().settings().values().getOrDefault(SETTING, "");
     if (!ANNOTATION.matcher(annotation).matches()) {
       throw new Failure(
           "the speaker on "
-              + Table.shown(source.text("name"))
+              + Table.shown(source.name())
               + " has no "
               + SETTING
               + "; set it to starling.dev/drain in the settings, and restart the speakers");

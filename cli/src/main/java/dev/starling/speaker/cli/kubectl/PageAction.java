@@ -2,7 +2,7 @@ package dev.starling.speaker.cli.kubectl;
 
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.client.SpeakerOption;
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.Json;
 import java.util.function.Consumer;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,6 +13,9 @@ import picocli.CommandLine.ParseResult;
 /** {@code kubectl starling page}. */
 final class PageAction implements ClusterCommand.Action {
   private static final int MAX_PORT = 65_535;
+
+  /** What {@code --json} prints. */
+  record Output(String url, String node) {}
 
   @Override
   public String name() {
@@ -44,8 +47,8 @@ final class PageAction implements ClusterCommand.Action {
     Consumer<String> warning = ClusterOptions.warning(arguments, console);
     try (Tunnel tunnel = Tunnel.open(search, port, warning)) {
       String url = "http://" + tunnel.address() + "/";
-      JsonObject json = new JsonObject().with("url", url).with("node", tunnel.node());
-      console.out().println(SpeakerOption.wantsJson(arguments) ? json.text() : url);
+      String json = Json.text(new Output(url, tunnel.node()));
+      console.out().println(SpeakerOption.wantsJson(arguments) ? json : url);
       console.out().flush();
       warning.accept("forwarding to the speaker on " + tunnel.node() + "; press Ctrl-C to stop");
       tunnel.hold();

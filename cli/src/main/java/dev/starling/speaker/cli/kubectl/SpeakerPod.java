@@ -1,7 +1,5 @@
 package dev.starling.speaker.cli.kubectl;
 
-import dev.starling.speaker.status.json.JsonTree;
-
 /**
  * A Pod of the speakers' DaemonSet.
  *
@@ -14,28 +12,25 @@ record SpeakerPod(
   static final String CONTAINER = "speaker";
   private static final long DEFAULT_PORT = 7473;
 
-  static SpeakerPod of(JsonTree pod) {
-    JsonTree metadata = pod.object("metadata");
-    JsonTree status = pod.object("status");
+  static SpeakerPod of(PodList.Pod pod) {
+    PodList.Metadata metadata = pod.metadata();
+    PodList.Status status = pod.status();
     long port =
-        pod.object("spec").objects("containers").stream()
-            .filter(container -> container.text("name").equals(CONTAINER))
-            .flatMap(container -> container.objects("ports").stream())
-            .filter(each -> each.text("name").equals("pages"))
-            .mapToLong(each -> each.whole("containerPort"))
+        pod.spec().containers().stream()
+            .filter(container -> container.name().equals(CONTAINER))
+            .flatMap(container -> container.ports().stream())
+            .filter(each -> each.name().equals("pages"))
+            .mapToLong(PodList.Port::containerPort)
             .findFirst()
             .orElse(DEFAULT_PORT);
-    boolean ready =
-        status.objects("conditions").stream()
-            .anyMatch(
-                each -> each.text("type").equals("Ready") && each.text("status").equals("True"));
+    boolean ready = status.conditions().contains(new PodList.Condition("Ready", "True"));
     return new SpeakerPod(
-        metadata.text("namespace"),
-        metadata.text("name"),
-        pod.object("spec").text("nodeName"),
+        metadata.namespace(),
+        metadata.name(),
+        pod.spec().nodeName(),
         port,
-        status.text("phase").equals("Running"),
-        ready && !metadata.has("deletionTimestamp"));
+        status.phase().equals("Running"),
+        ready && metadata.deletionTimestamp().isEmpty());
   }
 
   /** Names the permission for a subresource of this Pod. */

@@ -1,7 +1,7 @@
 package dev.starling.speaker.cli.kubectl;
 
 import dev.starling.speaker.cli.Failure;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -95,7 +95,7 @@ record SpeakerSearch(Kubectl kubectl, String namespace, String node) {
     words.addAll(scope);
     byte[] json = kubectl.run(words, right).getBytes(StandardCharsets.UTF_8);
     try {
-      return JsonTree.read(json).objects("items").stream().map(SpeakerPod::of).toList();
+      return Json.read(json, PodList.class).items().stream().map(SpeakerPod::of).toList();
     } catch (IOException _) {
       throw new Failure("'kubectl get pods --output=json' printed no valid JSON");
     }

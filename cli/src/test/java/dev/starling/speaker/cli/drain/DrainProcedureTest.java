@@ -7,8 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.client.SpeakerClient;
-import dev.starling.speaker.status.json.JsonObject;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -16,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +31,7 @@ class DrainProcedureTest {
   private volatile int ipCount = 1;
   private volatile boolean broken;
   private volatile boolean majority = true;
-  private volatile List<JsonObject> lost = List.of();
+  private volatile List<Object> lost = List.of();
 
   /** The state of n1, and the owner of all IPs. */
   private record Cluster(String why, String owner, boolean problem, int routes, int sessionsDown) {}
@@ -65,7 +65,7 @@ class DrainProcedureTest {
 
   @Test
   void aRefusalChangesNothingAndExplainsEachLoss() {
-    lost = List.of(new JsonObject().with("ip", "fd00::0").with("reason", "NO_CANDIDATE"));
+    lost = List.of(Map.of("ip", "fd00::0", "reason", "NO_CANDIDATE"));
     assertThat(run(true, false, () -> broken = true)).isEqualTo(3);
     assertThat(broken).isFalse();
     assertThat(out.toString())
@@ -93,7 +93,7 @@ class DrainProcedureTest {
 "moveCount":1,"moves":[{"ip":"fd00::0","service":"","from":["n1"],"to":["n2"]}],\
 "lostCount":0,"lost":[],"notes":[]}
 """);
-    lost = List.of(new JsonObject().with("ip", "fd00::0").with("reason", "NO_ROUTE"));
+    lost = List.of(Map.of("ip", "fd00::0", "reason", "NO_ROUTE"));
     run(true, true, () -> {});
     assertThat(out.toString())
         .contains(
@@ -116,7 +116,8 @@ class DrainProcedureTest {
     assertThat(out.toString()).contains("1001 IPs moved", "and 981 more").hasLineCount(24);
     cluster = before;
     assertThat(run(true, true, change)).isZero();
-    assertThat(JsonTree.read(out.toString().getBytes(UTF_8)).objects("moves")).hasSize(1_001);
+    assertThat(Json.read(out.toString().getBytes(UTF_8), DrainResult.Output.class).moves())
+        .hasSize(1_001);
   }
 
   @Test
@@ -144,45 +145,35 @@ class DrainProcedureTest {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
-    JsonObject body =
+    Object body =
         switch (exchange.getRequestURI().getPath()) {
           case "/api/cluster" ->
-              new JsonObject()
-                  .with("node", "n1")
-                  .with("majority", majority)
-                  .with("nodes", List.of(node()));
+              Map.of("node", "n1", "majority", majority, "nodes", List.of(node()));
           case "/api/ips" -> ips(exchange.getRequestURI().getQuery());
-          default -> new JsonObject().with("lostCount", lost.size()).with("lost", lost);
+          default -> Map.of("lostCount", lost.size(), "lost", lost);
         };
     try (exchange) {
       exchange.sendResponseHeaders(broken ? 500 : 200, 0);
-      exchange.getResponseBody().write(body.bytes());
+      exchange.getResponseBody().write(Json.bytes(body));
     }
   }
 
-  private JsonObject node() {
-    var bgp =
-        new JsonObject().with("routes", cluster.routes).with("sessionCount", cluster.sessionsDown);
+  private Object node() {
+    var bgp = Map.of("routes", cluster.routes, "sessionCount", cluster.sessionsDown);
     var report =
-        new JsonObject()
-            .with("state", cluster.why.isEmpty() ? "ACTIVE" : "DRAINING")
-            .with("why", cluster.why)
-            .with("bgp", bgp);
-    return new JsonObject().with("name", "n1").with("member", true).with("report", report);
+        Map.of(
+            "state", cluster.why.isEmpty() ? "ACTIVE" : "DRAINING", "why", cluster.why, "bgp", bgp);
+    return Map.of("name", "n1", "member", true, "report", report);
   }
 
-  private JsonObject ips(String query) {
+  private Object ips(String query) {
     int matching = query.contains("node=n1") && !cluster.owner.equals("n1") ? 0 : ipCount;
     int offset = Integer.parseInt(query.replaceAll(".*offset=(\\d+).*", "$1"));
-    List<JsonObject> page =
+    List<?> page =
         IntStream.range(offset, Math.min(matching, offset + 500))
             .mapToObj(
-                i ->
-                    new JsonObject()
-                        .with("ip", "fd00::" + i)
-                        .with("owner", cluster.owner)
-                        .with("problem", cluster.problem))
+                i -> Map.of("ip", "fd00::" + i, "owner", cluster.owner, "problem", cluster.problem))
             .toList();
-    return new JsonObject().with("matching", matching).with("ips", page);
+    return Map.of("matching", matching, "ips", page);
   }
 }

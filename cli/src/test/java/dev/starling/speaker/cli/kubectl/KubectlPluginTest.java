@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class KubectlPluginTest {
   private static final String CLUSTER =
       """
-      {"nodes": [
+      {"majority": true, "nodes": [
         {"name": "n1", "report": {"settings": {"values": {"kubernetes.drainAnnotation": "a.b/c"}}}},
         {"name": "n2", "report": {"settings": {"values": {"kubernetes.drainAnnotation": ""}}}},
         {"name": "n3", "report": null}]}
@@ -38,7 +38,7 @@ final class KubectlPluginTest {
     cluster = new StandInCluster(folder);
     cluster.routes.put("/status", "{\"node\":\"any\"}");
     cluster.routes.put("/api/cluster", CLUSTER);
-    cluster.routes.put("/api/simulate", "{\"lostCount\":0}");
+    cluster.routes.put("/api/simulate", "{\"down\":[\"n1\"],\"lostCount\":0}");
     cluster.routes.put("/api/ips", "{\"ips\":[]}");
   }
 

@@ -22,14 +22,13 @@ import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.report.assignment.AssignmentReport;
-import dev.starling.speaker.status.json.JsonObject;
-import dev.starling.speaker.status.json.JsonTree;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.speaker.status.cluster.RouteTable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,7 +76,7 @@ public final class NodeReporter {
 
   private RouteTable routes = new RouteTable(List.of());
   private BgpReport encodedFrom = BgpReport.NONE;
-  private JsonObject encoded = routes.encode(_ -> false);
+  private NodeReport.Routes encoded = routes.encode(_ -> false);
 
   /** Returns the routed IPs of a plan; the same object while the routes are the same. */
   synchronized RouteTable routes(BgpReport bgp) {
@@ -88,7 +87,7 @@ public final class NodeReporter {
   }
 
   @SuppressWarnings("ReferenceEquality") // Testing 20,000 routes four times a second is costly.
-  private synchronized JsonObject delivered(BgpReport bgp) {
+  private synchronized NodeReport.Routes delivered(BgpReport bgp) {
     if (bgp != encodedFrom) {
       encoded = routes(bgp).encode(new Recipients(bgp)::isDelivered);
       encodedFrom = bgp;
@@ -97,53 +96,38 @@ public final class NodeReporter {
   }
 
   /** Returns the report. */
-  public JsonObject report(ElectionSnapshot election, Facts facts) {
+  public NodeReport report(ElectionSnapshot election, Facts facts) {
     SpeakerStatus status = election.status();
     Findings findings = facts.findings();
     AssignmentReport assignment = findings.assignment();
     List<Problem> warnings = new ArrayList<>(findings.addresses().warnings());
     warnings.addAll(assignment == null ? List.of() : assignment.warnings());
     warnings.addAll(findings.applications().failedCommands());
-    JsonObject delivered = delivered(findings.bgp());
-    return new JsonObject()
-        .with("version", facts.version())
-        .with("startedMillis", facts.started().toEpochMilli())
-        .with("state", status.state().name())
-        .with("why", cut(status.why()))
-        .with("strained", facts.membership().strained())
-        .with("scheduling", cut(facts.scheduling()))
-        .with(
-            "owned",
-            election.outcome().owners().values().stream().filter(status.node()::equals).count())
-        .with("refused", refused(election))
-        .with("apiServer", cut(facts.apiServer()))
-        .with("notAnnounced", notAnnounced(facts.unplanned()))
-        .with("settings", settings(facts))
-        .with("links", first(status.links(), LinkStatus::usable, link -> link(link, facts)))
-        .with("linkCount", status.links().size())
-        .with("checks", checks(findings.applications()))
-        .with(
-            "bgp",
-            BgpFields.isInUse(findings.bgp())
-                ? bgp(findings.bgp()).with("routes", delivered.get("count"))
-                : null)
-        .with("routes", delivered)
-        .with("pools", assignment == null ? List.of() : assignment.pools(POOLS_MAX))
-        .with("problems", problems(findings.problems()))
-        .with("warnings", problems(warnings));
+    NodeReport.Routes delivered = delivered(findings.bgp());
+    return new NodeReport(
+        facts.version(),
+        facts.started().toEpochMilli(),
+        status.state().name(),
+        cut(status.why()),
+        facts.membership().strained(),
+        cut(facts.scheduling()),
+        election.outcome().owners().values().stream().filter(status.node()::equals).count(),
+        refused(election),
+        cut(facts.apiServer()),
+        notAnnounced(facts.unplanned()),
+        settings(facts),
+        first(status.links(), LinkStatus::usable, link -> link(link, facts)),
+        status.links().size(),
+        checks(findings.applications()),
+        BgpFields.isInUse(findings.bgp()) ? bgp(findings.bgp(), delivered.count()) : null,
+        delivered,
+        assignment == null ? List.of() : List.copyOf(assignment.pools(POOLS_MAX)),
+        problems(findings.problems()),
+        problems(warnings));
   }
 
-  /** Returns a report as a peer reads it. */
-  static JsonTree read(JsonObject report) {
-    try {
-      return JsonTree.read(report.bytes());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static JsonObject refused(ElectionSnapshot election) {
-    JsonObject refused = new JsonObject();
+  private static Map<String, String> refused(ElectionSnapshot election) {
+    Map<String, String> refused = new LinkedHashMap<>();
     OwnerTable.Outcome outcome = election.outcome();
     int left = Math.min(UNOWNED_MAX, outcome.wanted().size() - outcome.owners().size());
     var ips = outcome.wanted().keySet().iterator();
@@ -153,14 +137,14 @@ public final class NodeReporter {
         IpStatus ip = election.status().ips().get(index);
         Silence silence = ip.silence();
         if (silence != null && REFUSALS.contains(silence)) {
-          refused.with(ip.ip(), silence.name());
+          refused.put(ip.ip(), silence.name());
         }
       }
     }
     return refused;
   }
 
-  private static List<Object> notAnnounced(List<Unplanned> all) {
+  private static List<NodeReport.NotAnnounced> notAnnounced(List<Unplanned> all) {
     SortedMap<String, List<Unplanned>> byReason =
         all.stream()
             .collect(Collectors.groupingBy(Unplanned::reason, TreeMap::new, Collectors.toList()));
@@ -168,90 +152,79 @@ public final class NodeReporter {
         List.copyOf(byReason.values()),
         _ -> false,
         group ->
-            new JsonObject()
-                .with("reason", group.getFirst().reason())
-                .with("count", group.size())
-                .with("first", cut(group.getFirst().what())));
+            new NodeReport.NotAnnounced(
+                group.getFirst().reason(), group.size(), cut(group.getFirst().what())));
   }
 
-  private static JsonObject settings(Facts facts) {
+  private static NodeReport.Settings settings(Facts facts) {
     SpeakerSettings config = facts.config();
-    JsonObject values =
-        new JsonObject()
-            .with("detection.interval", config.detection().interval().toMillis() + "ms")
-            .with("detection.timeout", config.detection().timeout().toMillis() + "ms")
-            .with("detection.observers", String.valueOf(config.detection().observers()));
+    Map<String, String> values = new LinkedHashMap<>();
+    values.put("detection.interval", config.detection().interval().toMillis() + "ms");
+    values.put("detection.timeout", config.detection().timeout().toMillis() + "ms");
+    values.put("detection.observers", String.valueOf(config.detection().observers()));
     KubernetesSection kubernetes = config.kubernetes();
     if (kubernetes != null) {
-      values
-          .with("kubernetes.loadBalancerClass", kubernetes.loadBalancerClass())
-          .with(
-              "kubernetes.drainAnnotation",
-              Objects.requireNonNullElse(kubernetes.drainAnnotation(), ""));
+      values.put("kubernetes.loadBalancerClass", kubernetes.loadBalancerClass());
+      values.put(
+          NodeReport.Settings.DRAIN_ANNOTATION,
+          Objects.requireNonNullElse(kubernetes.drainAnnotation(), ""));
     }
-    return new JsonObject()
-        .with("faults", first(facts.faults(), _ -> false, NodeReporter::cut))
-        .with("values", values);
+    return new NodeReport.Settings(first(facts.faults(), _ -> false, NodeReporter::cut), values);
   }
 
-  private static JsonObject link(LinkStatus link, Facts facts) {
+  private static NodeReport.Link link(LinkStatus link, Facts facts) {
     LinkEvidence check = facts.findings().links().get(link.name());
-    return new JsonObject()
-        .with("name", link.name())
-        .with("mac", link.mac())
-        .with("up", link.up())
-        .with("carrier", link.carrier())
-        .with("usable", link.usable())
-        .with("obstacle", cut(facts.obstacles().getOrDefault(link.name(), "")))
-        .with("reaches", check == null ? null : check.reach().word())
-        .with("dead", check != null && check.dead());
+    return new NodeReport.Link(
+        link.name(),
+        link.mac(),
+        link.up(),
+        link.carrier(),
+        link.usable(),
+        cut(facts.obstacles().getOrDefault(link.name(), "")),
+        check == null ? null : check.reach().word(),
+        check != null && check.dead());
   }
 
-  private static JsonObject checks(ApplicationStatus applications) {
+  private static NodeReport.Checks checks(ApplicationStatus applications) {
     Map<String, List<CheckStatus>> byState =
         applications.checks().stream()
             .collect(Collectors.groupingBy(check -> check.state().verdict().state().word()));
-    JsonObject json = new JsonObject();
-    for (String state : List.of("passing", "failing", "untested")) {
-      json.with(state, byState.getOrDefault(state, List.of()).size());
-    }
-    return json.with(
-        "failed",
+    return new NodeReport.Checks(
+        byState.getOrDefault("passing", List.of()).size(),
+        byState.getOrDefault("failing", List.of()).size(),
+        byState.getOrDefault("untested", List.of()).size(),
         first(
             byState.getOrDefault("failing", List.of()),
             _ -> false,
             check ->
-                new JsonObject()
-                    .with("service", cut(check.service()))
-                    .with("name", cut(check.name()))
-                    .with("lastError", cut(check.state().lastError()))));
+                new NodeReport.FailedCheck(
+                    cut(check.service()), cut(check.name()), cut(check.state().lastError()))));
   }
 
-  private static JsonObject bgp(BgpReport report) {
+  private static NodeReport.Bgp bgp(BgpReport report, int routes) {
     Recipients recipients = new Recipients(report);
     List<Neighbor> peers =
         report.status().plan().peering().peers().stream().map(PeerCandidate::neighbor).toList();
-    return new JsonObject()
-        .with("sessionCount", peers.size())
-        .with("establishedCount", peers.stream().filter(recipients::isEstablished).count())
-        .with(
-            "sessions",
-            first(peers, recipients::isEstablished, peer -> session(peer, report.frr())));
+    return new NodeReport.Bgp(
+        peers.size(),
+        peers.stream().filter(recipients::isEstablished).count(),
+        first(peers, recipients::isEstablished, peer -> session(peer, report.frr())),
+        routes);
   }
 
-  private static JsonObject session(Neighbor peer, FrrState frr) {
+  private static NodeReport.Session session(Neighbor peer, FrrState frr) {
     FrrState.SessionState session = frr.sessions().get(peer.address().text());
     FrrState.BfdState bfd = frr.bfd().get(peer.address().text());
-    return new JsonObject()
-        .with("name", cut(peer.name()))
-        .with("address", peer.address().text())
-        .with("state", session == null ? "Unknown" : session.state())
-        .with("established", session != null && session.isEstablished())
-        .with("bfd", peer.bfd() == null ? "" : bfd == null ? "unknown" : bfd.state())
-        .with("lastError", session == null ? "" : cut(session.lastError()));
+    return new NodeReport.Session(
+        cut(peer.name()),
+        peer.address().text(),
+        session == null ? "Unknown" : session.state(),
+        session != null && session.isEstablished(),
+        peer.bfd() == null ? "" : bfd == null ? "unknown" : bfd.state(),
+        session == null ? "" : cut(session.lastError()));
   }
 
-  private static List<Object> problems(List<Problem> problems) {
+  private static List<Problem> problems(List<Problem> problems) {
     // One of each cause goes first, so that many of one kind hide no other.
     Set<String> causes = new HashSet<>();
     Set<Problem> leading = new HashSet<>();
@@ -264,20 +237,15 @@ public final class NodeReporter {
         problems,
         each -> !leading.contains(each),
         each ->
-            new JsonObject()
-                .with("cause", each.cause())
-                .with("peer", cut(each.peer()))
-                .with("message", cut(each.message()))
-                .with("remedy", cut(each.remedy())));
+            new Problem(each.cause(), cut(each.peer()), cut(each.message()), cut(each.remedy())));
   }
 
   /** Converts the first items, and those that are {@code fine} only if there is room. */
-  private static <T> List<Object> first(
-      List<T> items, Predicate<T> fine, Function<T, Object> json) {
+  private static <T, R> List<R> first(List<T> items, Predicate<T> fine, Function<T, R> convert) {
     return items.stream()
         .sorted(Comparator.comparing(fine::test))
         .limit(LIST_MAX)
-        .map(json)
+        .map(convert)
         .toList();
   }
 

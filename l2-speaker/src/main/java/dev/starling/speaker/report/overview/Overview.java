@@ -3,20 +3,29 @@ package dev.starling.speaker.report.overview;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.http.BadRequest;
 import dev.starling.speaker.http.Query;
 import dev.starling.speaker.http.Reply;
 import dev.starling.speaker.http.Route;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
-import dev.starling.speaker.report.overview.peers.PeerReport;
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.cluster.ClusterAssembler;
+import dev.starling.speaker.status.cluster.ClusterState;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.IpPage;
+import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.speaker.status.cluster.PeerReport;
+import dev.starling.speaker.status.cluster.Simulation;
+import dev.starling.speaker.status.json.Json;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +39,7 @@ public final class Overview {
   private static final int REST_FACTOR = 10;
 
   private static final long FRESH_MAX_NANOS = 450_000_000L;
+  private static final int NAMES_MAX = 20;
 
   private final MemberId self;
   private final Supplier<@Nullable ElectionSnapshot> election;
@@ -69,26 +79,51 @@ public final class Overview {
   public Map<String, Route> routes() {
     return Map.of(
         "/api/cluster", _ -> answer(Cached::cluster),
-        "/api/ips", query -> answer(now -> Reply.json(IpPage.of(now.state(), query))),
+        "/api/ips", query -> answer(now -> ips(now.state(), query)),
         "/api/simulate", query -> answer(now -> simulate(now.state(), query)));
   }
 
   /** Asks the members, and returns the IPs that none of them announces. */
   public Set<ServiceIp> unannounced() {
     Cached now = current();
-    return now == null
-        ? Set.of()
-        : now.state().ips().rows().stream()
-            .filter(IpTable.Row::problem)
-            .map(IpTable.Row::ip)
-            .collect(Collectors.toSet());
+    return now == null ? Set.of() : now.state().ips().unannounced();
+  }
+
+  private static Reply ips(ClusterState state, Query query) {
+    int offset = query.number("offset", 0, 1_000_000);
+    int limit = query.number("limit", IpPage.LIMIT_DEFAULT, IpPage.LIMIT_MAX);
+    var filter =
+        new IpPage.Filter(
+            query.get("q"), query.get("service"), query.get("node"), query.flag("problem"));
+    return Reply.json(Json.bytes(IpPage.of(state, offset, limit, filter)));
   }
 
   /* One at a time: the lists of 5,000 IPs take megabytes until they are written. */
   private Reply simulate(ClusterState state, Query query) {
+    SortedSet<String> down = nodes(state, query.get("down"));
+    boolean drain = query.flag("drain");
+    int limit = query.number("limit", Simulation.LIMIT_DEFAULT, Simulation.LIMIT_MAX);
     synchronized (simulating) {
-      return Reply.json(Simulation.of(state, query));
+      return Reply.json(Json.bytes(Simulation.of(state, down, drain, limit)));
     }
+  }
+
+  private static SortedSet<String> nodes(ClusterState state, String list) {
+    List<String> known = state.nodes().stream().map(ClusterState.Node::name).toList();
+    SortedSet<String> names = new TreeSet<>(List.of(list.split("[,\\s]+", -1)));
+    names.remove("");
+    String offer =
+        String.join(", ", known.stream().limit(NAMES_MAX).toList())
+            + (known.size() > NAMES_MAX ? ", ..." : "");
+    if (names.isEmpty()) {
+      throw new BadRequest("name the nodes that go down; the cluster has " + offer);
+    }
+    for (String name : names) {
+      if (!known.contains(name)) {
+        throw new BadRequest("there is no node '" + name + "'; the cluster has " + offer);
+      }
+    }
+    return names;
   }
 
   private Reply answer(Function<Cached, Reply> route) {
@@ -116,8 +151,8 @@ public final class Overview {
     snapshot
         .reporters()
         .forEach(each -> reports.compute(each.node(), (_, _) -> received.get(each.member())));
-    JsonObject own = reporter.report(snapshot, local).with("timeMillis", time.toEpochMilli());
-    reports.put(snapshot.status().node(), new PeerReport(NodeReporter.read(own), began, 0L));
+    var own = new NodeReport.Stamped(reporter.report(snapshot, local), 0, time.toEpochMilli());
+    reports.put(snapshot.status().node(), new PeerReport(own, began, 0L));
     ClusterAssembler assembler = last == null ? new ClusterAssembler() : last.assembler();
     ClusterState state =
         assembler.assemble(
@@ -127,7 +162,7 @@ public final class Overview {
             reporter.routes(local.findings().bgp()),
             peers.failovers(began),
             time);
-    Reply cluster = Reply.json(ClusterJson.of(state).with("droppedMessages", peers.dropped()));
+    Reply cluster = Reply.json(Json.bytes(ClusterStatus.of(state, peers.dropped())));
     long ended = System.nanoTime();
     Cached next =
         new Cached(

@@ -1,4 +1,4 @@
-/** The whole cluster as one speaker sees it: nodes, IPs, failovers and a verdict. */
+/** Gathers the members' reports, and serves the status of the cluster. */
 @Internal
 @NullMarked
 package dev.starling.speaker.report.overview;

@@ -9,6 +9,8 @@ import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.status.why.Suspect;
+import dev.starling.speaker.status.why.WarningSchedule;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -4,12 +4,16 @@ import dev.starling.speaker.http.BadRequest;
 import dev.starling.speaker.http.Query;
 import dev.starling.speaker.http.Reply;
 import dev.starling.speaker.http.Route;
-import dev.starling.speaker.status.json.JsonObject;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.why.Explainer;
+import dev.starling.speaker.status.why.Explanation;
+import dev.starling.speaker.status.why.NodeAnswer;
+import dev.starling.speaker.status.why.Subject;
+import dev.starling.speaker.status.why.Suspect;
+import dev.starling.speaker.status.why.Viewpoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -35,7 +39,7 @@ public final class WhyRoute implements Route {
 
   /** Returns what this node knows, for the member that asks. */
   public String answerPeer(String subject) {
-    return NodeAnswer.of(Subject.of(subject), local.get(), /* whole= */ false).text();
+    return Json.text(Answerer.of(Subject.of(subject), local.get(), /* whole= */ false));
   }
 
   @Override
@@ -44,12 +48,12 @@ public final class WhyRoute implements Route {
     if (typed.isEmpty() || typed.length() > QUERY_MAX) {
       throw new BadRequest("give an IP or a service's name of 1 to " + QUERY_MAX + " characters");
     }
-    return Reply.json(explain(Subject.of(typed)));
+    return Reply.json(Json.bytes(explain(Subject.of(typed))));
   }
 
-  JsonObject explain(Subject subject) {
+  Explanation explain(Subject subject) {
     LocalState state = local.get();
-    return Explanation.of(
+    return Explainer.of(
         subject,
         Viewpoint.of(state.status()),
         answers(subject, state, peers.apply(subject.text())));
@@ -67,28 +71,24 @@ public final class WhyRoute implements Route {
         }
         Subject subject = new Subject(service, null);
         Map<String, String> others = suspect.needsPeers() ? peers.apply(service) : Map.of();
-        return Explanation.warning(
+        return Explainer.warning(
             subject, Viewpoint.of(state.status()), answers(subject, state.about(service), others));
       }
     };
   }
 
-  private static SortedMap<String, JsonTree> answers(
+  private static SortedMap<String, NodeAnswer> answers(
       Subject subject, LocalState state, Map<String, String> others) {
-    String self = state.status().node();
-    SortedMap<String, String> texts = new TreeMap<>(others);
-    texts.put(self, NodeAnswer.of(subject, state, /* whole= */ true).text());
-    SortedMap<String, JsonTree> answers = new TreeMap<>();
-    texts.forEach((node, text) -> read(text).ifPresent(answer -> answers.put(node, answer)));
+    SortedMap<String, NodeAnswer> answers = new TreeMap<>();
+    others.forEach(
+        (node, text) -> {
+          try {
+            answers.put(node, Json.read(text.getBytes(StandardCharsets.UTF_8), NodeAnswer.class));
+          } catch (IOException _) {
+            // A malformed answer counts as none.
+          }
+        });
+    answers.put(state.status().node(), Answerer.of(subject, state, /* whole= */ true));
     return answers;
-  }
-
-  /** A malformed answer counts as none. */
-  private static Optional<JsonTree> read(String text) {
-    try {
-      return Optional.of(JsonTree.read(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (IOException _) {
-      return Optional.empty();
-    }
   }
 }

@@ -1,4 +1,4 @@
-/** Explains in sentences which node announces an IP, or why none does. */
+/** Gathers the members' answers for {@code /api/why} and for Warning Events. */
 @Internal
 @NullMarked
 package dev.starling.speaker.report.why;

@@ -1,9 +1,9 @@
 package dev.starling.speaker.serve.control;
 
+import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.restart.RestartState;
-import dev.starling.speaker.status.json.JsonObject;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.AccessDeniedException;
@@ -106,7 +106,7 @@ public final class Control implements AutoCloseable {
     }
   }
 
-  private JsonObject answer(ControlRequest request, DrainFile stored) {
+  private ControlReply answer(ControlRequest request, DrainFile stored) {
     try {
       if (request != ControlRequest.IDENTIFY) {
         change(request == ControlRequest.DRAIN, stored);
@@ -114,13 +114,11 @@ public final class Control implements AutoCloseable {
     } catch (IOException e) {
       String error = "the speaker cannot update " + stored.path() + ": " + cause(e);
       LOG.warn("{}", error);
-      return new JsonObject().with("error", error + "; use 'drain: true' in the settings instead");
+      return new ControlReply(null, error + "; use 'drain: true' in the settings instead");
     }
-    return new JsonObject()
-        .with("node", self.node())
-        .with("cluster", self.cluster())
-        .with("httpAddress", self.http().getAddress().getHostAddress())
-        .with("httpPort", self.http().getPort());
+    String host = self.http().getAddress().getHostAddress();
+    return new ControlReply(
+        new ControlReply.Speaker(self.node(), self.cluster(), host, self.http().getPort()), "");
   }
 
   /* The file comes first: a drain that a restart would end must not be reported as done. */

@@ -1,8 +1,9 @@
 package dev.starling.speaker.serve.control;
 
+import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;
 import dev.starling.speaker.control.Lines;
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -95,20 +96,20 @@ final class ControlSocket implements AutoCloseable {
   }
 
   /** Answers requests in the background until it is closed. */
-  void serve(Function<ControlRequest, JsonObject> handler) {
+  void serve(Function<ControlRequest, ControlReply> handler) {
     Thread.ofPlatform().daemon().name("control").start(() -> acceptAll(handler));
   }
 
-  private void acceptAll(Function<ControlRequest, JsonObject> handler) {
+  private void acceptAll(Function<ControlRequest, ControlReply> handler) {
     while (server.isOpen()) {
       try (SocketChannel client = server.accept()) {
         var request =
             ControlRequest.of(Lines.read(client, ControlRequest.MAX_BYTES, REQUEST_LIMIT));
-        JsonObject reply =
+        ControlReply reply =
             request == null
-                ? new JsonObject().with("error", "the speaker does not know this request")
+                ? new ControlReply(null, "the speaker does not know this request")
                 : handler.apply(request);
-        Lines.write(client, (reply.text() + "\n").getBytes(StandardCharsets.UTF_8));
+        Lines.write(client, (Json.text(reply) + "\n").getBytes(StandardCharsets.UTF_8));
       } catch (IOException e) {
         LOG.debug("control socket: {}", e.toString());
         // Without free file descriptors, accept fails at once, and the loop would spin.

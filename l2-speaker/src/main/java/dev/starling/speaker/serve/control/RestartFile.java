@@ -3,8 +3,7 @@ package dev.starling.speaker.serve.control;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.restart.RestartState;
-import dev.starling.speaker.status.json.JsonObject;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -12,12 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +30,23 @@ final class RestartFile {
   private final Path path;
   private final Path bootId;
 
+  /** The file's format. */
+  record Stored(
+      int version,
+      String boot,
+      long endNanos,
+      List<String> owned,
+      Map<String, String> hashKeys,
+      List<StoredPeer> peers) {}
+
+  record StoredPeer(
+      String node,
+      long endNanos,
+      List<String> macs,
+      Map<String, String> addresses,
+      List<String> owned,
+      Map<String, Integer> routes) {}
+
   RestartFile(Path folder, String cluster, Path bootId) {
     path = folder.resolve("restart-" + URLEncoder.encode(cluster, StandardCharsets.UTF_8));
     this.bootId = bootId;
@@ -41,38 +57,30 @@ final class RestartFile {
   }
 
   void save(RestartState state) throws IOException {
-    JsonObject json =
-        new JsonObject()
-            .with("version", VERSION)
-            .with("boot", Files.readString(bootId).strip())
-            .with("endNanos", state.endNanos())
-            .with("owned", texts(state.owned()))
-            .with("hashKeys", texts(state.hashKeys()))
-            .with("peers", state.peers().stream().map(RestartFile::json).toList());
+    var stored =
+        new Stored(
+            VERSION,
+            Files.readString(bootId).strip(),
+            state.endNanos(),
+            texts(state.owned()),
+            mapped(state.hashKeys(), ServiceIp::text, ServiceIp::text),
+            state.peers().stream().map(RestartFile::stored).toList());
     Files.createDirectories(path.toAbsolutePath().getParent());
-    Files.write(path, json.bytes());
+    Files.write(path, Json.bytes(stored));
   }
 
-  private static JsonObject json(RestartState.Peer peer) {
-    JsonObject routes = new JsonObject();
-    peer.routes().forEach((ip, weight) -> routes.with(ip.text(), weight));
-    return new JsonObject()
-        .with("node", peer.node())
-        .with("endNanos", peer.endNanos())
-        .with("macs", texts(peer.macs()))
-        .with("addresses", texts(peer.addresses()))
-        .with("owned", texts(peer.owned()))
-        .with("routes", routes);
+  private static StoredPeer stored(RestartState.Peer peer) {
+    return new StoredPeer(
+        peer.node(),
+        peer.endNanos(),
+        texts(peer.macs()),
+        mapped(peer.addresses(), link -> link, ServiceIp::text),
+        texts(peer.owned()),
+        mapped(peer.routes(), ServiceIp::text, weight -> weight));
   }
 
   private static List<String> texts(Collection<?> items) {
     return items.stream().map(Object::toString).toList();
-  }
-
-  private static JsonObject texts(Map<?, ServiceIp> items) {
-    JsonObject json = new JsonObject();
-    items.forEach((key, ip) -> json.with(key.toString(), ip.text()));
-    return json;
   }
 
   /**
@@ -84,50 +92,45 @@ final class RestartFile {
     }
     try (InputStream in = Files.newInputStream(path)) {
       Files.delete(path);
-      JsonTree json = JsonTree.read(in.readNBytes(BYTES_MAX));
+      Stored stored = Json.read(in.readNBytes(BYTES_MAX), Stored.class);
       boolean valid =
-          json.whole("version") == VERSION
-              && json.text("boot").equals(Files.readString(bootId).strip());
-      return valid ? state(json) : null;
+          stored.version() == VERSION && stored.boot().equals(Files.readString(bootId).strip());
+      return valid ? state(stored) : null;
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
-  private static RestartState state(JsonTree json) {
-    Map<ServiceIp, ServiceIp> keys = new HashMap<>();
-    ips(json.object("hashKeys")).forEach((ip, key) -> keys.put(ServiceIp.of(ip), key));
+  private static RestartState state(Stored stored) {
     return new RestartState(
-        json.whole("endNanos"),
-        ips(json.texts("owned")),
-        keys,
-        json.objects("peers").stream().map(RestartFile::peer).toList());
+        stored.endNanos(),
+        ips(stored.owned()),
+        mapped(stored.hashKeys(), ServiceIp::of, ServiceIp::of),
+        stored.peers().stream().map(RestartFile::peer).toList());
   }
 
-  private static RestartState.Peer peer(JsonTree json) {
+  private static RestartState.Peer peer(StoredPeer peer) {
     Set<MacAddress> macs =
-        json.texts("macs").stream()
+        peer.macs().stream()
             .flatMap(text -> MacAddress.parse(text).stream())
             .collect(Collectors.toSet());
-    JsonTree weights = json.object("routes");
-    Map<ServiceIp, Integer> routes = new HashMap<>();
-    weights.names().forEach(ip -> routes.put(ServiceIp.of(ip), (int) weights.whole(ip)));
     return new RestartState.Peer(
-        json.text("node"),
-        json.whole("endNanos"),
+        peer.node(),
+        peer.endNanos(),
         macs,
-        ips(json.object("addresses")),
-        ips(json.texts("owned")),
-        routes);
+        new TreeMap<>(mapped(peer.addresses(), link -> link, ServiceIp::of)),
+        ips(peer.owned()),
+        mapped(peer.routes(), ServiceIp::of, weight -> weight));
   }
 
   private static List<ServiceIp> ips(List<String> texts) {
     return texts.stream().map(ServiceIp::of).toList();
   }
 
-  private static SortedMap<String, ServiceIp> ips(JsonTree json) {
-    SortedMap<String, ServiceIp> ips = new TreeMap<>();
-    json.names().forEach(name -> ips.put(name, ServiceIp.of(json.text(name))));
-    return ips;
+  private static <A, B, K, V> Map<K, V> mapped(
+      Map<A, B> map, Function<A, K> key, Function<B, V> value) {
+    Map<K, V> result = new LinkedHashMap<>();
+    map.forEach((a, b) -> result.put(key.apply(a), value.apply(b)));
+    return result;
   }
 }

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.starling.speaker.report.overview.peers.OverviewMessages;
-import dev.starling.speaker.report.overview.peers.PeerReport;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.LargeCluster;
 
 class OverviewFuzzTest {
   private static final LargeCluster CLUSTER = new LargeCluster(3, 2);
@@ -16,12 +15,12 @@ class OverviewFuzzTest {
 
   @FuzzTest
   void anyMessageOfAPeerLeavesAWholeOverview(byte[] payload) {
-    JsonTree report = OverviewMessages.receive(payload);
+    var report = OverviewMessages.receive(payload);
     if (report != null) {
-      CLUSTER.reports.put("n2", new PeerReport(report, 1, null));
-      assertThat(CLUSTER.cluster().objects("nodes")).hasSize(3);
-      assertThat(CLUSTER.ips("").objects("ips")).hasSize(4);
-      assertThat(CLUSTER.simulate("down=n2").whole("lostCount")).isBetween(0L, 4L);
+      CLUSTER.report("n2", report);
+      assertThat(CLUSTER.cluster().nodes()).hasSize(3);
+      assertThat(CLUSTER.ips().ips()).hasSize(4);
+      assertThat(CLUSTER.simulate("n2").lostCount()).isBetween(0, 4);
     }
   }
 }

@@ -4,8 +4,12 @@ import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.http.Findings;
-import dev.starling.speaker.report.overview.peers.PeerReport;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterAssembler;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.speaker.status.cluster.PeerReport;
+import dev.starling.speaker.status.cluster.RouteTable;
+import dev.starling.speaker.status.cluster.Verdict;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +36,7 @@ public final class Verdicts {
   /**
    * Returns the verdict of {@code asked}, which hears from those of {@code running} in its view.
    */
-  public static JsonTree of(Member asked, List<Member> running) {
+  public static Verdict of(Member asked, List<Member> running) {
     Map<String, PeerReport> reports = new HashMap<>();
     for (Member each : running) {
       var facts =
@@ -47,14 +51,15 @@ public final class Verdicts {
               Map.of(),
               "",
               List.of());
-      JsonTree report = NodeReporter.read(new NodeReporter().report(each.election, facts));
+      var report = new NodeReport.Stamped(new NodeReporter().report(each.election, facts), 0, 0);
       reports.put(each.config.node(), new PeerReport(report, 0, 0L));
     }
     reports.keySet().retainAll(asked.election.facts().keySet());
     RouteTable routes = new NodeReporter().routes(asked.findings.bgp());
-    return NodeReporter.read(
-        ClusterVerdict.of(
+    return ClusterStatus.of(
             new ClusterAssembler()
-                .assemble(asked.election, MEMBERSHIP, reports, routes, List.of(), Instant.EPOCH)));
+                .assemble(asked.election, MEMBERSHIP, reports, routes, List.of(), Instant.EPOCH),
+            0)
+        .verdict();
   }
 }

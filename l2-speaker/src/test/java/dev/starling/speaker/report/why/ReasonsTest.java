@@ -8,6 +8,10 @@ import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.kube.plan.Absence;
+import dev.starling.speaker.status.why.ElectionReasons;
+import dev.starling.speaker.status.why.KubernetesReasons;
+import dev.starling.speaker.status.why.Reason;
+import dev.starling.speaker.status.why.RouteReasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,9 +84,11 @@ class ReasonsTest {
         .allSatisfy(
             code -> {
               Reason reason = explain.apply(code);
-              assertThat(reason).as(code).isNotEqualTo(Reason.unknown(code));
+              assertThat(reason.kind()).as(code).isNotEqualTo(Reason.Kind.UNKNOWN);
               assertThat(reason.clause()).as(code).matches("[a-z].*[^.]");
-              assertThat(reason.remedy()).as(code).matches("[A-Z].*\\.");
+              assertThat(reason.remedy())
+                  .as(code)
+                  .matches(reason.kind() == Reason.Kind.HARMLESS ? "" : "[A-Z].*\\.");
             });
   }
 }

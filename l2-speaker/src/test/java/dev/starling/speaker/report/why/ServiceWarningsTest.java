@@ -16,6 +16,12 @@ import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.source.ClusterService;
+import dev.starling.speaker.status.why.ElectionReasons;
+import dev.starling.speaker.status.why.KubernetesReasons;
+import dev.starling.speaker.status.why.Reason;
+import dev.starling.speaker.status.why.Subject;
+import dev.starling.speaker.status.why.Suspect;
+import dev.starling.speaker.status.why.WarningSchedule;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,8 +106,8 @@ class ServiceWarningsTest {
     elect(null);
     withheld = "ipTaken";
     assertWarned(KubernetesReasons.service(withheld));
-    assertThat(why.explain(Subject.of(WEB))).containsEntry("announced", false);
-    assertThat(why.explain(Subject.of(IP.text()))).containsEntry("announced", true);
+    assertThat(why.explain(Subject.of(WEB)).announced()).isFalse();
+    assertThat(why.explain(Subject.of(IP.text())).announced()).isTrue();
   }
 
   @Test
@@ -141,7 +147,7 @@ class ServiceWarningsTest {
   private void assertWarned(Reason reason) {
     assertThat(after(122)).contains(reason.clause(), reason.remedy());
     assertThat(questions).isZero();
-    assertThat(why.explain(Subject.of(WEB)).text()).contains(reason.clause(), reason.remedy());
+    assertThat(why.explain(Subject.of(WEB)).toString()).contains(reason.clause(), reason.remedy());
   }
 
   private void elect(@Nullable Silence silence) {

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.speaker.control.ControlClient;
+import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;
 import dev.starling.speaker.control.Lines;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Plan;
-import dev.starling.speaker.status.json.JsonTree;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -87,7 +88,7 @@ class ControlTest {
   void aDrainThatCannotBeStoredIsNotMade() throws IOException {
     Files.createFile(root.resolve("state"));
     start("a").post(plan(""));
-    assertThat(send(ControlRequest.DRAIN).text("error")).contains("is not a folder");
+    assertThat(send(ControlRequest.DRAIN).error()).contains("is not a folder");
     assertThat(reasons).containsExactly("");
   }
 
@@ -108,7 +109,8 @@ class ControlTest {
   void aSecondSpeakerLeavesTheSocketToTheFirst() throws IOException {
     start("first");
     start("second").close();
-    assertThat(send(ControlRequest.IDENTIFY).text("cluster")).isEqualTo("first");
+    assertThat(Objects.requireNonNull(send(ControlRequest.IDENTIFY).speaker()).cluster())
+        .isEqualTo("first");
   }
 
   @Test
@@ -118,7 +120,8 @@ class ControlTest {
       stale.bind(UnixDomainSocketAddress.of(socket()));
     }
     start("a");
-    assertThat(send(ControlRequest.IDENTIFY).text("node")).isEqualTo("n1");
+    assertThat(Objects.requireNonNull(send(ControlRequest.IDENTIFY).speaker()).node())
+        .isEqualTo("n1");
     assertThat(mode(root.resolve("run"))).isEqualTo("rwx------");
     assertThat(mode(socket())).isEqualTo("rw-------");
   }
@@ -144,7 +147,8 @@ class ControlTest {
     }
     try (var silent = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
       Lines.write(silent, "drain".getBytes(UTF_8));
-      assertThat(send(ControlRequest.IDENTIFY).text("node")).isEqualTo("n1");
+      assertThat(Objects.requireNonNull(send(ControlRequest.IDENTIFY).speaker()).node())
+          .isEqualTo("n1");
     }
     assertThat(reasons).containsExactly("");
   }
@@ -176,7 +180,7 @@ class ControlTest {
     return root.resolve("run").resolve(ControlRequest.SOCKET_NAME);
   }
 
-  private JsonTree send(ControlRequest request) throws IOException {
+  private ControlReply send(ControlRequest request) throws IOException {
     return ControlClient.send(socket(), request);
   }
 

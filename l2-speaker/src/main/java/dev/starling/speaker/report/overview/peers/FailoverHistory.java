@@ -4,8 +4,8 @@ import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.log.FlightStory;
-import dev.starling.speaker.status.json.JsonObject;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.Failover;
+import dev.starling.speaker.status.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,13 +30,14 @@ final class FailoverHistory {
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long AGE_MAX_MILLIS = Duration.ofDays(3_650).toMillis();
 
-  private record Entry(String id, long startNanos, JsonObject fields) {
-    JsonObject at(long nowNanos) {
-      JsonObject copy = new JsonObject().with("id", id);
-      fields.forEach(copy::with);
-      return copy.with("agoMillis", (nowNanos - startNanos) / NANOS_PER_MILLI);
+  private record Entry(String id, long startNanos, Failover.Course course) {
+    Failover at(long nowNanos) {
+      return new Failover(id, course, (nowNanos - startNanos) / NANOS_PER_MILLI);
     }
   }
+
+  /** The text of a message. */
+  record Batch(List<Failover> failovers) {}
 
   private final MemberId self;
   private final Outbox outbox;
@@ -63,28 +64,20 @@ final class FailoverHistory {
 
   private Entry entryOf(FlightRecord flight, long nowNanos) {
     FlightStory story = FlightStory.of(flight);
-    JsonObject fields =
-        new JsonObject()
-            .with("cause", flight.cause().name())
-            .with("from", flight.from())
-            .with("to", flight.to())
-            .with("epoch", flight.epoch())
-            .with("ips", flight.ips())
-            .with("ipCount", flight.ipCount())
-            .with(
-                "totalMillis",
-                story.totalMillis().isEmpty() ? null : story.totalMillis().getAsDouble())
-            .with(
-                "phases",
-                story.phases().stream()
-                    .map(
-                        phase ->
-                            new JsonObject()
-                                .with("name", phase.key())
-                                .with("millis", phase.millis()))
-                    .toList());
+    var course =
+        new Failover.Course(
+            flight.cause().name(),
+            flight.from(),
+            flight.to(),
+            flight.epoch(),
+            flight.ips(),
+            flight.ipCount(),
+            story.totalMillis().isEmpty() ? null : story.totalMillis().getAsDouble(),
+            story.phases().stream()
+                .map(phase -> new Failover.Phase(phase.key(), phase.millis()))
+                .toList());
     return new Entry(
-        self + "-" + ++count, story.phases().isEmpty() ? nowNanos : story.startNanos(), fields);
+        self + "-" + ++count, story.phases().isEmpty() ? nowNanos : story.startNanos(), course);
   }
 
   void viewInstalled(List<MemberId> members, long nowNanos) {
@@ -93,10 +86,10 @@ final class FailoverHistory {
   }
 
   void received(OverviewMessage message, long nowNanos) {
-    JsonTree json = message.json();
-    for (JsonTree each : json == null ? List.<JsonTree>of() : json.objects("failovers")) {
-      long ageMillis = Math.clamp(each.whole("agoMillis"), 0, AGE_MAX_MILLIS);
-      keep(new Entry(each.text("id"), nowNanos - ageMillis * NANOS_PER_MILLI, each.json()));
+    Batch batch = message.read(Batch.class);
+    for (Failover each : batch == null ? List.<Failover>of() : batch.failovers()) {
+      long ageMillis = Math.clamp(each.agoMillis(), 0, AGE_MAX_MILLIS);
+      keep(new Entry(each.id(), nowNanos - ageMillis * NANOS_PER_MILLI, each.course()));
     }
   }
 
@@ -143,17 +136,15 @@ final class FailoverHistory {
 
   private void send(List<MemberId> recipients, List<Entry> records, long nowNanos) {
     for (int from = 0; from < records.size() && !recipients.isEmpty(); from += PER_MESSAGE) {
-      List<JsonObject> part =
+      List<Failover> part =
           records.stream().skip(from).limit(PER_MESSAGE).map(each -> each.at(nowNanos)).toList();
-      var message =
-          new OverviewMessage(
-              OverviewMessage.FAILOVERS, 0, new JsonObject().with("failovers", part).text());
+      var message = new OverviewMessage(OverviewMessage.FAILOVERS, 0, Json.text(new Batch(part)));
       recipients.forEach(each -> outbox.add(each, message));
     }
   }
 
   /** Returns the records, newest first. */
-  List<JsonObject> at(long nowNanos) {
+  List<Failover> at(long nowNanos) {
     return entries.stream().map(each -> each.at(nowNanos)).toList();
   }
 }

@@ -1,6 +1,6 @@
 package dev.starling.speaker.report.overview.peers;
 
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -60,10 +60,10 @@ record OverviewMessage(int kind, long number, String text) {
         .array();
   }
 
-  /** Returns the text as JSON, or null if it is none. */
-  @Nullable JsonTree json() {
+  /** Returns the text as a record, or null if it is not JSON. */
+  <T extends Record> @Nullable T read(Class<T> type) {
     try {
-      return JsonTree.read(text.getBytes(StandardCharsets.UTF_8));
+      return Json.read(text.getBytes(StandardCharsets.UTF_8), type);
     } catch (IOException _) {
       return null;
     }

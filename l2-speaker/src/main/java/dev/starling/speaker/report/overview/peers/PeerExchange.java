@@ -8,7 +8,9 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.explain.ElectionSnapshot.Reporter;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.cluster.Failover;
+import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.speaker.status.cluster.PeerReport;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,7 +54,7 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
       MemberId self,
       BiConsumer<MemberId, byte[]> send,
       Supplier<@Nullable ElectionSnapshot> election,
-      Function<ElectionSnapshot, JsonObject> report,
+      Function<ElectionSnapshot, NodeReport> report,
       Runnable idle) {}
 
   private final BlockingQueue<Consumer<Running>> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
@@ -109,7 +111,7 @@ public final class PeerExchange implements PeerQueries, AutoCloseable {
   }
 
   /** Returns the cluster's failovers, newest first. */
-  public List<JsonObject> failovers(long nowNanos) {
+  public List<Failover> failovers(long nowNanos) {
     Running parts = running;
     synchronized (lock) {
       return parts == null ? List.of() : parts.history().at(nowNanos);

@@ -2,12 +2,14 @@ package dev.starling.speaker.report.overview.peers;
 
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.status.json.JsonObject;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.speaker.status.cluster.PeerReport;
+import dev.starling.speaker.status.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when reports flow. A speaker subscribes to its peers only while a client asks it, and a
@@ -35,7 +37,7 @@ final class Subscriptions {
   private final Map<MemberId, PeerReport> reports = new TreeMap<>();
   private long wantedUntil = Instants.NEVER;
   private long tickNanos = Instants.NEVER;
-  private String lastReport = "";
+  private @Nullable NodeReport lastReport;
   private long sequence;
 
   Subscriptions(Outbox outbox) {
@@ -63,19 +65,19 @@ final class Subscriptions {
   }
 
   void reported(MemberId member, OverviewMessage message, long nowNanos, long wallMillis) {
-    JsonTree fields = renewedNanos.containsKey(member) ? message.json() : null;
+    NodeReport.Stamped sent =
+        renewedNanos.containsKey(member) ? message.read(NodeReport.Stamped.class) : null;
     PeerReport last = reports.get(member);
     // The group delivers in any order.
-    if (fields == null
-        || (last != null && last.fields().whole("sequence") > fields.whole("sequence"))) {
+    if (sent == null || (last != null && last.sent().sequence() > sent.sequence())) {
       return;
     }
     Long offset = last == null ? null : last.clockOffsetMillis();
     long roundTrip = nowNanos - message.number();
     if (message.number() != 0 && roundTrip >= 0 && roundTrip <= ROUND_TRIP_MAX_NANOS) {
-      offset = fields.whole("timeMillis") - wallMillis + roundTrip / 2 / NANOS_PER_MILLI;
+      offset = sent.timeMillis() - wallMillis + roundTrip / 2 / NANOS_PER_MILLI;
     }
-    reports.put(member, new PeerReport(fields, nowNanos, offset));
+    reports.put(member, new PeerReport(sent, nowNanos, offset));
   }
 
   /** Returns when {@link #tick} is due. */
@@ -89,7 +91,7 @@ final class Subscriptions {
    * @param peers the other members that exchange reports
    * @param own this speaker's report, without running times; not asked for unless it is watched
    */
-  void tick(List<MemberId> peers, Supplier<JsonObject> own, long nowNanos, long wallMillis) {
+  void tick(List<MemberId> peers, Supplier<NodeReport> own, long nowNanos, long wallMillis) {
     if (Instants.hasCome(wantedUntil, nowNanos)) {
       wantedUntil = Instants.NEVER;
     }
@@ -115,14 +117,13 @@ final class Subscriptions {
     tickNanos = isWanted() || !watchersUntil.isEmpty() ? nowNanos + TICK_NANOS : Instants.NEVER;
   }
 
-  private void publish(JsonObject report, long wallMillis) {
-    String content = report.text();
-    boolean changed = !content.equals(lastReport);
-    lastReport = content;
+  private void publish(NodeReport report, long wallMillis) {
+    boolean changed = !report.equals(lastReport);
+    lastReport = report;
     if (!changed && unanswered.isEmpty()) {
       return;
     }
-    String text = report.with("sequence", ++sequence).with("timeMillis", wallMillis).text();
+    String text = Json.text(new NodeReport.Stamped(report, ++sequence, wallMillis));
     for (MemberId watcher : watchersUntil.keySet()) {
       if (changed || unanswered.containsKey(watcher)) {
         outbox.add(

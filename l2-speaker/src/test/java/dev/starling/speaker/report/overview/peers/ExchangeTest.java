@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.time.Instants;
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.speaker.status.cluster.PeerReport;
+import dev.starling.speaker.status.json.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,7 +52,7 @@ class ExchangeTest {
         history.tick(ids(), now);
         subscriptions.tick(
             ids().stream().filter(each -> !each.equals(id)).toList(),
-            () -> new JsonObject().with("state", state),
+            () -> Json.convert(Map.of("state", state), NodeReport.class),
             now,
             wall());
       }
@@ -92,10 +95,8 @@ class ExchangeTest {
           now);
     }
 
-    List<Object> failoversFrom() {
-      return history.at(now).stream()
-          .map(each -> Objects.requireNonNull(each.get("from")))
-          .toList();
+    List<String> failoversFrom() {
+      return history.at(now).stream().map(each -> each.course().from()).toList();
     }
   }
 
@@ -126,10 +127,10 @@ class ExchangeTest {
 
     asked.subscriptions.want(now);
     runMillis(20);
-    assertThat(asked.reportOf(peer).fields().text("state")).isEqualTo("ACTIVE");
+    assertThat(asked.reportOf(peer).sent().report().state()).isEqualTo("ACTIVE");
     peer.state = "DRAINING";
     runMillis(260);
-    assertThat(asked.reportOf(peer).fields().text("state")).isEqualTo("DRAINING");
+    assertThat(asked.reportOf(peer).sent().report().state()).isEqualTo("DRAINING");
 
     runMillis(13_000);
     assertThat(sent).isLessThan(10);
@@ -148,7 +149,7 @@ class ExchangeTest {
     asked.receive(peer.id, new OverviewMessage(OverviewMessage.REPORT, 0, "{\"sequence\":0}"));
 
     assertThat(asked.reportOf(peer).clockOffsetMillis()).isBetween(-30_010L, -29_990L);
-    assertThat(asked.reportOf(peer).fields().text("state")).isEqualTo("ACTIVE");
+    assertThat(asked.reportOf(peer).sent().report().state()).isEqualTo("ACTIVE");
   }
 
   @Test
@@ -175,7 +176,7 @@ class ExchangeTest {
 
     for (Node node : members) {
       assertThat(node.failoversFrom()).containsExactly("n3");
-      assertThat((Long) node.history.at(now).getFirst().get("agoMillis")).isBetween(9_150L, 9_250L);
+      assertThat(node.history.at(now).getFirst().agoMillis()).isBetween(9_150L, 9_250L);
     }
   }
 

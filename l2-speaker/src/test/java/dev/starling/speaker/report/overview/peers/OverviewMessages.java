@@ -3,7 +3,7 @@ package dev.starling.speaker.report.overview.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.MemberId;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.NodeReport;
 import org.jspecify.annotations.Nullable;
 
 /** Gives tests of the parent package a peer's message. */
@@ -11,7 +11,7 @@ public final class OverviewMessages {
   private OverviewMessages() {}
 
   /** Checks that the history and the encoder take whatever is accepted, and returns its JSON. */
-  public static @Nullable JsonTree receive(byte[] payload) {
+  public static NodeReport.@Nullable Stamped receive(byte[] payload) {
     OverviewMessage message = OverviewMessage.parse(payload);
     assertThat(message != null).isEqualTo(payload.length >= 10 && payload[0] == 'R');
     if (message == null) {
@@ -21,6 +21,6 @@ public final class OverviewMessages {
     FailoverHistory history = new FailoverHistory(new MemberId(1, 1), new Outbox());
     history.received(message, 1);
     assertThat(history.at(2)).hasSizeLessThanOrEqualTo(FailoverHistory.KEPT);
-    return message.json();
+    return message.read(NodeReport.Stamped.class);
   }
 }

@@ -1,0 +1,80 @@
+package dev.starling.speaker.status.cluster;
+
+import dev.starling.membership.MembershipStatus;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.core.restart.Grace;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster at one moment. Immutable.
+ *
+ * @param nodes the expected nodes and the members, by name
+ * @param failovers newest first
+ */
+public record ClusterState(
+    ElectionSnapshot election,
+    String cluster,
+    Instant time,
+    List<Node> nodes,
+    IpTable ips,
+    List<Failover> failovers) {
+  /**
+   * One node.
+   *
+   * @param member null if it is not in the view
+   * @param peer null for this node
+   * @param key the id of its newest key, or empty
+   * @param reports whether its release sends reports
+   * @param grace null unless it keeps its IPs while its speaker restarts
+   */
+  public record Node(
+      String name,
+      boolean expected,
+      SpeakerStatus.@Nullable MemberStatus member,
+      MembershipStatus.@Nullable PeerState peer,
+      String key,
+      boolean reports,
+      @Nullable PeerReport report,
+      @Nullable Grace grace) {
+    NodeReport reported() {
+      return report == null ? NodeReport.NONE : report.sent().report();
+    }
+
+    /** Returns the state that it reports, or else what its description shows. */
+    String state() {
+      if (member == null) {
+        return grace == null ? "DOWN" : "RESTARTING";
+      }
+      // The description is the faster of the two.
+      if (member.draining()) {
+        return "DRAINING";
+      }
+      String reported = reported().state();
+      if (!reported.isEmpty() && !reported.equals("DRAINING")) {
+        return reported;
+      }
+      return member.settled() ? "ACTIVE" : "SETTLING";
+    }
+
+    /** Whether only the label that kubeadm gives each control-plane node drains it. */
+    boolean isExcluded() {
+      return member != null
+          && Drain.parse(reported().why()).reasons().equals(List.of("EXCLUDE_LABEL"));
+    }
+
+    boolean isOnKubernetes() {
+      return reported().settings().values().containsKey(NodeReport.Settings.DRAIN_ANNOTATION);
+    }
+  }
+
+  SpeakerStatus status() {
+    return election.status();
+  }
+
+  int members() {
+    return election.facts().size();
+  }
+}

@@ -1,0 +1,116 @@
+package dev.starling.speaker.status.cluster;
+
+import dev.starling.membership.MembershipStatus;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.status.json.Json;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The body of {@code /api/cluster}, as the speaker of {@code node} sees the cluster. */
+public record ClusterStatus(
+    String node,
+    String cluster,
+    String time,
+    boolean majority,
+    int expected,
+    int members,
+    Verdict verdict,
+    Ips ips,
+    List<Node> nodes,
+    List<Failover> failovers,
+    List<Object> pools,
+    long droppedMessages) {
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  public record Ips(int total, int announced, int unannounced) {}
+
+  /** An expected node or a member. {@code reports} says whether its release sends reports. */
+  public record Node(
+      String name,
+      boolean self,
+      boolean expected,
+      boolean member,
+      String state,
+      boolean draining,
+      boolean excluded,
+      @Nullable Long lastHeardMillis,
+      String key,
+      int owned,
+      List<String> usableLinks,
+      boolean reports,
+      @Nullable Report report) {
+
+    /** Returns its report, or an empty one. */
+    public NodeReport reported() {
+      return report == null ? NodeReport.NONE : report.content();
+    }
+  }
+
+  /** A node's report, with the times that the receiver has measured. */
+  public record Report(
+      @Json.Inline NodeReport content,
+      long ageMillis,
+      @Nullable Long clockOffsetMillis,
+      long uptimeMillis) {}
+
+  public static ClusterStatus of(ClusterState state, long droppedMessages) {
+    IpTable ips = state.ips();
+    return new ClusterStatus(
+        state.status().node(),
+        state.cluster(),
+        state.time().toString(),
+        state.status().majority(),
+        state.election().expected().size(),
+        state.members(),
+        ClusterVerdict.of(state),
+        new Ips(ips.rows().size(), ips.rows().size() - ips.problems(), ips.problems()),
+        state.nodes().stream().map(node -> node(node, state)).toList(),
+        state.failovers(),
+        pools(state),
+        droppedMessages);
+  }
+
+  private static Node node(ClusterState.Node node, ClusterState state) {
+    SpeakerStatus.MemberStatus member = node.member();
+    MembershipStatus.PeerState peer = node.peer();
+    PeerReport report = node.report();
+    long heard = peer == null ? MembershipStatus.NEVER : peer.lastHeardMillis();
+    return new Node(
+        node.name(),
+        node.name().equals(state.status().node()),
+        node.expected(),
+        member != null,
+        node.state(),
+        member != null && member.draining(),
+        node.isExcluded(),
+        heard == MembershipStatus.NEVER ? null : heard,
+        node.key(),
+        state.ips().ownedBy(node.name()),
+        member == null ? List.of() : List.copyOf(member.usableLinks()),
+        node.reports(),
+        report == null ? null : report(report, state));
+  }
+
+  private static Report report(PeerReport peer, ClusterState state) {
+    long ageMillis = Math.max(0, state.status().atNanos() - peer.receivedNanos()) / NANOS_PER_MILLI;
+    NodeReport report = peer.sent().report();
+    long started = Objects.requireNonNullElse(report.startedMillis(), 0L);
+    return new Report(
+        report.forClients(),
+        ageMillis,
+        peer.clockOffsetMillis(),
+        peer.sent().timeMillis() - started + ageMillis);
+  }
+
+  private static List<Object> pools(ClusterState state) {
+    for (ClusterState.Node node : state.nodes()) {
+      var pools = node.reported().pools();
+      if (pools != null && !pools.isEmpty()) {
+        return pools;
+      }
+    }
+    return List.of();
+  }
+}

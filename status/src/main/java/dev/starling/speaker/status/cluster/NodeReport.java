@@ -1,0 +1,111 @@
+package dev.starling.speaker.status.cluster;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.status.json.Json;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a speaker tells its peers about itself. Other releases read it, so only add components. Only
+ * speakers read those with {@code OmitNull}; they are null in {@code /api/cluster}.
+ *
+ * @param refused by IP: why the node does not answer for an IP that it has won
+ * @param apiServer what is wrong with the connection to the API server; empty if nothing is
+ * @param pools empty unless the node's allocator leads
+ */
+public record NodeReport(
+    String version,
+    @Json.OmitNull @Nullable Long startedMillis,
+    String state,
+    String why,
+    boolean strained,
+    String scheduling,
+    long owned,
+    @Json.OmitNull @Nullable Map<String, String> refused,
+    String apiServer,
+    List<NotAnnounced> notAnnounced,
+    Settings settings,
+    List<Link> links,
+    int linkCount,
+    Checks checks,
+    @Nullable Bgp bgp,
+    @Json.OmitNull @Nullable Routes routes,
+    @Json.OmitNull @Nullable List<Object> pools,
+    List<Problem> problems,
+    List<Problem> warnings) {
+
+  /** Stands in for the report of a node that has sent none. */
+  public static final NodeReport NONE = Json.empty(NodeReport.class);
+
+  /** A report as it is sent, with its number and the sender's wall clock. */
+  public record Stamped(@Json.Inline NodeReport report, long sequence, long timeMillis) {}
+
+  /** The Kubernetes objects that are left out for one reason. */
+  public record NotAnnounced(String reason, long count, String first) {
+    /** The name of any other object comes after its kind. */
+    boolean areServices() {
+      return first.contains("/") && !first.contains(" ");
+    }
+  }
+
+  /** The faults of a refused change, and the values that tools need, by the setting's name. */
+  public record Settings(List<String> faults, Map<String, String> values) {
+    /** Every speaker on Kubernetes reports this setting, and no other speaker does. */
+    public static final String DRAIN_ANNOTATION = "kubernetes.drainAnnotation";
+  }
+
+  public record Link(
+      String name,
+      @Nullable String mac,
+      boolean up,
+      boolean carrier,
+      boolean usable,
+      String obstacle,
+      @Nullable String reaches,
+      boolean dead) {}
+
+  public record Checks(int passing, int failing, int untested, List<FailedCheck> failed) {}
+
+  public record FailedCheck(String service, String name, String lastError) {}
+
+  public record Bgp(int sessionCount, long establishedCount, List<Session> sessions, int routes) {}
+
+  public record Session(
+      String name,
+      String address,
+      String state,
+      boolean established,
+      String bfd,
+      String lastError) {}
+
+  /** The routes that a router has from the node: a list, or the bits of a {@link RouteTable}. */
+  public record Routes(
+      int count,
+      @Json.OmitNull @Nullable List<String> ips,
+      @Json.OmitNull @Nullable Long digest,
+      @Json.OmitNull @Nullable String bits) {}
+
+  NodeReport forClients() {
+    return new NodeReport(
+        version,
+        null,
+        state,
+        why,
+        strained,
+        scheduling,
+        owned,
+        null,
+        apiServer,
+        notAnnounced,
+        settings,
+        links,
+        linkCount,
+        checks,
+        bgp,
+        null,
+        null,
+        problems,
+        warnings);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.starling.speaker.status.why;
+
+/** The reasons why an IP has no owner, and why a node is no candidate. */
+public final class ElectionReasons {
+  private static final Reason OWNER_UNKNOWN =
+      new Reason(
+          "this node has a stale plan, and does not know which node took over",
+          "Ask a speaker on another node, and repair this node's path to the API server.");
+
+  private static final Reason OWNER_LACKS_IP =
+      new Reason(
+          "its service keeps its IPs together, and the owner's file lacks this one",
+          "Give the service the same IPs on all hosts.");
+
+  private static final Reason CARD_LOST =
+      new Reason(
+          "the group has no quorum, and a card of the service fails",
+          "Repair the link that starling status names.");
+
+  private ElectionReasons() {}
+
+  /** Explains why an IP has no owner, or why its owner does not answer. */
+  public static Reason silence(String code) {
+    return switch (code) {
+      case "NO_CANDIDATE" ->
+          new Reason("no node may own it", "Make one of the excluded nodes eligible.");
+      case "NO_MAJORITY" ->
+          new Reason(
+              "its policy is unique, and the group has no quorum",
+              "Start the missing speakers, or repair the partition.");
+      case "ISOLATED" ->
+          new Reason(
+              "the speaker hears neither a peer nor its witness",
+              "Check the cable and the switch port. If the gateway never answers ARP, set"
+                  + " witness.");
+      case "ASKING" ->
+          new Reason(
+              "the group has no quorum, and probes the segment before a claim",
+              "Ask again; the probe takes 30 ms.");
+      case "ANSWERED_ELSEWHERE" ->
+          new Reason(
+              "the group has no quorum, and a host outside it answers for the IP",
+              "Restore UDP between the speakers, or find the host with the MAC address in"
+                  + " the log.");
+      case "SUCCESSION" ->
+          new Reason(
+              "the previous owner might still hold its lease",
+              "Ask again; the lease ends within the detection timeout, or within eight timeouts"
+                  + " where there are more peers than observers.");
+      case "CARD_LOST" -> CARD_LOST;
+      case "UNIQUE_NEEDS_OBSERVERS" ->
+          new Reason(
+              "its policy is unique, there are more peers than observers, and a speaker runs a"
+                  + " release without quorum leases",
+              "Upgrade the speakers that starling status names.");
+      case "YIELDING" ->
+          new Reason(
+              "the speaker is merging with a larger group",
+              "If this lasts or recurs, look for packet loss between the speakers.");
+      case "LOCAL_STALL" ->
+          new Reason(
+              "the speaker has lost its lease",
+              "Look for CPU starvation or packet loss; realtime: true helps against"
+                  + " starvation.");
+      case "SETTLING" ->
+          new Reason(
+              "the speakers are still forming their group",
+              "Ask again in a few seconds. If this lasts, read the problems in starling"
+                  + " status.");
+      case "STALE_PLAN" -> OWNER_UNKNOWN;
+      case "OWNER_LACKS_IP" -> OWNER_LACKS_IP;
+      case "IP_OF_GATEWAY" ->
+          new Reason(
+              "it is the address of the winning node's gateway",
+              "Give the Service another IP, and remove this one from the pool.");
+      case "IP_OF_LINK" ->
+          new Reason(
+              "it is an address of the winning node itself",
+              "Give the Service another IP, and remove this one from the pool.");
+      default -> Reason.unknown(code);
+    };
+  }
+
+  /** Explains why a node is no candidate, or only a last resort. */
+  public static Reason exclusion(String code) {
+    return switch (code) {
+      case "NOT_A_MEMBER" ->
+          new Reason(
+              "the speaker is not in the group",
+              "Start the speaker, unless it is restarting. If it runs, read the problems in"
+                  + " starling status.");
+      case "NODE_NOT_LISTED" ->
+          new Reason(
+              "the service does not list the node",
+              "Add the node to the service's nodes, if it should serve the IP.");
+      case "SETTLING" -> Reason.harmless("the speaker has just started or rejoined");
+      case "DRAINING" ->
+          new Reason(
+              "the speaker is draining",
+              "If the drain is not intended, run starling undrain there, or kubectl starling"
+                  + " undrain NODE.");
+      case "NO_USABLE_LINK" ->
+          new Reason(
+              "no interface of the service is usable",
+              "Bring the interface up, or correct interfaces. Name a bridge or bond instead"
+                  + " of its port.");
+      case "SUBNET_LOST" ->
+          new Reason(
+              "a link of the service is down, lacks an address or a route, or fails its check",
+              "Repair the link that starling status names on that node.");
+      case "STALE_PLAN" ->
+          new Reason(
+              "a node has missed changes from the API server, and the newer plan decides",
+              "Repair the path to the API server on the node that reports plan_stale.");
+      case "SETTINGS_DIFFER" ->
+          new Reason(
+              "the node's own file lacks the IP, or does not let the node own it",
+              "Give all hosts the same services.");
+      case "UNHEALTHY" ->
+          new Reason(
+              "a health check fails, or the address cannot be held",
+              "Repair the application, or correct the check.");
+      case "CHECK_FAILED" ->
+          new Reason(
+              "a health check with onFailure: exclude fails",
+              "Repair the application, or correct the check.");
+      case "FAILBACK" ->
+          new Reason(
+              "failback keeps the IP with its present owner",
+              "To move the IP now, or under failback: never, drain its owner.");
+      default -> KubernetesReasons.node(code);
+    };
+  }
+}

@@ -1,0 +1,318 @@
+package dev.starling.speaker.status.why;
+
+import dev.starling.speaker.status.why.IpFacts.Election;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Puts the members' facts about one IP into sentences. The first sentence is the summary. */
+final class IpExplainer {
+  private final String ip;
+  private final SortedMap<String, IpFacts> facts;
+  private final String service;
+  private final Election view;
+  private final String owner;
+  private final List<String> ranked;
+  private final List<String> headlines = new ArrayList<>();
+  private final List<String> details = new ArrayList<>();
+  private final Set<String> remedies = new LinkedHashSet<>();
+  private final Map<String, Explanation.Node> nodes = new LinkedHashMap<>();
+  private final List<String> answering;
+  private final List<String> routing = new ArrayList<>();
+  private final boolean unconfirmed;
+  private boolean announced;
+  private boolean answeredElsewhere;
+
+  /**
+   * Explains an IP.
+   *
+   * @param facts by node, of the members that know the IP; not empty
+   * @param mute the members that have not answered
+   */
+  IpExplainer(String ip, String self, SortedMap<String, IpFacts> facts, List<String> mute) {
+    this.ip = ip;
+    this.facts = facts;
+    // A speaker that has started during another node's grace does not know of it.
+    String own = facts.containsKey(self) ? self : facts.firstKey();
+    List<String> holders = where(Election::isProxying);
+    String viewer = of(own).grace() != null || holders.isEmpty() ? own : holders.getFirst();
+    service = Objects.requireNonNull(facts.get(viewer)).service();
+    view = of(viewer);
+    owner = Objects.requireNonNullElse(view.owner(), "");
+    ranked = Objects.requireNonNullElse(view.candidates(), List.of());
+    answering = where(it -> it.answering() && it.layer2());
+    answering.forEach(this::answers);
+    routes();
+    if (view.elected()) {
+      owner(mute);
+      candidates();
+      disagreement();
+    }
+    boolean routed = facts.values().stream().anyMatch(it -> it.route() != null);
+    boolean held = view.grace() != null;
+    boolean muteMayAnnounce =
+        (view.owner() != null && !held)
+            ? mute.contains(owner)
+            : ((routed || held) && !mute.isEmpty());
+    unconfirmed = !announced && (muteMayAnnounce || answeredElsewhere);
+  }
+
+  private Election of(String node) {
+    IpFacts own = facts.get(node);
+    return own == null || own.election() == null ? Election.NONE : own.election();
+  }
+
+  private List<String> where(Predicate<Election> test) {
+    return facts.keySet().stream().filter(node -> test.test(of(node))).toList();
+  }
+
+  private String failedCheck(String node) {
+    IpFacts own = facts.get(node);
+    return own == null || own.check() == null ? "" : own.check();
+  }
+
+  private void answers(String node) {
+    announced = true;
+    Election own = of(node);
+    headlines.add(
+        "%s answers %s for %s on %s, and has owned it for %s."
+            .formatted(
+                node,
+                ip.contains(":") ? "NDP" : "ARP",
+                ip,
+                Prose.list(Objects.requireNonNullElse(own.links(), List.of())),
+                Prose.age(own.sinceMillis())));
+  }
+
+  private void owner(List<String> mute) {
+    Election own = of(owner);
+    if (answering.isEmpty() && view.grace() != null) {
+      restarting(view.grace());
+    } else if (mute.contains(owner)) {
+      headlines.add(owner + " owns " + ip + ", but has not confirmed that it announces it.");
+      remedies.add(owner + ": Ask again, or read starling status there.");
+    } else if (own.answering()) {
+      details.add(owner + " won the election because " + victory(own) + ".");
+    } else if (answering.isEmpty()) {
+      String code = Objects.requireNonNullElse((own.elected() ? own : view).silence(), "");
+      if (code.isEmpty()) {
+        code = own.elected() && !own.permit() ? "LOCAL_STALL" : "";
+      }
+      Reason reason =
+          code.isEmpty()
+              ? new Reason(
+                  "its claim is not complete, or the IP's own card is down",
+                  "Ask again; a move takes up to 1.25 s. Then see the links in starling status.")
+              : ElectionReasons.silence(code);
+      String who =
+          owner.isEmpty() ? "No node owns " + ip : owner + " won " + ip + ", but is silent";
+      who = code.equals("STALE_PLAN") ? "The owner of " + ip + " is unknown" : who;
+      answeredElsewhere = code.equals("ANSWERED_ELSEWHERE");
+      headlines.add(
+          answeredElsewhere
+              ? "Another host answers for " + ip + ", probably a node outside this group."
+              : who + " because " + reason.clause() + ".");
+      answeredElsewhere |= code.equals("STALE_PLAN");
+      remedy("", reason);
+    }
+  }
+
+  private void restarting(IpFacts.Grace grace) {
+    List<String> holders = where(Election::isProxying);
+    announced |= !holders.isEmpty();
+    headlines.add(
+        "%s keeps %s while its speaker restarts, %s %s with its MAC address."
+            .formatted(
+                owner,
+                ip,
+                holders.isEmpty()
+                    ? "but no node answers"
+                    : "and " + Prose.subject(holders, "answers", "answer"),
+                ip.contains(":") ? "NDP" : "ARP"));
+    details.add(
+        "The IP moves if the host falls silent, or when the restart grace ends in "
+            + Prose.age(grace.graceMillis())
+            + ".");
+    if (holders.isEmpty()) {
+      remedies.add("Ask again. An IP with the policy unique needs a quorum without " + owner + ".");
+    }
+  }
+
+  private String victory(Election own) {
+    long count = own.candidateCount();
+    if (count <= 1) {
+      return "no other node is a full candidate";
+    }
+    return own.byHash()
+        ? "it is the first of " + count + " candidates by the hash of node name and IP"
+        : "a placement rule, such as prefer or a health check, ranks it first of " + count;
+  }
+
+  private void candidates() {
+    ranked.forEach(node -> node(node, ranked.indexOf(node) + 1, "", "a candidate"));
+    List<String> next = ranked.stream().filter(node -> !node.equals(owner)).toList();
+    if (!next.isEmpty() && view.owner() != null) {
+      details.add("Next in line: " + Prose.list(next) + ".");
+    }
+    SortedMap<String, String> excluded = new TreeMap<>();
+    if (view.excluded() != null) {
+      excluded.putAll(view.excluded());
+    } else {
+      facts.keySet().forEach(node -> excluded.compute(node, (_, _) -> of(node).reason()));
+    }
+    Map<Reason, List<String>> groups = new LinkedHashMap<>();
+    if (view.grace() != null) {
+      excluded.remove(owner);
+    }
+    excluded.forEach(
+        (node, code) -> {
+          Reason reason = checked(node, code, ElectionReasons.exclusion(code));
+          node(node, null, code, reason.clause());
+          groups.computeIfAbsent(reason, _ -> new ArrayList<>()).add(node);
+        });
+    groups.forEach((reason, names) -> group(names, "is passed over", "are passed over", reason));
+    if (!failedCheck(owner).isEmpty()) {
+      details.add(owner + " owns it as a last resort" + Prose.aside(failedCheck(owner)) + ".");
+      remedy(owner, ElectionReasons.exclusion("UNHEALTHY"));
+    }
+  }
+
+  private Reason checked(String node, String code, Reason reason) {
+    return Set.of("UNHEALTHY", "CHECK_FAILED", "unhealthy", "demoted").contains(code)
+        ? new Reason(reason.clause() + Prose.aside(failedCheck(node)), reason.remedy())
+        : reason;
+  }
+
+  private void group(List<String> names, String singular, String plural, Reason reason) {
+    details.add(Prose.subject(names, singular, plural) + " because " + reason.clause() + ".");
+    boolean needsNode = !announced && ranked.isEmpty();
+    if (needsNode || reason.kind() != Reason.Kind.LAYOUT) {
+      remedy(Prose.list(names), reason);
+    }
+  }
+
+  private void remedy(String who, Reason reason) {
+    if (reason.kind() != Reason.Kind.HARMLESS) {
+      remedies.add((who.isEmpty() ? "" : who + ": ") + reason.remedy());
+    }
+  }
+
+  private void node(String node, @Nullable Integer rank, String code, String text) {
+    nodes.put(node, new Explanation.Node(node, rank, code, text));
+  }
+
+  private void routes() {
+    Map<String, List<String>> ways = new LinkedHashMap<>();
+    Map<Reason, List<String>> groups = new LinkedHashMap<>();
+    for (Map.Entry<String, IpFacts> each : facts.entrySet()) {
+      String node = each.getKey();
+      IpFacts.Route route = each.getValue().route();
+      if (route == null) {
+        continue;
+      }
+      String code = route.withheld();
+      if (route.delivered()) {
+        routing.add(node);
+        ways.computeIfAbsent(way(route), _ -> new ArrayList<>()).add(node);
+        node(node, null, "", "announces it " + way(route));
+      } else {
+        Reason reason =
+            code.isEmpty() ? unsent(route) : checked(node, code, RouteReasons.withheld(code));
+        groups.computeIfAbsent(reason, _ -> new ArrayList<>()).add(node);
+        node(node, null, code.isEmpty() ? "noSession" : code, reason.clause());
+      }
+    }
+    announced |= !routing.isEmpty();
+    ways.forEach(
+        (way, names) ->
+            headlines.add(
+                Prose.subject(names, "announces", "announce") + " " + ip + " " + way + "."));
+    if (routing.isEmpty() && !groups.isEmpty()) {
+      headlines.add("No router has a route to " + ip + " from a node that has answered.");
+    }
+    groups.forEach((reason, names) -> group(names, "sends no route", "send no route", reason));
+  }
+
+  private static String way(IpFacts.Route route) {
+    List<String> down = route.down();
+    return (route.up().isEmpty()
+            ? "by a static route with BFD"
+            : "by BGP to " + Prose.list(route.up()))
+        + Prose.aside(down.isEmpty() ? "" : "no session with " + Prose.list(down));
+  }
+
+  private static Reason unsent(IpFacts.Route route) {
+    List<String> down = route.down();
+    if (!down.isEmpty()) {
+      return new Reason(
+          "no BGP session with " + Prose.list(down) + " is established",
+          "Read the cause of the session's failure in starling status there.");
+    }
+    return route.isStatic()
+        ? new Reason("no static BFD session is up", "Enable BFD on the router; allow UDP 3784.")
+        : RouteReasons.withheld("noPeer");
+  }
+
+  private void disagreement() {
+    Map<String, List<String>> opinions = new TreeMap<>();
+    for (String node : facts.keySet()) {
+      String elected = of(node).owner();
+      if (elected != null) {
+        opinions.computeIfAbsent(elected, _ -> new ArrayList<>()).add(node);
+      }
+    }
+    if (opinions.size() > 1 && !(view.grace() != null && answering.isEmpty())) {
+      List<String> parts = new ArrayList<>();
+      opinions.forEach(
+          (owner, names) -> parts.add(Prose.subject(names, "elects ", "elect ") + owner));
+      details.add("The members disagree on the owner: " + String.join("; ", parts) + ".");
+      remedies.add("Ask again. If they still disagree, give all nodes the same settings.");
+    }
+  }
+
+  boolean isAnnounced() {
+    return announced;
+  }
+
+  /** Whether only a mute member, or a host outside the group, could announce the IP. */
+  boolean isUnconfirmed() {
+    return unconfirmed;
+  }
+
+  /** Whether a member elects an owner for the IP, or has a route for it. */
+  boolean isPlanned() {
+    return !headlines.isEmpty();
+  }
+
+  List<String> sentences() {
+    List<String> all = new ArrayList<>(headlines);
+    all.addAll(details);
+    return all;
+  }
+
+  List<String> remedies() {
+    return List.copyOf(remedies);
+  }
+
+  Explanation.Ip result() {
+    return new Explanation.Ip(
+        ip,
+        service,
+        announced,
+        unconfirmed,
+        view.owner(),
+        answering,
+        routing,
+        sentences(),
+        remedies(),
+        List.copyOf(nodes.values()));
+  }
+}

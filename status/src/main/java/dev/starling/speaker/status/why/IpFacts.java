@@ -1,0 +1,63 @@
+package dev.starling.speaker.status.why;
+
+import dev.starling.speaker.status.json.Json;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one node knows about one IP.
+ *
+ * @param election null for an IP that has none
+ * @param check the service's first failing health check, with its error
+ */
+public record IpFacts(
+    String ip,
+    String service,
+    @Json.Inline @Nullable Election election,
+    @Json.OmitNull @Nullable Route route,
+    @Nullable String check) {
+
+  /**
+   * The election as the node sees it. {@code candidates} and {@code excluded} are null in the
+   * answer to a peer.
+   *
+   * @param rank the node's place among the candidates, from 1; 0 if it is excluded for a {@code
+   *     reason}
+   * @param byHash whether the hash alone ranks the node first
+   */
+  public record Election(
+      boolean elected,
+      boolean layer2,
+      @Nullable String owner,
+      boolean answering,
+      boolean permit,
+      @Nullable String silence,
+      long sinceMillis,
+      @Nullable List<String> links,
+      int rank,
+      @Nullable String reason,
+      int candidateCount,
+      boolean byHash,
+      @Nullable List<String> candidates,
+      @Nullable Map<String, String> excluded,
+      @Json.Inline @Nullable Grace grace) {
+
+    static final Election NONE = Json.empty(Election.class);
+
+    boolean isProxying() {
+      return grace != null && grace.proxying();
+    }
+  }
+
+  /** The rest of the owner's restart grace, and whether this node answers in its name. */
+  public record Grace(long graceMillis, boolean proxying) {}
+
+  /** The node's route, with the first peers whose sessions are up and down. */
+  public record Route(
+      String withheld,
+      boolean delivered,
+      @Json.Name("static") boolean isStatic,
+      List<String> up,
+      List<String> down) {}
+}

@@ -1,0 +1,44 @@
+package dev.starling.speaker.status.why;
+
+import java.time.Duration;
+
+/**
+ * A sign that no node announces a Service.
+ *
+ * @param code the reason, as the plan or the election spells it
+ * @param routed whether the Service has routes, of which only each member itself knows
+ */
+public record Suspect(String code, boolean routed) {
+  /** No router has a route to an IP of the Service. */
+  public static final Suspect NO_ROUTE = new Suspect("noRoute", true);
+
+  /** Whether every new Service passes through this state. */
+  boolean isWaiting() {
+    return code.equals("noIPAllocated") || code.equals("noServableEndpoint");
+  }
+
+  public boolean needsPeers() {
+    return routed && !isWaiting();
+  }
+
+  /** Returns when to examine the Service again. Many may be scaled to zero for good. */
+  Duration renewal() {
+    return isWaiting() ? Duration.ofMinutes(10) : Duration.ofSeconds(30);
+  }
+
+  /** Returns for how long a healthy cluster may show this sign. */
+  Duration patience() {
+    return switch (code) {
+      case "noRoute",
+          "NO_MAJORITY",
+          "ISOLATED",
+          "ASKING",
+          "SUCCESSION",
+          "YIELDING",
+          "LOCAL_STALL",
+          "SETTLING" ->
+          Duration.ofSeconds(30);
+      default -> isWaiting() ? Duration.ofMinutes(2) : Duration.ZERO;
+    };
+  }
+}

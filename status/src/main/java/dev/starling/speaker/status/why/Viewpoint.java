@@ -1,0 +1,35 @@
+package dev.starling.speaker.status.why;
+
+import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.SpeakerStatus.MemberStatus;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The speaker that was asked, and how much of the cluster it sees.
+ *
+ * @param nodes the members and the expected nodes
+ * @param starting whether it may still lack its view or its plan
+ */
+public record Viewpoint(
+    String self, List<String> members, Set<String> nodes, boolean starting, boolean quorum) {
+  public static Viewpoint of(SpeakerStatus status) {
+    SpeakerStatus.ViewStatus view = status.view();
+    List<MemberStatus> all = view == null ? List.of() : view.members();
+    List<String> members = all.stream().map(MemberStatus::node).distinct().toList();
+    Set<String> nodes = new HashSet<>(members);
+    nodes.add(status.node());
+    if (!status.ips().isEmpty()) {
+      // Every election lists the missing nodes as excluded.
+      nodes.addAll(status.ips().getFirst().excluded().keySet());
+    }
+    // The state DRAINING hides SETTLING.
+    boolean starting =
+        view == null
+            || status.state() == SpeakerState.SETTLING
+            || all.stream().anyMatch(it -> it.self() && !it.settled());
+    return new Viewpoint(status.node(), members, nodes, starting, status.majority());
+  }
+}

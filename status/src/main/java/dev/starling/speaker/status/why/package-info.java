@@ -1,0 +1,7 @@
+/** Explains in sentences which node announces an IP, or why none does. */
+@Internal
+@NullMarked
+package dev.starling.speaker.status.why;
+
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package dev.starling.speaker.status.why;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.status.json.Json;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class ExplainerTest {
+  @Test
+  void aWithheldRouteIsUnconfirmedWhileAMemberIsMute() throws IOException {
+    SortedMap<String, IpFacts> facts = new TreeMap<>();
+    facts.put("n1", read("{\"route\":{\"withheld\":\"unhealthy\"}}", IpFacts.class));
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of("n2")).isUnconfirmed()).isTrue();
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of()).isUnconfirmed()).isFalse();
+  }
+
+  @Test
+  void anIpOfARestartingNodeIsAnnouncedWhileItsHolderAnswers() throws IOException {
+    String held =
+        "{'elected':true,'owner':'n2','graceMillis':20000,'excluded':{'n2':'NOT_A_MEMBER'}";
+    SortedMap<String, IpFacts> facts = new TreeMap<>();
+    facts.put("n1", read(held + "}", IpFacts.class));
+    var unanswered = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    assertThat(unanswered.isAnnounced() || unanswered.isUnconfirmed()).isFalse();
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of("n3")).isUnconfirmed()).isTrue();
+
+    facts.put("n3", read(held + ",'proxying':true}", IpFacts.class));
+    var answered = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    assertThat(answered.isAnnounced()).isTrue();
+    assertThat(answered.sentences().getFirst())
+        .isEqualTo(
+            "n2 keeps 10.0.0.9 while its speaker restarts, and n3 answers ARP with its MAC address.");
+    assertThat(answered.remedies()).isEmpty();
+
+    facts.put("n1", read("{\"elected\":true,\"owner\":\"n3\"}", IpFacts.class));
+    var justStarted = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    assertThat(justStarted.sentences()).isEqualTo(answered.sentences());
+  }
+
+  @Test
+  void aHundredNodesWithOneReasonTakeOneSentence() throws IOException {
+    SortedMap<String, IpFacts> facts = new TreeMap<>();
+    for (int i = 100; i < 200; i++) {
+      String route = i == 100 ? "'delivered':true,'up':['10.0.0.1']" : "'withheld':'unhealthy'";
+      String json = "{'check':'check http: 503','route':{" + route + "}}";
+      facts.put("n" + i, read(json, IpFacts.class));
+    }
+    assertThat(new IpExplainer("10.0.0.9", "n100", facts, List.of()).sentences())
+        .containsExactly(
+            "n100 announces 10.0.0.9 by BGP to 10.0.0.1.",
+            "n101, n102, n103, n104, n105, n106, n107 and 92 more send no route because a health"
+                + " check fails (check http: 503).");
+  }
+
+  @Test
+  void aSpeakerThatIsStartingCannotTell() throws IOException {
+    var permit = new SpeakerStatus.PermitStatus(true, -1);
+    var status =
+        new SpeakerStatus(
+            "n1",
+            0,
+            SpeakerState.SETTLING,
+            0,
+            "started",
+            false,
+            3,
+            false,
+            permit,
+            null,
+            List.of(),
+            List.of(),
+            List.of());
+    for (String facts : List.of("{}", "{'services':[{'name':'db'}]}")) {
+      Explanation answer = explain("db", Viewpoint.of(status), facts);
+      assertThat(answer.summary()).contains("n1 is still starting and cannot tell");
+      assertThat(answer.unconfirmed()).isTrue();
+      assertThat(answer.toString()).doesNotContain("Add it");
+    }
+  }
+
+  @Test
+  void aNodeWithoutAQuorumSaysSoFirstAndNamesTheOtherHost() throws IOException {
+    var cutOff = new Viewpoint("n1", List.of("n1"), Set.of("n1"), false, false);
+    String facts =
+        "{'services':[{'name':'web'}],"
+            + "'ips':[{'ip':'10.0.0.80','elected':true,'silence':'ANSWERED_ELSEWHERE'}]}";
+    Explanation answer = explain("web", cutOff, facts);
+    assertThat(answer.summary()).contains("only the view of a node that is cut off");
+    assertThat(answer.unconfirmed()).isTrue();
+    assertThat(answer.toString())
+        .contains("Another host answers for 10.0.0.80")
+        .doesNotContain("No node");
+    assertThat(explain("db", cutOff, "{}").sentences())
+        .containsExactly("No speaker that answered knows a service named db.");
+  }
+
+  private static Explanation explain(String typed, Viewpoint viewpoint, String own)
+      throws IOException {
+    SortedMap<String, NodeAnswer> answers = new TreeMap<>();
+    answers.put("n1", read(own, NodeAnswer.class));
+    return Explainer.of(Subject.of(typed), viewpoint, answers);
+  }
+
+  private static <T extends Record> T read(String json, Class<T> type) throws IOException {
+    return Json.read(json.replace('\'', '"').getBytes(UTF_8), type);
+  }
+}
