@@ -14,7 +14,7 @@ is_built() {
 
 version() {
   local settings=${STARLING_SETTINGS:+ (${STARLING_SETTINGS//$'\n'/; })}
-  echo "Starling $(sed -n 's/^  <version>\(.*\)<.*/\1/p' "$BENCH_HOME/pom.xml")$settings"
+  echo "Starling $("$BENCH_HOME/bin/starling" version | sed -n '1s/^starling //p')$settings"
 }
 
 title() { echo Starling; }

@@ -206,6 +206,7 @@
             <id>default-jar</id>
             <configuration>
               <archive>
+                <manifestFile>${project.build.directory}/version.mf</manifestFile>
                 <manifest>
                   <mainClass>dev.starling.speaker.Main</mainClass>
                   <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
@@ -248,6 +249,21 @@
             <configuration>
               <executable>${project.basedir}/../bin/lib/commit</executable>
               <outputFile>${project.build.outputDirectory}/dev/starling/speaker/commit.txt</outputFile>
+            </configuration>
+          </execution>
+          <!-- The version in the jar's manifest. The Maven coordinates keep the pom's. -->
+          <execution>
+            <id>version</id>
+            <phase>generate-resources</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>bash</executable>
+              <arguments>
+                <argument>-ec</argument>
+                <argument>version=$("$0"); echo "Implementation-Version: $version" >"$1"</argument>
+                <argument>${project.basedir}/../bin/lib/version</argument>
+                <argument>${project.build.directory}/version.mf</argument>
+              </arguments>
             </configuration>
           </execution>
           <!-- The JVM's cache of loaded classes, made by a real group of speakers on loopback. -->

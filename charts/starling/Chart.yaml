@@ -2,7 +2,7 @@ apiVersion: v2
 name: starling
 description: Assigns the IPs of LoadBalancer Services, and announces them by ARP, NDP or BGP
 type: application
-# bin/release sets both versions in the packaged chart.
+# bin/chart sets both versions in the packaged chart.
 version: 0.1.0
 appVersion: dev
 keywords: [load-balancer, bare-metal, arp, bgp]

@@ -58,6 +58,16 @@ class PackageVersionTest {
     }
   }
 
+  @Test
+  void sourcesWithoutHistorySortBeforeEveryCommit() {
+    String known = version();
+    shell.run("rm -rf .git");
+    assertThat(version()).isEqualTo("1.2.0~dev");
+    shell.run("git init -q");
+    assertThat(version()).isEqualTo("1.2.0~dev");
+    shell.run("dpkg --compare-versions $1 lt $2", version(), known);
+  }
+
   private String commit(int time) {
     shell.run(COMMIT, time);
     return version();

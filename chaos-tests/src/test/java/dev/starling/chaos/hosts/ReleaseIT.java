@@ -67,6 +67,17 @@ class ReleaseIT {
             call -> assertThat(call).contains("create v1.2.0-rc1", "--prerelease", "arm64.deb"));
   }
 
+  @Test
+  void helmAcceptsTheChartOfAChangedCheckout() {
+    shell.run("git commit -q --allow-empty -m next; echo >>LICENSE");
+    String chart = shell.run("bin/chart");
+    Path helm = Helm.assume(4).program();
+    shell.run("$1 lint --strict $2", helm, chart);
+    assertThat(shell.run("$1 show chart $2", helm, chart))
+        .containsPattern("version: 1.2.0-rc1[+]git[0-9]{14}[.]2[.]g[0-9a-f]{7}[.]dirty");
+    assertThat(shell.run("$1 template $2", helm, chart)).contains("localhost/starling:dev");
+  }
+
   private String digestOfPushed(String layout) {
     String digest = shell.run("jq -r '.manifests[].digest' $1/index.json", layout);
     String index = layout + "/blobs/" + digest.replace(':', '/');

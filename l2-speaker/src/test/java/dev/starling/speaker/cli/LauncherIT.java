@@ -63,6 +63,7 @@ class LauncherIT {
   @Test
   void theVersionNamesTheCommit() throws IOException, InterruptedException {
     assertThat(run(LAUNCHER, "--version").out())
+        .doesNotContain("SNAPSHOT")
         .matches("starling [0-9]\\S+\ncommit ([0-9a-f]{40,}(-dirty)?|unknown)\n");
   }
 
