@@ -1,9 +1,6 @@
 package dev.starling.speaker;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.announce.address.AddressReport;
-import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.FlightRecord.Cause;
 import dev.starling.speaker.core.Note;
@@ -11,7 +8,6 @@ import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.restart.Grace;
-import dev.starling.speaker.http.Findings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,18 +41,6 @@ public final class Samples {
     ServiceIp ip = ServiceIp.of(text);
     long endNanos = status().atNanos() + 20_000_000_000L;
     return new Grace("n2", true, endNanos, new TreeMap<>(Map.of(ip, "n1")), Set.of(ip));
-  }
-
-  /** Returns findings with nothing but that grace. */
-  public static Findings restarting(String ip) {
-    return new Findings(
-        List.of(),
-        Map.of(),
-        AddressReport.NONE,
-        ApplicationStatus.NONE,
-        BgpReport.NONE,
-        null,
-        List.of(grace(ip)));
   }
 
   /** One note of each kind. */

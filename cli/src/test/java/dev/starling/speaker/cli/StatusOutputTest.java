@@ -73,7 +73,7 @@ class StatusOutputTest {
 
   @Test
   void theFindingsOfTheDoctor(@TempDir Path folder) throws IOException {
-    Path file = Files.writeString(folder.resolve("n1.yaml"), "");
+    Path file = Files.writeString(folder.resolve("n1.yaml"), "{keyFile: k, oneNodeCluster: true}");
     run("doctor -c " + file, "doctor --json -c " + file);
     String ofAnyHost =
         output

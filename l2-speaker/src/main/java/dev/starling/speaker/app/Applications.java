@@ -1,11 +1,11 @@
 package dev.starling.speaker.app;
 
 import dev.starling.speaker.apps.health.HealthMonitor;
-import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.apps.hooks.HookRunner;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
+import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

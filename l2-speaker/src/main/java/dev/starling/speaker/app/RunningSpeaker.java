@@ -33,8 +33,6 @@ import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.cluster.KeyConvergence;
 import dev.starling.speaker.core.restart.RestartState;
 import dev.starling.speaker.file.FileSource;
-import dev.starling.speaker.host.HostSubnets;
-import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.http.Route;
@@ -47,10 +45,10 @@ import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.NotificationDispatcher;
 import dev.starling.speaker.loop.Watchdog;
+import dev.starling.speaker.metrics.EdgeCounters;
 import dev.starling.speaker.metrics.SpeakerMetrics;
 import dev.starling.speaker.realtime.RealTime;
 import dev.starling.speaker.report.assignment.AssignmentProblems;
-import dev.starling.speaker.report.assignment.AssignmentReport;
 import dev.starling.speaker.report.assignment.UnadvertisedServices;
 import dev.starling.speaker.report.node.BindLinkProblems;
 import dev.starling.speaker.report.node.GraceFilter;
@@ -58,11 +56,8 @@ import dev.starling.speaker.report.node.HostProbeMonitor;
 import dev.starling.speaker.report.node.NoteReporter;
 import dev.starling.speaker.report.node.ProblemMonitor;
 import dev.starling.speaker.report.node.ProgressDeadline;
-import dev.starling.speaker.report.node.StatusProvider;
-import dev.starling.speaker.report.overview.NodeReporter;
 import dev.starling.speaker.report.overview.Overview;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
-import dev.starling.speaker.report.why.LocalState;
 import dev.starling.speaker.report.why.ServiceWarnings;
 import dev.starling.speaker.report.why.Suspects;
 import dev.starling.speaker.report.why.WhyRoute;
@@ -71,7 +66,6 @@ import dev.starling.speaker.serve.systemd.StatusLine;
 import dev.starling.speaker.serve.systemd.SystemdNotifier;
 import dev.starling.speaker.source.ConfigReloader;
 import dev.starling.speaker.source.FilePlanSource;
-import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.source.kubernetes.KubernetesPlanSource;
 import java.nio.file.Path;
@@ -300,57 +294,47 @@ final class RunningSpeaker {
     bgp.listen(plans::routesChanged);
     deadNodes.start(plans, ports, loop, membership);
     plans.watch(reloading::secretChanged, () -> isKeySettled(reloading));
-    StatusProvider statusProvider =
-        new StatusProvider(
-            new StatusProvider.Parts(
-                loop,
-                queue,
-                ports,
-                links::lastPollNanos,
-                links::lastTickNanos,
-                membership,
-                reloading::status,
-                notifications,
-                this::scheduling,
-                deadline::overruns,
-                () -> plans.report(links.withheld()),
-                bgpMonitor::pending),
-            identity.version(),
-            identity.executed(),
-            System::nanoTime);
     problems.start();
-    SpeakerMetrics metrics =
-        new SpeakerMetrics(
-            statusProvider.numbers(),
-            problems::current,
-            statusProvider::subnets,
-            applications::status);
-    metrics.countAddressErrors(addresses::errors);
-    metrics.readHostProbe(membership::hostProbe);
-    metrics.readBgp(bgp::report);
-    metrics.readDeadNodes(deadNodes::status);
-    metrics.readGraces(() -> loop.diagnosis().graces());
-    metrics.readAllocator(plans::allocatorStatus);
-    reporter.count(metrics);
+    var status =
+        new StatusWiring(
+            identity,
+            () -> inForce,
+            this::scheduling,
+            reloading,
+            loop,
+            membership,
+            ports,
+            links,
+            addresses,
+            bgp,
+            applications,
+            plans,
+            problems);
+    SpeakerMetrics metrics = new SpeakerMetrics(status::forMetrics, this::counters);
+    reporter.count(metrics::note);
     refusals.count(metrics);
-    Map<String, Route> routes = routes(identity, reloading);
     http =
         HttpEndpoint.start(
             inForce.http().address(),
-            statusProvider.http(metrics),
-            this::findings,
-            routes,
+            status.pages(deadline, bgpMonitor, metrics),
+            routes(status),
             () -> HostGuard.of(inForce));
   }
 
-  private Map<String, Route> routes(Identity identity, ConfigReloader reloading) {
+  private EdgeCounters counters() {
+    return EdgeCounters.of(
+        ports, queue, loop, notifications, addresses.errors(), deadNodes.status());
+  }
+
+  private Map<String, Route> routes(StatusWiring wiring) {
     Overview overview =
         new Overview(
             membership.self(),
             () -> loop.snapshot(Duration.ofMillis(500)),
-            () -> facts(identity, reloading),
+            wiring::forPeers,
             peers);
-    WhyRoute why = new WhyRoute(this::localState, subject -> peers.ask(WhyRoute.KIND, subject));
+    WhyRoute why =
+        new WhyRoute(() -> wiring.forWhy(services), subject -> peers.ask(WhyRoute.KIND, subject));
     peers.register(WhyRoute.KIND, why::answerPeer);
     overview.start(membership::send);
     var kubernetes = inForce.kubernetes();
@@ -363,46 +347,6 @@ final class RunningSpeaker {
     Map<String, Route> routes = new HashMap<>(overview.routes());
     routes.put("/api/why", why);
     return routes;
-  }
-
-  private NodeReporter.Facts facts(Identity identity, ConfigReloader reloading) {
-    Map<String, String> obstacles = new HashMap<>();
-    ports.all().forEach(port -> obstacles.put(port.name(), port.obstacle()));
-    KubernetesReport kubernetes = plans.report(links.withheld());
-    return new NodeReporter.Facts(
-        identity.version(),
-        identity.executed(),
-        scheduling(),
-        inForce,
-        reloading.status().faults(),
-        membership.status(),
-        findings(),
-        obstacles,
-        kubernetes == null ? "" : kubernetes.trouble(),
-        kubernetes == null ? List.of() : kubernetes.unplanned());
-  }
-
-  private LocalState localState() {
-    var snapshot = loop.snapshot(Duration.ofMillis(200));
-    return new LocalState(
-        snapshot == null ? loop.status(Duration.ZERO) : snapshot.status(),
-        services,
-        ports.all().stream().map(Port::state).toList(),
-        findings(),
-        plans.clusterServices(),
-        snapshot == null ? null : snapshot.outcome());
-  }
-
-  private Findings findings() {
-    return new Findings(
-        problems.current(),
-        loop.diagnosis().links(),
-        addresses.report(),
-        applications.status(),
-        bgp.report(),
-        AssignmentReport.of(
-            plans.allocatorStatus(), plans.allocatorLeader(), inForce, HostSubnets::all),
-        loop.diagnosis().graces());
   }
 
   private void reconfigure(SpeakerSettings changed) {

@@ -18,7 +18,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  */
 @Internal
 public record HostGuard(String node, List<String> hosts) {
-  static final HostGuard DEFAULT = new HostGuard("localhost", List.of());
+  public static final HostGuard DEFAULT = new HostGuard("localhost", List.of());
 
   static final String REFUSAL =
       "This speaker does not answer browsers under this host name, to prevent DNS rebinding.\n"

@@ -72,32 +72,14 @@ public final class HttpEndpoint implements AutoCloseable {
    * @param address port 0 takes any free one
    */
   public static HttpEndpoint start(InetSocketAddress address, HttpSources sources) {
-    return start(address, sources, () -> Findings.NONE);
+    return start(address, NodePages.of(sources), Map.of(), () -> HostGuard.DEFAULT);
   }
 
-  /** Like {@link #start(InetSocketAddress, HttpSources)}, with the findings for the status. */
-  @Internal
-  public static HttpEndpoint start(
-      InetSocketAddress address, HttpSources sources, Supplier<Findings> findings) {
-    return start(address, sources, findings, Map.of());
-  }
-
-  /** Also serves {@code routes}, by path. */
+  /** Also serves {@code routes}, by path, and asks {@code guard} which names a browser may use. */
   @Internal
   public static HttpEndpoint start(
       InetSocketAddress address,
-      HttpSources sources,
-      Supplier<Findings> findings,
-      Map<String, Route> routes) {
-    return start(address, sources, findings, routes, () -> HostGuard.DEFAULT);
-  }
-
-  /** Also asks {@code guard}, for each request, which host names a browser may use. */
-  @Internal
-  public static HttpEndpoint start(
-      InetSocketAddress address,
-      HttpSources sources,
-      Supplier<Findings> findings,
+      NodePages sources,
       Map<String, Route> routes,
       Supplier<HostGuard> guard) {
     return serve(
@@ -105,7 +87,7 @@ public final class HttpEndpoint implements AutoCloseable {
         guard,
         uri -> {
           Route route = routes.get(uri.getPath());
-          return route == null ? answerTo(uri.getPath(), sources, findings) : answerBy(route, uri);
+          return route == null ? answerTo(uri.getPath(), sources) : answerBy(route, uri);
         });
   }
 
@@ -279,18 +261,14 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
-  private static Reply answerTo(String path, HttpSources sources, Supplier<Findings> findings) {
+  private static Reply answerTo(String path, NodePages sources) {
     return switch (path) {
       case "/" -> Reply.text(200, INDEX);
       case "/healthz" -> health(sources.health().get());
       case "/readyz" -> health(sources.readiness().get());
       case "/metrics" -> Reply.of(200, METRICS, sources.metrics().get());
-      case "/status" -> {
-        // Sent as it is made: a few readers of 20,000 IPs would fill the heap otherwise.
-        StatusReport report = sources.status().get();
-        yield new Reply(
-            200, Reply.JSON, CHUNKED, out -> StatusJson.write(report, findings.get(), out));
-      }
+      // Sent as it is made: a few readers of 20,000 IPs would fill the heap otherwise.
+      case "/status" -> new Reply(200, Reply.JSON, CHUNKED, sources.status().get());
       default -> Reply.text(404, NO_PAGE);
     };
   }

@@ -3,11 +3,14 @@ package dev.starling.speaker.metrics;
 import static dev.starling.speaker.metrics.Metric.counter;
 import static dev.starling.speaker.metrics.Metric.gauge;
 
-import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
 import dev.starling.speaker.report.assignment.AssignmentReport;
+import dev.starling.speaker.status.node.AssignmentStatus;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics of the allocator. A speaker without {@code kubernetes.assign} has none of them. */
@@ -70,43 +73,42 @@ final class AssignMetrics {
 
   private AssignMetrics() {}
 
-  static void sample(@Nullable AllocatorStatus status, Sample sample) {
+  static void sample(@Nullable AssignmentStatus status, Sample sample) {
     if (status == null) {
       return;
     }
     for (Role role : Role.values()) {
-      sample.set(ROLE, role == status.role() ? 1 : 0, AssignmentReport.word(role));
+      String word = AssignmentReport.word(role);
+      sample.set(ROLE, word.equals(status.role()) ? 1 : 0, word);
     }
-    boolean active = status.role() == Role.LEADER && status.waitingFor().isEmpty();
+    boolean active = status.leads() && status.waitingFor().isEmpty();
     sample.set(ACTIVE, active ? 1 : 0);
-    sample.set(ASSIGNMENTS, status.assigned());
-    sample.set(WITHDRAWALS, status.withdrawn());
-    sample.set(FAILED, status.failed());
+    sample.set(ASSIGNMENTS, status.assignments());
+    sample.set(WITHDRAWALS, status.withdrawals());
+    sample.set(FAILED, status.failedRequests());
     // Any other speaker does not know these values, and 0 would say that all is well.
     if (active) {
       findings(status.findings(), sample);
-      pools(status, sample);
+      status.pools().forEach(pool -> pool(pool, sample));
     }
   }
 
-  private static void findings(List<Finding> findings, Sample sample) {
-    for (Finding.Cause cause : Finding.Cause.values()) {
-      List<Finding> found = findings.stream().filter(each -> each.cause() == cause).toList();
-      sample.set(FINDINGS, found.size(), cause.word());
-      sample.set(PENDING, found.stream().filter(Finding::pending).count(), cause.word());
+  private static void findings(List<AssignmentStatus.Finding> findings, Sample sample) {
+    Map<String, Long> all = new HashMap<>();
+    Stream.of(Finding.Cause.values()).forEach(cause -> all.put(cause.word(), 0L));
+    Map<String, Long> pending = new HashMap<>(all);
+    for (AssignmentStatus.Finding finding : findings) {
+      all.merge(finding.cause(), 1L, Long::sum);
+      pending.merge(finding.cause(), finding.pending() ? 1L : 0L, Long::sum);
     }
+    sample.setAll(FINDINGS, all);
+    sample.setAll(PENDING, pending);
   }
 
-  private static void pools(AllocatorStatus status, Sample sample) {
-    status
-        .pools()
-        .forEach(
-            (pool, usage) -> {
-              family(pool, "ipv4", usage.assignedIpv4(), usage.availableIpv4(), sample);
-              family(pool, "ipv6", usage.assignedIpv6(), usage.availableIpv6(), sample);
-              sample.set(FAULTY, 0, pool);
-            });
-    status.poolFaults().keySet().forEach(pool -> sample.set(FAULTY, 1, pool));
+  private static void pool(AssignmentStatus.Pool pool, Sample sample) {
+    family(pool.name(), "ipv4", pool.assignedIPv4(), pool.availableIPv4(), sample);
+    family(pool.name(), "ipv6", pool.assignedIPv6(), pool.availableIPv6(), sample);
+    sample.set(FAULTY, pool.fault().isEmpty() ? 0 : 1, pool.name());
   }
 
   /* A family without addresses has no series, since it would look exhausted. */

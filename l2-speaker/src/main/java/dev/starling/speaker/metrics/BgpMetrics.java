@@ -3,15 +3,8 @@ package dev.starling.speaker.metrics;
 import static dev.starling.speaker.metrics.Metric.counter;
 import static dev.starling.speaker.metrics.Metric.gauge;
 
-import dev.starling.frr.model.Neighbor;
-import dev.starling.frr.model.Router;
-import dev.starling.frr.model.StaticBfdPeer;
 import dev.starling.frr.state.FrrState;
-import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.announce.bgp.observe.BgpFields;
-import dev.starling.speaker.announce.bgp.observe.Recipients;
-import dev.starling.speaker.core.bgp.BgpStatus;
-import dev.starling.speaker.core.bgp.plan.Rejection;
+import dev.starling.speaker.status.node.RoutingStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,35 +108,33 @@ final class BgpMetrics {
 
   private BgpMetrics() {}
 
-  /** Adds the series of a report. */
-  static void sample(BgpReport report, Sample sample) {
-    if (!BgpFields.isInUse(report)) {
+  static void sample(@Nullable RoutingStatus bgp, Sample sample) {
+    if (bgp == null) {
       return;
     }
-    Router router = report.routing().router();
-    for (Neighbor peer : router.neighbors()) {
-      String address = peer.address().text();
-      session(address, report.frr().sessions().get(address), sample);
+    for (RoutingStatus.Peer peer : bgp.peers()) {
+      String address = peer.address();
+      session(address, bgp.frr().sessions().get(address), sample);
       if (peer.bfd() != null) {
-        bfd(address, report.frr().bfd().get(address), sample);
+        bfd(address, bgp.frr().bfd().get(address), sample);
       }
     }
-    for (StaticBfdPeer peer : router.staticBfd()) {
-      String address = peer.address().text();
-      bfd(address, report.frr().bfd().get(address), sample);
-      sample.set(BFD_SHUTDOWN, report.routing().serving() ? 0 : 1, address);
+    for (RoutingStatus.StaticBfd peer : bgp.staticBfd()) {
+      String address = peer.address();
+      bfd(address, bgp.frr().bfd().get(address), sample);
+      sample.set(BFD_SHUTDOWN, bgp.serving() ? 0 : 1, address);
     }
-    for (FrrState.DaemonState daemon : report.frr().daemons()) {
-      sample.set(DAEMON_UP, daemon.connected() ? 1 : 0, daemon.daemon().word());
-      sample.set(DAEMON_RESTARTS, daemon.restarts(), daemon.daemon().word());
+    for (RoutingStatus.Daemon daemon : bgp.daemons()) {
+      sample.set(DAEMON_UP, daemon.connected() ? 1 : 0, daemon.name());
+      sample.set(DAEMON_RESTARTS, daemon.restarts(), daemon.name());
     }
-    sample.set(ERRORS, report.frr().errors());
-    sample.set(MED, report.routing().med());
-    report.status().plan().peering().rejected().stream()
-        .filter(Rejection::fault)
-        .collect(Collectors.groupingBy(Rejection::reason, Collectors.counting()))
+    sample.set(ERRORS, bgp.frr().errors());
+    sample.set(MED, bgp.fastWithdrawal().med());
+    bgp.rejected().stream()
+        .filter(RoutingStatus.Rejected::fault)
+        .collect(Collectors.groupingBy(RoutingStatus.Rejected::reason, Collectors.counting()))
         .forEach((reason, count) -> sample.set(REJECTED, count, reason));
-    routes(report, sample);
+    routes(bgp, sample);
   }
 
   private static void session(String peer, FrrState.@Nullable SessionState state, Sample sample) {
@@ -169,22 +160,20 @@ final class BgpMetrics {
     }
   }
 
-  private static void routes(BgpReport report, Sample sample) {
-    var recipients = new Recipients(report);
+  private static void routes(RoutingStatus bgp, Sample sample) {
     long announced = 0;
     Map<String, Long> withheld = new HashMap<>();
-    for (BgpStatus.Route route : report.status().routes()) {
-      if (route.isAnnounced()) {
+    for (RoutingStatus.Route route : bgp.routes()) {
+      if (route.announced()) {
         announced++;
       } else {
-        withheld.merge(route.withheld(), 1L, Long::sum);
+        withheld.merge(route.reason(), 1L, Long::sum);
       }
-      if (!route.withheld().equals(NO_ENDPOINT)) {
-        int delivered = recipients.isDelivered(route) ? 1 : 0;
-        sample.set(IP_ANNOUNCED, delivered, route.service().name(), route.ip().text());
+      if (!route.reason().equals(NO_ENDPOINT)) {
+        sample.set(IP_ANNOUNCED, route.delivered() ? 1 : 0, route.service(), route.ip());
       }
     }
     sample.set(ANNOUNCED, announced);
-    withheld.forEach((reason, count) -> sample.set(WITHHELD, count, reason));
+    sample.setAll(WITHHELD, withheld);
   }
 }

@@ -3,9 +3,9 @@ package dev.starling.speaker.metrics;
 import static dev.starling.speaker.metrics.Metric.counter;
 import static dev.starling.speaker.metrics.Metric.gauge;
 
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.HostProbeStatus.Kernel;
 import dev.starling.membership.HostProbeStatus.State;
+import dev.starling.speaker.status.node.GroupStatus;
 import java.util.Collections;
 import java.util.List;
 
@@ -42,13 +42,14 @@ final class HostProbeMetrics {
 
   private HostProbeMetrics() {}
 
-  static void sample(HostProbeStatus<String> status, Sample sample) {
-    if (status.state() == State.OFF) {
+  static void sample(GroupStatus.HostProbe status, Sample sample) {
+    if (status.state().isEmpty() || status.state().equals(State.OFF.word())) {
       return;
     }
-    sample.set(ACTIVE, status.state() == State.ACTIVE ? 1 : 0);
+    sample.set(ACTIVE, status.state().equals(State.ACTIVE.word()) ? 1 : 0);
     for (Kernel kernel : Kernel.values()) {
-      sample.set(HOSTS, Collections.frequency(status.hosts().values(), kernel), kernel.word());
+      sample.set(
+          HOSTS, Collections.frequency(status.hosts().values(), kernel.word()), kernel.word());
     }
     sample.set(PROBES, status.counts().probes());
     sample.set(CHECKS, status.counts().checks());

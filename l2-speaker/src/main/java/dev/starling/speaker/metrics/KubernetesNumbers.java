@@ -1,6 +1,9 @@
 package dev.starling.speaker.metrics;
 
+import dev.starling.speaker.status.node.KubernetesStatus;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What a speaker knows of its Kubernetes cluster.
@@ -20,4 +23,23 @@ public record KubernetesNumbers(
     SortedMap<String, Long> requests,
     long snapshots,
     SortedMap<String, Long> writes,
-    SortedMap<String, Long> notAnnounced) {}
+    SortedMap<String, Long> notAnnounced) {
+
+  static KubernetesNumbers of(KubernetesStatus status) {
+    SortedMap<String, Boolean> connected = new TreeMap<>();
+    SortedMap<String, Long> objects = new TreeMap<>();
+    SortedMap<String, Long> leftOut = new TreeMap<>();
+    for (KubernetesStatus.Kind kind : status.kinds()) {
+      connected.put(kind.name(), kind.isWatched());
+      objects.put(kind.name(), kind.objects());
+      leftOut.put(kind.name(), kind.leftOutNow());
+    }
+    SortedMap<String, Long> reasons = new TreeMap<>();
+    status.notAnnounced().forEach(each -> reasons.merge(each.reason(), 1L, Long::sum));
+    SortedMap<String, Long> requests = new TreeMap<>(status.requests());
+    SortedMap<String, Long> writes =
+        new TreeMap<>(status.writes() == null ? Map.of() : status.writes().attempts());
+    return new KubernetesNumbers(
+        connected, objects, leftOut, requests, status.snapshots(), writes, reasons);
+  }
+}

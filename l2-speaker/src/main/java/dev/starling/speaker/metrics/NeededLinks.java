@@ -3,8 +3,8 @@ package dev.starling.speaker.metrics;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.core.SpeakerStatus.IpStatus;
-import dev.starling.speaker.core.SpeakerStatus.LinkStatus;
+import dev.starling.speaker.status.node.NodeStatus.Ip;
+import dev.starling.speaker.status.node.NodeStatus.Link;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,24 +13,23 @@ import java.util.stream.Collectors;
 
 /** Tells the links that the services need on this node from spare ports. */
 final class NeededLinks {
-  private final List<LinkStatus> links;
+  private final List<Link> links;
   private final Map<String, List<Subnet>> subnets;
   private final Set<String> usable;
   private final Set<String> needed = new HashSet<>();
 
   /** {@code subnets} are those in which the node has an address, by link. */
-  NeededLinks(List<LinkStatus> links, Map<String, List<Subnet>> subnets) {
+  NeededLinks(List<Link> links, Map<String, List<Subnet>> subnets) {
     this.links = links;
     this.subnets = subnets;
-    usable =
-        links.stream().filter(LinkStatus::usable).map(LinkStatus::name).collect(Collectors.toSet());
+    usable = links.stream().filter(Link::usable).map(Link::name).collect(Collectors.toSet());
   }
 
   /** Adds the links that {@code ip} needs. */
-  void add(IpStatus ip) {
+  void add(Ip ip) {
     boolean anyLink = ip.links().contains(ServicePlan.ANY_LINK);
     boolean served = anyLink ? !usable.isEmpty() : ip.links().stream().anyMatch(usable::contains);
-    for (LinkStatus link : links) {
+    for (Link link : links) {
       if (link.usable() || needed.contains(link.name())) {
         continue;
       }
@@ -47,7 +46,7 @@ final class NeededLinks {
     return needed.contains(link);
   }
 
-  private boolean isInSubnet(IpStatus ip, LinkStatus link) {
+  private boolean isInSubnet(Ip ip, Link link) {
     return subnets.getOrDefault(link.name(), List.of()).stream()
         .anyMatch(subnet -> subnet.contains(ServiceIp.of(ip.ip())));
   }

@@ -3,7 +3,7 @@ package dev.starling.speaker.metrics;
 import static dev.starling.speaker.metrics.Metric.counter;
 import static dev.starling.speaker.metrics.Metric.gauge;
 
-import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.util.List;
 
 /** The metrics of {@code restartGrace}. */
@@ -24,8 +24,8 @@ final class RestartMetrics {
 
   private RestartMetrics() {}
 
-  static void sample(List<Grace> graces, Sample sample) {
+  static void sample(List<NodeStatus.Restart> graces, Sample sample) {
     sample.set(RUNNING, graces.size());
-    sample.set(PROXIED, graces.stream().mapToInt(grace -> grace.answered().size()).sum());
+    sample.set(PROXIED, graces.stream().mapToInt(NodeStatus.Restart::answering).sum());
   }
 }

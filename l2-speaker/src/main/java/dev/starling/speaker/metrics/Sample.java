@@ -23,6 +23,11 @@ final class Sample {
     }
   }
 
+  /** Sets the series of a metric that has one label. */
+  void setAll(Metric metric, Map<String, Long> byLabel) {
+    byLabel.forEach((label, value) -> set(metric, value, label));
+  }
+
   /** Returns the values of a metric by their labels. */
   Map<List<String>, Double> of(Metric metric) {
     return values.getOrDefault(metric, Map.of());

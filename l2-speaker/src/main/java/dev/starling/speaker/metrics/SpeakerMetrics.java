@@ -1,27 +1,16 @@
 package dev.starling.speaker.metrics;
 
-import dev.starling.election.Subnet;
-import dev.starling.ipam.AllocatorStatus;
-import dev.starling.membership.HostProbeStatus;
-import dev.starling.membership.Problem;
-import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.apps.health.CheckState;
-import dev.starling.speaker.apps.health.CheckStatus;
-import dev.starling.speaker.apps.hooks.ApplicationStatus;
-import dev.starling.speaker.apps.hooks.HookStatus;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.SpeakerStatus;
-import dev.starling.speaker.core.restart.Grace;
-import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
-import java.util.EnumMap;
+import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.speaker.status.node.NodeStatus;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
@@ -35,38 +24,26 @@ public final class SpeakerMetrics {
   private static final List<String> DROPPABLE =
       List.of("ForeignClaim", "OutsiderHeard", "Question", "WitnessHeard");
 
-  private final MetricSources sources;
-  private final Supplier<List<Problem>> problems;
-  private final Supplier<Map<String, List<Subnet>>> subnets;
-  private final Supplier<ApplicationStatus> applications;
+  private final Supplier<Scrape> source;
   private final EventCounters counters = new EventCounters();
   private final LinkHistory links = new LinkHistory();
   private final FlightQueue flights = new FlightQueue();
   private final long startMillis = System.currentTimeMillis();
   private @Nullable Exposition exposition;
-  private volatile LongSupplier addressErrors = () -> 0;
-  private volatile Supplier<List<Grace>> graces = List::of;
-  private volatile Supplier<HostProbeStatus<String>> hostProbe = HostProbeStatus::off;
-  private volatile Supplier<BgpReport> bgp = () -> BgpReport.NONE;
-  private volatile Supplier<@Nullable AllocatorStatus> allocator = () -> null;
-  private volatile Supplier<@Nullable MarkerStatus> deadNodes = () -> null;
 
   /** Reads from {@code sources} at each scrape. */
   public SpeakerMetrics(MetricSources sources) {
-    this(sources, List::of, Map::of, () -> ApplicationStatus.NONE);
+    this(() -> Scrape.of(sources));
   }
 
-  /** {@code subnets} returns the subnets in which the node has an address, by link. */
+  /** Reads the status and the counters at each scrape. */
   @Internal
-  public SpeakerMetrics(
-      MetricSources sources,
-      Supplier<List<Problem>> problems,
-      Supplier<Map<String, List<Subnet>>> subnets,
-      Supplier<ApplicationStatus> applications) {
-    this.applications = applications;
-    this.sources = sources;
-    this.problems = problems;
-    this.subnets = subnets;
+  public SpeakerMetrics(Supplier<NodeStatus> status, Supplier<EdgeCounters> edges) {
+    this(() -> Scrape.of(status.get(), edges.get()));
+  }
+
+  private SpeakerMetrics(Supplier<Scrape> source) {
+    this.source = source;
     for (SpeakerState state : SpeakerState.values()) {
       counters.add(Metrics.STATE_CHANGES, 0, word(state));
     }
@@ -81,42 +58,6 @@ public final class SpeakerMetrics {
     counters.add(Metrics.RELEASES, 0);
     counters.add(Metrics.PERMIT_LOST, 0);
     counters.add(Metrics.BAD_MESSAGES, 0);
-  }
-
-  /** Reads the number of failed netlink operations from {@code source} at each scrape. */
-  @Internal
-  public void countAddressErrors(LongSupplier source) {
-    addressErrors = source;
-  }
-
-  /** Reads the peers' restart graces from {@code source} at each scrape. */
-  @Internal
-  public void readGraces(Supplier<List<Grace>> source) {
-    graces = source;
-  }
-
-  /** Reads the state of the host probe from {@code source} at each scrape. */
-  @Internal
-  public void readHostProbe(Supplier<HostProbeStatus<String>> source) {
-    hostProbe = source;
-  }
-
-  /** Reads the state of BGP and BFD from {@code source} at each scrape. */
-  @Internal
-  public void readBgp(Supplier<BgpReport> source) {
-    bgp = source;
-  }
-
-  /** Reads the state of the allocator from {@code source} at each scrape; null means none. */
-  @Internal
-  public void readAllocator(Supplier<@Nullable AllocatorStatus> source) {
-    allocator = source;
-  }
-
-  /** Reads the marks on dead nodes' Pods from {@code source} at each scrape; null means none. */
-  @Internal
-  public void readDeadNodes(Supplier<@Nullable MarkerStatus> source) {
-    deadNodes = source;
   }
 
   /** Counts a note. */
@@ -152,36 +93,28 @@ public final class SpeakerMetrics {
   public synchronized String scrape() {
     // Read before the status, so that a link that appears in between is not taken for gone.
     Set<String> gone = links.names();
-    SpeakerStatus status = sources.status().get();
+    Scrape scrape = source.get();
+    NodeStatus status = scrape.status();
     status.links().forEach(link -> gone.remove(link.name()));
     links.forget(gone);
     Sample sample = new Sample();
     counters.copyTo(sample);
     speaker(sample, status);
-    NeededLinks needed = new NeededLinks(status.links(), subnets.get());
+    NeededLinks needed = new NeededLinks(status.links(), scrape.edges().subnets());
     ips(sample, status, needed);
     links(sample, status, needed);
-    frames(sample);
-    RestartMetrics.sample(graces.get(), sample);
-    HostProbeMetrics.sample(hostProbe.get(), sample);
-    BgpMetrics.sample(bgp.get(), sample);
-    AssignMetrics.sample(allocator.get(), sample);
-    DeadNodeMetrics.sample(deadNodes.get(), sample);
-    applications(sample, applications.get());
-    sources
-        .datagramsDropped()
-        .get()
-        .forEach((reason, count) -> sample.set(Metrics.DATAGRAMS_DROPPED, count, reason));
-    DROPPABLE.forEach(kind -> sample.set(Metrics.LOST, 0, kind));
-    sources.lost().get().forEach((kind, count) -> sample.set(Metrics.LOST, count, kind));
-    problems.get().forEach(each -> sample.set(Metrics.PROBLEMS, 1, each.cause(), each.peer()));
-    sources.keyHolders().get().forEach((id, count) -> sample.set(Metrics.KEY_HOLDERS, count, id));
-    sample.set(Metrics.ADDRESS_ERRORS, addressErrors.getAsLong());
-    sample.set(Metrics.QUEUE_DEPTH, sources.queueDepth().getAsLong());
-    sample.set(Metrics.STRAINED, sources.strained().getAsBoolean() ? 1 : 0);
-    sample.set(Metrics.CONFIG_REFUSED, sources.refused().getAsBoolean() ? 1 : 0);
-    sample.set(Metrics.LOOP_LAG, sources.loopLagNanos().getAsLong() / 1e9);
-    KubernetesNumbers cluster = sources.kubernetes().get();
+    edges(sample, scrape.edges());
+    RestartMetrics.sample(status.restarts(), sample);
+    HostProbeMetrics.sample(status.membership().hostProbe(), sample);
+    BgpMetrics.sample(status.bgp(), sample);
+    AssignMetrics.sample(status.assignment(), sample);
+    applications(sample, status.applications());
+    status.problems().forEach(each -> sample.set(Metrics.PROBLEMS, 1, each.cause(), each.peer()));
+    sample.setAll(Metrics.DATAGRAMS_DROPPED, scrape.drops());
+    sample.setAll(Metrics.KEY_HOLDERS, scrape.keyHolders());
+    sample.set(Metrics.STRAINED, scrape.strained() ? 1 : 0);
+    sample.set(Metrics.CONFIG_REFUSED, scrape.refused() ? 1 : 0);
+    KubernetesNumbers cluster = scrape.kubernetes();
     if (cluster != null) {
       kubernetes(sample, cluster);
     }
@@ -196,13 +129,9 @@ public final class SpeakerMetrics {
     cluster
         .connected()
         .forEach((kind, is) -> sample.set(Metrics.KUBERNETES_WATCHING, is ? 1 : 0, kind));
-    cluster.objects().forEach((kind, count) -> sample.set(Metrics.KUBERNETES_OBJECTS, count, kind));
-    cluster
-        .leftOut()
-        .forEach((kind, count) -> sample.set(Metrics.KUBERNETES_LEFT_OUT, count, kind));
-    cluster
-        .requests()
-        .forEach((verb, count) -> sample.set(Metrics.KUBERNETES_REQUESTS, count, verb));
+    sample.setAll(Metrics.KUBERNETES_OBJECTS, cluster.objects());
+    sample.setAll(Metrics.KUBERNETES_LEFT_OUT, cluster.leftOut());
+    sample.setAll(Metrics.KUBERNETES_REQUESTS, cluster.requests());
     sample.set(Metrics.KUBERNETES_SNAPSHOTS, cluster.snapshots());
     cluster
         .writes()
@@ -215,24 +144,21 @@ public final class SpeakerMetrics {
                   key.substring(0, Math.max(slash, 0)),
                   key.substring(slash + 1));
             });
-    cluster
-        .notAnnounced()
-        .forEach((reason, count) -> sample.set(Metrics.NOT_ANNOUNCED, count, reason));
+    sample.setAll(Metrics.NOT_ANNOUNCED, cluster.notAnnounced());
   }
 
-  private void speaker(Sample sample, SpeakerStatus status) {
+  private void speaker(Sample sample, NodeStatus status) {
     for (SpeakerState state : SpeakerState.values()) {
-      sample.set(Metrics.STATE, status.state() == state ? 1 : 0, word(state));
+      sample.set(Metrics.STATE, status.state().is(state) ? 1 : 0, word(state));
     }
     sample.set(Metrics.START_TIME, startMillis / 1e3);
     sample.set(Metrics.PERMIT_HELD, status.permit().held() ? 1 : 0);
-    SpeakerStatus.ViewStatus view = status.view();
-    sample.set(Metrics.VIEW_MEMBERS, view == null ? 0 : view.members().size());
+    sample.set(Metrics.VIEW_MEMBERS, status.members().size());
     sample.set(Metrics.EXPECTED, status.expected());
   }
 
-  private void links(Sample sample, SpeakerStatus status, NeededLinks needed) {
-    for (SpeakerStatus.LinkStatus link : status.links()) {
+  private void links(Sample sample, NodeStatus status, NeededLinks needed) {
+    for (NodeStatus.Link link : status.links()) {
       String name = link.name();
       LinkHistory.Entry history = links.seen(name, link.usable());
       sample.set(Metrics.LINK_USABLE, link.usable() ? 1 : 0, name);
@@ -242,11 +168,11 @@ public final class SpeakerMetrics {
     }
   }
 
-  private void ips(Sample sample, SpeakerStatus status, NeededLinks needed) {
+  private void ips(Sample sample, NodeStatus status, NeededLinks needed) {
     long owned = 0;
-    Map<Silence, Long> unowned = new EnumMap<>(Silence.class);
+    Map<String, Long> unowned = new HashMap<>();
     // Once only: each IP is ranked when it is read.
-    for (SpeakerStatus.IpStatus ip : status.ips()) {
+    for (NodeStatus.Ip ip : status.ips()) {
       needed.add(ip);
       if (ip.owned()) {
         owned++;
@@ -260,36 +186,40 @@ public final class SpeakerMetrics {
     sample.set(Metrics.OWNED_IPS, owned);
     sample.set(Metrics.SERVICE_IPS, status.ips().size());
     for (Silence silence : Silence.values()) {
-      sample.set(Metrics.UNOWNED_IPS, unowned.getOrDefault(silence, 0L), word(silence));
+      sample.set(Metrics.UNOWNED_IPS, unowned.getOrDefault(silence.name(), 0L), word(silence));
     }
   }
 
   private static void applications(Sample sample, ApplicationStatus status) {
-    for (CheckStatus check : status.checks()) {
+    for (ApplicationStatus.Check check : status.checks()) {
       String service = check.service();
-      CheckState state = check.state();
-      boolean passing = state.verdict().state().isGood();
-      sample.set(Metrics.CHECK_PASSING, passing ? 1 : 0, service, check.name());
-      sample.set(Metrics.CHECK_RUNS, state.passes(), service, check.name(), "passed");
-      sample.set(Metrics.CHECK_RUNS, state.failures(), service, check.name(), "failed");
-      sample.set(Metrics.CHECK_DURATION, state.tookNanos() / 1e9, service, check.name());
+      sample.set(Metrics.CHECK_PASSING, check.good() ? 1 : 0, service, check.name());
+      sample.set(Metrics.CHECK_RUNS, check.passes(), service, check.name(), "passed");
+      sample.set(Metrics.CHECK_RUNS, check.failures(), service, check.name(), "failed");
+      sample.set(Metrics.CHECK_DURATION, check.tookNanos() / 1e9, service, check.name());
     }
-    for (HookStatus hook : status.commands()) {
+    for (ApplicationStatus.Command hook : status.commands()) {
       String service = hook.service();
-      sample.set(Metrics.COMMAND_FAILED, hook.hasFailed() ? 1 : 0, service, hook.command());
+      sample.set(Metrics.COMMAND_FAILED, hook.failed() ? 1 : 0, service, hook.command());
       sample.set(Metrics.COMMAND_RUNS, hook.successes(), service, hook.command(), "succeeded");
       sample.set(Metrics.COMMAND_RUNS, hook.failures(), service, hook.command(), "failed");
     }
   }
 
-  private void frames(Sample sample) {
-    for (MetricSources.Count count : sources.answered().get()) {
+  private void edges(Sample sample, EdgeCounters edges) {
+    for (MetricSources.Count count : edges.answered()) {
       sample.set(Metrics.FRAMES_ANSWERED, count.value(), count.link(), count.label());
     }
-    for (MetricSources.Count count : sources.dropped().get()) {
+    for (MetricSources.Count count : edges.dropped()) {
       sample.set(Metrics.FRAMES_DROPPED, count.value(), count.link(), count.label());
     }
-    sample.set(Metrics.ANNOUNCEMENTS, sources.announcements().getAsLong());
+    sample.set(Metrics.ANNOUNCEMENTS, edges.announcements());
+    DROPPABLE.forEach(kind -> sample.set(Metrics.LOST, 0, kind));
+    sample.setAll(Metrics.LOST, edges.lost());
+    sample.set(Metrics.ADDRESS_ERRORS, edges.addressErrors());
+    sample.set(Metrics.QUEUE_DEPTH, edges.queueDepth());
+    sample.set(Metrics.LOOP_LAG, edges.loopLagNanos() / 1e9);
+    DeadNodeMetrics.sample(edges.deadNodes(), sample);
   }
 
   static String word(Enum<?> value) {

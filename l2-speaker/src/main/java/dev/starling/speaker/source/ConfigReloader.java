@@ -7,9 +7,9 @@ import dev.starling.membership.Keyring;
 import dev.starling.membership.Membership;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.file.FileSource;
-import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.kube.writes.KeyRotation;
 import dev.starling.speaker.loop.GuardedExecutor;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ public final class ConfigReloader implements AutoCloseable {
   /** What the Secret has said and the key file not yet, oldest first. */
   private final List<Ahead> ahead = new ArrayList<>();
 
-  private volatile ConfigStatus status;
+  private volatile NodeStatus.Config status;
   private volatile boolean followsSecret;
 
   private record Ahead(List<KeyText> keys, Instant since) {}
@@ -85,7 +85,7 @@ public final class ConfigReloader implements AutoCloseable {
     if (!keys.equals(fileKeys)) {
       ahead.add(new Ahead(keys, clock.instant()));
     }
-    status = new ConfigStatus(source.name(), clock.instant(), List.of());
+    status = new NodeStatus.Config(source.name(), clock.instant().toString(), List.of());
     thread = new GuardedExecutor("files", targets.broken);
   }
 
@@ -104,7 +104,7 @@ public final class ConfigReloader implements AutoCloseable {
   }
 
   /** What is in force, and what is wrong with a later change. */
-  public ConfigStatus status() {
+  public NodeStatus.Config status() {
     return status;
   }
 
@@ -114,7 +114,7 @@ public final class ConfigReloader implements AutoCloseable {
   }
 
   private void handle(FileSource.Outcome outcome, boolean asked) {
-    Instant loaded = status.loadedAt();
+    String loaded = status.loadedAt();
     switch (outcome) {
       case FileSource.Outcome.Unchanged _ -> {
         if (asked) {
@@ -124,7 +124,7 @@ public final class ConfigReloader implements AutoCloseable {
       case FileSource.Outcome.Applied applied -> apply(applied);
       case FileSource.Outcome.Rekeyed rekeyed -> applyKeyFile(rekeyed.keys());
       case FileSource.Outcome.Refused refused -> {
-        status = new ConfigStatus(source.name(), loaded, refused.faults());
+        status = new NodeStatus.Config(source.name(), loaded, refused.faults());
         targets.refused.run();
         LOG.error(
             "a change of {} is refused, the last good one stays in force: {}",
@@ -132,7 +132,7 @@ public final class ConfigReloader implements AutoCloseable {
             String.join(" | ", refused.faults()));
       }
       case FileSource.Outcome.Restored _ -> {
-        status = new ConfigStatus(source.name(), loaded, List.of());
+        status = new NodeStatus.Config(source.name(), loaded, List.of());
         LOG.info("{} again says what is in force", source.name());
       }
     }
@@ -207,7 +207,7 @@ public final class ConfigReloader implements AutoCloseable {
       config = source.inForce();
       targets.configure.accept(config);
     }
-    status = new ConfigStatus(source.name(), clock.instant(), List.of());
+    status = new NodeStatus.Config(source.name(), clock.instant().toString(), List.of());
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.source.deadnode.DeadNodes;
+import dev.starling.speaker.status.node.KubernetesStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -122,7 +123,7 @@ public interface PlanSource extends AutoCloseable {
   default void onNote(Note note) {}
 
   /** Returns the state of the Kubernetes connection, or null if the source has none. */
-  default @Nullable KubernetesReport report(List<ReservedAddresses.Withheld> withheld) {
+  default @Nullable KubernetesStatus report(List<ReservedAddresses.Withheld> withheld) {
     return null;
   }
 

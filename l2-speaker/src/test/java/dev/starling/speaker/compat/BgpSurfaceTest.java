@@ -12,18 +12,22 @@ import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.log.JsonValues;
 import dev.starling.speaker.log.NoteLine;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The status fields and log events of BGP. Its metrics are in {@link MetricsSurfaceTest}. */
 class BgpSurfaceTest {
   @Test
   void theStatusKeepsItsFields() throws IOException {
-    Baseline.assertKept("bgp-status.txt", Lines.jsonTypes(json(BgpFields.of(BgpSamples.full()))));
+    Baseline.assertKept(
+        "bgp-status.txt",
+        Lines.jsonTypes(Json.text(Objects.requireNonNull(BgpFields.of(BgpSamples.full())))));
   }
 
   @Test
@@ -44,7 +48,7 @@ class BgpSurfaceTest {
     Baseline.assertKept("bgp-log.txt", lines);
   }
 
-  static String json(Object value) throws IOException {
+  private static String json(Object value) throws IOException {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
       JsonValues.write(json, value);

@@ -1,9 +1,10 @@
 package dev.starling.speaker.compat;
 
-import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.http.Health;
+import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.http.HttpSources;
+import dev.starling.speaker.http.NodePages;
 import dev.starling.speaker.http.Route;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,9 +34,10 @@ final class LoopbackPages implements AutoCloseable {
     endpoint =
         HttpEndpoint.start(
             new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
-            new HttpSources(() -> health, () -> health, Examples::report, () -> "up 1\n"),
-            () -> new Findings(List.of(), Map.of()),
-            routes);
+            NodePages.of(
+                new HttpSources(() -> health, () -> health, Examples::report, () -> "up 1\n")),
+            routes,
+            () -> HostGuard.DEFAULT);
   }
 
   String address() {

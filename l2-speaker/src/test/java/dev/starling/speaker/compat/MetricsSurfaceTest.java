@@ -4,12 +4,11 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.ViewId;
-import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.metrics.KubernetesNumbers;
 import dev.starling.speaker.metrics.MetricSources;
 import dev.starling.speaker.metrics.SpeakerMetrics;
-import dev.starling.speaker.report.assignment.AllocatorSamples;
+import dev.starling.speaker.report.node.NodeSamples;
 import java.io.IOException;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
@@ -55,9 +54,8 @@ class MetricsSurfaceTest {
                 () -> 1,
                 () -> kubernetes));
     Examples.notes().forEach(metrics::note);
-    metrics.readBgp(BgpSamples::full);
-    metrics.readAllocator(AllocatorSamples::troubled);
-    Baseline.assertKept("metrics.txt", Lines.series(metrics.scrape()));
+    String scraped = metrics.scrape() + NodeSamples.hostMetrics() + NodeSamples.podMetrics();
+    Baseline.assertKept("metrics.txt", Lines.series(scraped));
   }
 
   /**

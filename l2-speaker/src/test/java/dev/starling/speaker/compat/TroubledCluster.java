@@ -1,27 +1,31 @@
 package dev.starling.speaker.compat;
 
+import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.announce.address.AddressReport;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import dev.starling.speaker.apps.hooks.ApplicationSamples;
-import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.Diagnosis;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
 import dev.starling.speaker.core.restart.Grace;
-import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.core.stall.StallStatus;
 import dev.starling.speaker.http.Route;
 import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.assignment.AssignmentReport;
+import dev.starling.speaker.report.node.MembershipReport;
+import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.report.overview.NodeReporter;
 import dev.starling.speaker.report.overview.Overview;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
@@ -31,6 +35,9 @@ import dev.starling.speaker.report.why.WhySamples;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.status.cluster.LargeCluster;
+import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -73,8 +80,8 @@ final class TroubledCluster implements AutoCloseable {
               Map.of("n1", NodeExclusion.CORDONED, "n2", NodeExclusion.NO_LOCAL_ENDPOINT)),
           new ClusterService("test/db", List.of("10.0.0.80"), "ipTaken", "", Map.of()),
           new ClusterService("shop/mail", List.of("10.0.0.81"), "", "", Map.of()));
-  private static final KubernetesReport KUBERNETES =
-      new KubernetesReport(
+  private static final KubernetesStatus KUBERNETES =
+      KubernetesReport.of(
           null,
           null,
           List.of(
@@ -93,30 +100,24 @@ final class TroubledCluster implements AutoCloseable {
 
   TroubledCluster(boolean kubernetes) {
     ElectionSnapshot election = election();
-    Findings findings = findings(kubernetes);
+    BgpReport bgp = kubernetes ? BgpSamples.many(130) : BgpSamples.full();
+    NodeStatus status = status(election.status(), kubernetes).bgp(BgpFields.of(bgp)).build();
+    var config = kubernetes ? CONFIG : Configs.extended(Configs.THREE);
     var facts =
-        new NodeReporter.Facts(
-            "1.2.3",
-            Instant.ofEpochMilli(1_000),
-            "normal",
-            kubernetes ? CONFIG : Configs.extended(Configs.THREE),
-            List.of("line 3: no such setting"),
-            MEMBERSHIP,
-            findings,
-            Map.of("eth1", "it is a port of br0"),
-            kubernetes ? KUBERNETES.trouble() : "",
-            kubernetes ? KUBERNETES.unplanned() : List.of());
+        new NodeReporter.Facts(status, Instant.ofEpochMilli(1_000), config, MEMBERSHIP, bgp);
     LocalState plain = WhySamples.state(List.of());
     var state =
         new LocalState(
             plain.status(),
             plain.services(),
             plain.links(),
-            findings,
+            status,
+            bgp,
+            kubernetes ? List.of() : List.of(Samples.grace("10.0.0.80")),
             kubernetes ? SERVICES : List.of(),
             null);
     why = new WhyRoute(() -> state, this::answers);
-    var overview = new Overview(N1, () -> election, () -> facts, peers);
+    var overview = new Overview(N1, () -> election, _ -> facts, peers);
     overview.start(this::mirror);
 
     peers.onNote(new Note.Failover(Samples.FLIGHT));
@@ -167,24 +168,26 @@ final class TroubledCluster implements AutoCloseable {
         List.of(new Grace("n5", true, 0, new TreeMap<>(), Set.of())));
   }
 
-  private static Findings findings(boolean kubernetes) {
+  private static StatusAssembler status(SpeakerStatus core, boolean kubernetes) {
     List<Problem> problems = new ArrayList<>();
     for (int i = 0; i < (kubernetes ? 0 : 9); i++) {
       problems.add(new Problem("peer_silent", "p" + i, "A peer is silent.", "Start it."));
     }
     problems.add(
         new Problem("clock_offset", "", "\"ü\" " + "x".repeat(kubernetes ? 400 : 1), "Run NTP."));
-    return new Findings(
-        problems,
-        Map.of("eth0", new LinkEvidence(Reach.PEER, true, false, List.of())),
-        new AddressReport(
-            Map.of(), Map.of(), List.of(new Problem("address", "", "It is odd.", "Look."))),
-        kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing(),
-        kubernetes ? BgpSamples.many(130) : BgpSamples.full(),
-        kubernetes
-            ? new AssignmentReport(AllocatorSamples.troubled(), "n1", CONFIG, List::of)
-            : null,
-        kubernetes ? List.of() : List.of(Samples.grace("10.0.0.80")));
+    var links = new TreeMap<>(Map.of("eth0", new LinkEvidence(Reach.PEER, true, false, List.of())));
+    return new StatusAssembler(core.explained(new TreeMap<>(Map.of("eth1", "it is a port of br0"))))
+        .process("1.2.3", 0, Instant.EPOCH, "normal")
+        .config(new NodeStatus.Config("", "", List.of("line 3: no such setting")))
+        .membership(
+            MembershipReport.of(MEMBERSHIP, HostProbeStatus.off(), List.of(), StallStatus.NONE, 0))
+        .problems(problems)
+        .diagnosis(new Diagnosis(links, List.of(), List.of(), List.of(), StallStatus.NONE))
+        .warnings(List.of(new Problem("address", "", "It is odd.", "Look.")))
+        .applications(kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing())
+        .kubernetes(kubernetes ? KUBERNETES : null)
+        .assignment(
+            kubernetes ? AssignmentReport.of(AllocatorSamples.troubled(), "n1", CONFIG) : null);
   }
 
   @Override

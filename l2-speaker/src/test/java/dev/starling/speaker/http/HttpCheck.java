@@ -41,13 +41,14 @@ final class HttpCheck {
     address =
         HttpEndpoint.start(
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
-                new HttpSources(
-                    Health::good,
-                    () -> new Health(false, List.of("SETTLING for 300 ms")),
-                    () -> StatusJsonTest.report(Samples.status()),
-                    () -> "starling_up 1\n"),
-                () -> Findings.NONE,
-                Map.of("/api/ips", HttpCheck::echo))
+                NodePages.of(
+                    new HttpSources(
+                        Health::good,
+                        () -> new Health(false, List.of("SETTLING for 300 ms")),
+                        () -> StatusJsonTest.report(Samples.status()),
+                        () -> "starling_up 1\n")),
+                Map.of("/api/ips", HttpCheck::echo),
+                () -> HostGuard.DEFAULT)
             .address();
   }
 

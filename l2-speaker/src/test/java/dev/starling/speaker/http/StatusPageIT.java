@@ -30,13 +30,14 @@ class StatusPageIT {
   private final HttpEndpoint endpoint =
       HttpEndpoint.start(
           ANY_PORT,
-          new HttpSources(
-              Health::good,
-              Health::good,
-              () -> StatusJsonTest.report(Samples.status()),
-              () -> "up 1\n"),
-          () -> Findings.NONE,
-          Map.of("/api/slow", _ -> peers.join()));
+          NodePages.of(
+              new HttpSources(
+                  Health::good,
+                  Health::good,
+                  () -> StatusJsonTest.report(Samples.status()),
+                  () -> "up 1\n")),
+          Map.of("/api/slow", _ -> peers.join()),
+          () -> HostGuard.DEFAULT);
 
   @AfterEach
   void stop() {

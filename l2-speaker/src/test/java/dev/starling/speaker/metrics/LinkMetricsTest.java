@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.SpeakerStatus.LinkStatus;
+import dev.starling.speaker.report.node.StatusAssembler;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,22 +24,18 @@ class LinkMetricsTest {
   private Runnable duringScrape = () -> {};
   private final SpeakerMetrics metrics =
       new SpeakerMetrics(
-          new MetricSources(
-              this::status,
-              () -> links.stream().map(it -> new MetricSources.Count(it.name(), "arp", 1)).toList(),
-              List::of,
-              () -> 0,
-              () -> false,
-              TreeMap::new,
-              TreeMap::new,
-              () -> false,
-              TreeMap::new,
-              () -> 0,
-              () -> 0,
-              () -> null),
-          List::of,
-          () -> subnets,
-          () -> ApplicationStatus.NONE);
+          () -> new StatusAssembler(status()).build(),
+          () ->
+              new EdgeCounters(
+                  links.stream().map(it -> new MetricSources.Count(it.name(), "arp", 1)).toList(),
+                  List.of(),
+                  0,
+                  Map.of(),
+                  0,
+                  0,
+                  0,
+                  subnets,
+                  null));
 
   @Test
   void aVanishedInterfaceLosesItsGaugesAndCounters() {

@@ -3,28 +3,22 @@ package dev.starling.speaker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.ipam.Role;
-import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.PageTable;
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
-import dev.starling.speaker.apps.hooks.ApplicationSamples;
-import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.core.restart.Grace;
-import dev.starling.speaker.kube.deadnode.rules.Guard;
-import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
-import dev.starling.speaker.kube.deadnode.rules.WriteResult;
 import dev.starling.speaker.metrics.MetricSources.Count;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
+import dev.starling.speaker.report.node.NodeSamples;
+import dev.starling.speaker.report.node.StatusAssembler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -36,16 +30,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SpeakerMetricsTest {
-  private static final MarkerStatus MARKING =
-      new MarkerStatus(
-          Map.of(WriteResult.MARKED, 6L),
-          Map.of(Guard.HOST_ANSWERS, 2L),
-          1,
-          Map.of("n2", 2, "n3", 3),
-          Set.of("n3"),
-          List.of(),
-          List.of(),
-          "");
   private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
   private static final Pattern SAMPLE = Pattern.compile("(\\w+?)(?:\\{(.*)})? [^ ]+");
 
@@ -54,9 +38,10 @@ class SpeakerMetricsTest {
   private final SortedMap<String, Silence> withheld = new TreeMap<>();
   private SortedMap<String, Long> keys = new TreeMap<>(Map.of("k1", 3L));
   private boolean refused;
-  private List<Problem> problems =
-      List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
-  private ApplicationStatus applications = ApplicationStatus.NONE;
+  private final StatusAssembler status = new StatusAssembler(Samples.status());
+  private final SpeakerMetrics ofStatus =
+      new SpeakerMetrics(status::build, () -> NodeSamples.counters(null));
+
   private final SpeakerMetrics metrics =
       new SpeakerMetrics(
           new MetricSources(
@@ -71,117 +56,38 @@ class SpeakerMetricsTest {
               () -> new TreeMap<>(Map.of("Note", 3L)),
               () -> 4,
               () -> 1_500_000,
-              () -> cluster),
-          () -> problems,
-          Map::of,
-          () -> applications);
+              () -> cluster));
 
   @Test
   void bgpHasItsSeriesUntilItsPeersAreRemoved() {
-    assertThat(metrics.scrape()).doesNotContain("starling_bgp", "starling_bfd", "starling_frr");
-    metrics.readBgp(BgpSamples::full);
-    assertThat(metrics.scrape().lines())
-        .contains(
-            "starling_bgp_session_up{peer=\"192.0.2.1\"} 1.0",
-            "starling_bgp_session_up{peer=\"2001:db8::1\"} 0.0",
-            "starling_bgp_prefixes_sent{peer=\"192.0.2.1\"} 1.0",
-            "starling_bfd_session_up{peer=\"192.0.2.2\"} 1.0",
-            "starling_bgp_ip_announced{ip=\"198.51.100.1\",service=\"web\"} 1.0",
-            "starling_bgp_ip_announced{ip=\"2001:db8:1::1\",service=\"web\"} 0.0",
-            "starling_bgp_routes_announced 3.0",
-            "starling_bgp_routes_withheld{reason=\"unhealthy\"} 1.0",
-            "starling_bgp_rejected{reason=\"unsupportedField\"} 1.0");
+    status.bgp(BgpFields.of(BgpSamples.full()));
+    assertThat(ofStatus.scrape()).contains("starling_bgp", "starling_bfd", "starling_frr");
 
-    metrics.readBgp(() -> BgpReport.NONE);
-    assertThat(metrics.scrape()).doesNotContain("starling_bgp", "starling_bfd", "starling_frr");
+    status.bgp(null);
+    assertThat(ofStatus.scrape()).doesNotContain("starling_bgp", "starling_bfd", "starling_frr");
   }
 
   @Test
-  void onlyASpeakerWithTheHostProbeHasItsSeries() {
-    assertThat(metrics.scrape()).doesNotContain("starling_host_probe");
-
-    metrics.readHostProbe(SpeakerMetricsTest::hostProbe);
-    assertThat(metrics.scrape().lines())
-        .contains(
-            "starling_host_probe_active 1.0",
-            "starling_host_probe_hosts{state=\"answers\"} 1.0",
-            "starling_host_probe_hosts{state=\"testing\"} 0.0",
-            "starling_host_probe_hosts{state=\"unanswered\"} 1.0",
-            "starling_host_probes_total 40.0",
-            "starling_host_probe_checks_total 3.0",
-            "starling_host_probe_reports_total 2.0",
-            "starling_host_probe_suspicions_total 1.0");
-  }
-
-  private static HostProbeStatus<String> hostProbe() {
-    return new HostProbeStatus<>(
-        HostProbeStatus.State.ACTIVE,
-        List.of(),
-        Map.of("n2", HostProbeStatus.Kernel.ANSWERS, "n3", HostProbeStatus.Kernel.UNANSWERED),
-        List.of(),
-        new HostProbeStatus.Counts(40, 3, 2, 1));
+  void plainSourcesHaveNoSeriesOfOptionalFeatures() {
+    assertThat(metrics.scrape())
+        .doesNotContainPattern("starling_(bgp|host_probe|allocator|dead_node)");
   }
 
   @Test
   void onlyTheActiveLeaderHasTheSeriesOfPoolsAndServices() {
-    assertThat(metrics.scrape()).doesNotContain("starling_allocator", "starling_pool");
+    status.assignment(NodeSamples.assignment(AllocatorSamples.troubled()));
+    assertThat(ofStatus.scrape()).contains("starling_pool", "starling_allocator_pending");
 
-    metrics.readAllocator(AllocatorSamples::troubled);
-    assertThat(metrics.scrape())
-        .contains(
-            "starling_allocator_active 1.0",
-            "starling_allocator_assignments_total 24.0",
-            "starling_allocator_findings{cause=\"kept\"} 1.0",
-            "starling_allocator_pending_services{cause=\"kept\"} 0.0",
-            "starling_allocator_pending_services{cause=\"noAddress\"} 1.0",
-            "starling_pool_addresses{family=\"ipv4\",pool=\"dual\"} 10.0",
-            "starling_pool_addresses{family=\"ipv6\",pool=\"dual\"} 9.223372036854776E18",
-            "starling_pool_addresses_in_use{family=\"ipv4\",pool=\"dual\"} 3.0",
-            "starling_pool_faulty{pool=\"lan\"} 0.0",
-            "starling_pool_faulty{pool=\"typo\"} 1.0")
-        .doesNotContain("family=\"ipv6\",pool=\"lan\"");
-
-    metrics.readAllocator(() -> AllocatorSamples.idle(Role.LEADER, "MetalLB's controller runs"));
-    assertThat(metrics.scrape())
+    status.assignment(NodeSamples.assignment(AllocatorSamples.idle(Role.LEADER, "no connection")));
+    assertThat(ofStatus.scrape())
         .contains("starling_allocator_active 0.0", "starling_allocator_role{role=\"leader\"} 1.0")
         .doesNotContain("starling_pool", "starling_allocator_pending");
   }
 
   @Test
-  void marksCountAsOutlivingOnlyOnceTheirNodeIsBack() {
-    assertThat(metrics.scrape()).doesNotContain("starling_dead_node");
-
-    metrics.readDeadNodes(() -> MARKING);
-    assertThat(metrics.scrape().lines())
-        .contains(
-            "starling_dead_node_writes_total{result=\"marked\"} 6.0",
-            "starling_dead_node_writes_total{result=\"refused\"} 0.0",
-            "starling_dead_node_skips_total{reason=\"host_answers\"} 2.0",
-            "starling_dead_node_marks_taken_back_total 1.0",
-            "starling_dead_node_marks{peer=\"n2\"} 2.0",
-            "starling_dead_node_marks_after_return{peer=\"n2\"} 0.0",
-            "starling_dead_node_marks_after_return{peer=\"n3\"} 3.0");
-  }
-
-  @Test
-  void checksAndCommandsHaveTheirSeries() {
-    applications = ApplicationSamples.failing();
-    assertThat(metrics.scrape())
-        .contains("starling_check_passing{check=\"tcp localhost:80\",service=\"web\"} 0")
-        .contains(
-            "starling_check_runs_total{check=\"tcp localhost:80\",result=\"failed\",service=\"web\"} 2")
-        .contains("starling_command_failed{command=\"onClaim\",service=\"web\"} 1");
-  }
-
-  @Test
   void theTableAndTheRegistryAgree() {
-    applications = ApplicationSamples.failing();
-    metrics.readBgp(BgpSamples::full);
-    metrics.readAllocator(AllocatorSamples::troubled);
-    metrics.readDeadNodes(() -> MARKING);
-    metrics.readHostProbe(SpeakerMetricsTest::hostProbe);
-    Samples.NOTES.forEach(metrics::note);
-    String scraped = metrics.scrape();
+    String scraped = NodeSamples.hostMetrics() + NodeSamples.podMetrics();
+
     SortedMap<String, String> types = new TreeMap<>();
     scraped
         .lines()
@@ -330,13 +236,15 @@ class SpeakerMetricsTest {
 
   @Test
   void aProblemThatHasEndedLosesItsSeries() {
-    assertThat(metrics.scrape().lines())
+    status.problems(List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it.")));
+    assertThat(ofStatus.scrape().lines())
         .contains("starling_problems{cause=\"peer_silent\",peer=\"n2\"} 1.0");
-    problems = List.of(new Problem("link_dead", "", "No neighbour answers.", "Check the port."));
-    assertThat(metrics.scrape().lines().filter(line -> line.startsWith("starling_problems")))
+    status.problems(
+        List.of(new Problem("link_dead", "", "No neighbour answers.", "Check the port.")));
+    assertThat(ofStatus.scrape().lines().filter(line -> line.startsWith("starling_problems")))
         .containsExactly("starling_problems{cause=\"link_dead\",peer=\"\"} 1.0");
-    problems = List.of();
-    assertThat(metrics.scrape()).doesNotContain("starling_problems");
+    status.problems(List.of());
+    assertThat(ofStatus.scrape()).doesNotContain("starling_problems");
   }
 
   @Test
@@ -418,16 +326,5 @@ class SpeakerMetricsTest {
         .contains(
             "starling_stalls_total{outcome=\"resumed\"} 2.0",
             "starling_stall_seconds_total{outcome=\"resumed\"} 1.75");
-  }
-
-  @Test
-  void aRestartGraceIsCountedWhileItRunsAndWhenItEnds() {
-    metrics.readGraces(() -> List.of(Samples.grace("10.0.0.80")));
-    metrics.note(new Note.GraceEnded("n3", Grace.End.EXPIRED, 2));
-    assertThat(metrics.scrape().lines())
-        .contains(
-            "starling_restarting_nodes 1.0",
-            "starling_proxied_ips 1.0",
-            "starling_restart_graces_total{result=\"expired\"} 1.0");
   }
 }

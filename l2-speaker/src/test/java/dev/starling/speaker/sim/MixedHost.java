@@ -2,9 +2,7 @@ package dev.starling.speaker.sim;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.state.FrrState;
-import dev.starling.speaker.announce.address.AddressReport;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.apps.hooks.HookRunner;
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
@@ -19,7 +17,6 @@ import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.placement.ServiceHealth;
-import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.plan.FilePlan;
 import dev.starling.speaker.report.overview.Verdicts;
 import java.time.Duration;
@@ -248,18 +245,11 @@ final class MixedHost {
   /** Returns what the speaker reports. It leaves out the checks, whose failure always warns. */
   Verdicts.Member report() {
     SimNode node = node();
-    var findings =
-        new Findings(
-            node.speaker.diagnosis().problems(),
-            Map.of(),
-            AddressReport.NONE,
-            ApplicationStatus.NONE,
-            bgp(),
-            null);
     return new Verdicts.Member(
         node.speaker.snapshot(node.detector.permitUntilNanos(), cluster.nowNanos()).get(),
         file,
-        findings);
+        node.speaker.diagnosis().problems(),
+        bgp());
   }
 
   private BgpReport bgp() {

@@ -80,7 +80,7 @@ class ConfigReloaderTest {
     assertThat(configured).isEmpty();
     assertThat(refused).isEqualTo(1);
     assertThat(reloader.status().faults()).isNotEmpty();
-    assertThat(reloader.status().loadedAt()).isEqualTo(clock.instant());
+    assertThat(reloader.status().loadedAt()).isEqualTo(clock.instant().toString());
   }
 
   @Test

@@ -3,13 +3,15 @@ package dev.starling.speaker.core;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.function.Function;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** A list that makes each element when it is read, and keeps none. */
-final class MappedList<S, T> extends AbstractList<T> {
+@Internal
+public final class MappedList<S, T> extends AbstractList<T> {
   private final List<S> sources;
   private final Function<S, T> mapping;
 
-  MappedList(List<S> sources, Function<S, T> mapping) {
+  public MappedList(List<S> sources, Function<S, T> mapping) {
     this.sources = sources;
     this.mapping = mapping;
   }

@@ -2,6 +2,8 @@ package dev.starling.speaker.apps.health;
 
 import dev.starling.speaker.core.health.CheckResult;
 import dev.starling.speaker.core.health.Verdict;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.status.node.ApplicationStatus;
 
 /**
  * What the runs of a check have shown.
@@ -26,6 +28,24 @@ public record CheckState(
   CheckState with(Verdict next, long nowNanos) {
     long since = next.state() == verdict.state() ? sinceNanos : nowNanos;
     return new CheckState(next, since, passes, failures, tookNanos, lastError, lastErrorNanos);
+  }
+
+  /** Returns this state for the status. */
+  public ApplicationStatus.Check report(
+      String service, String name, ServiceHealth onFailure, long nowNanos) {
+    return new ApplicationStatus.Check(
+        service,
+        name,
+        verdict.state().word(),
+        verdict.state().isGood(),
+        (nowNanos - sinceNanos) / 1_000_000,
+        onFailure == ServiceHealth.EXCLUDED ? "exclude" : "demote",
+        passes,
+        failures,
+        tookNanos / 1_000_000,
+        tookNanos,
+        lastError,
+        failures == 0 ? -1 : (nowNanos - lastErrorNanos) / 1_000_000);
   }
 
   /** Counts a run, which has led to the verdict {@code next}. */

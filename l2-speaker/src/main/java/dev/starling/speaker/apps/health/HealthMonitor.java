@@ -8,6 +8,7 @@ import dev.starling.speaker.core.health.Penalty;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Verdict;
 import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.status.node.ApplicationStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,12 +101,13 @@ public final class HealthMonitor {
   }
 
   /** Returns every check, by service and in the order of the file. */
-  public synchronized List<CheckStatus> status() {
-    List<CheckStatus> status = new ArrayList<>();
+  public synchronized List<ApplicationStatus.Check> status() {
+    List<ApplicationStatus.Check> status = new ArrayList<>();
     services.forEach(
         (service, checks) -> {
           for (Check check : checks) {
-            status.add(new CheckStatus(service, check.name(), check.onFailure(), stateOf(check)));
+            status.add(
+                stateOf(check).report(service, check.name(), check.onFailure(), System.nanoTime()));
           }
         });
     return status;

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.health.CommandScheduler;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Transitions;
+import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -141,8 +142,12 @@ public final class HookRunner {
   }
 
   /** Returns every command, by service. */
-  public synchronized List<HookStatus> status() {
-    return status.values().stream().flatMap(commands -> commands.values().stream()).toList();
+  public synchronized List<ApplicationStatus.Command> status() {
+    long now = System.nanoTime();
+    return status.values().stream()
+        .flatMap(commands -> commands.values().stream())
+        .map(command -> command.report(now))
+        .toList();
   }
 
   /** Returns whether a stop may have to wait for a command. */

@@ -1,8 +1,7 @@
 package dev.starling.speaker.apps.hooks;
 
 import dev.starling.speaker.apps.exec.Exit;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import dev.starling.speaker.status.node.ApplicationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,18 +41,18 @@ public record HookStatus(
     return last != null && last.kind() != Exit.Kind.SUCCESS;
   }
 
-  /** Returns the fields of the JSON status. */
-  public Map<String, Object> fields(long nowNanos) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("service", service);
-    fields.put("command", command);
+  ApplicationStatus.Command report(long nowNanos) {
     String result = last == null ? "not-run" : hasFailed() ? "failed" : "succeeded";
-    fields.put("state", running ? "running" : result);
-    fields.put("ageMillis", (nowNanos - sinceNanos) / 1_000_000);
-    fields.put("reason", reason);
-    fields.put("successes", successes);
-    fields.put("failures", failures);
-    fields.put("error", last == null ? "" : last.error());
-    return fields;
+    return new ApplicationStatus.Command(
+        service,
+        command,
+        running ? "running" : result,
+        (nowNanos - sinceNanos) / 1_000_000,
+        sinceNanos,
+        reason,
+        successes,
+        failures,
+        hasFailed(),
+        last == null ? "" : last.error());
   }
 }

@@ -3,7 +3,6 @@ package dev.starling.speaker.report.node;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.log.NoteLog;
 import dev.starling.speaker.loop.NotificationDispatcher;
-import dev.starling.speaker.metrics.SpeakerMetrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
   private final List<Note> early = new ArrayList<>();
   private final Runnable joining;
   private boolean joined;
-  private volatile @Nullable SpeakerMetrics metrics;
+  private volatile @Nullable Consumer<Note> metrics;
   private volatile Consumer<Note> other = _ -> {};
 
   /**
@@ -42,7 +41,7 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
   }
 
   /** Counts in {@code made} from now on, and what was heard before. */
-  public void count(SpeakerMetrics made) {
+  public void count(Consumer<Note> made) {
     metrics = made;
   }
 
@@ -60,7 +59,7 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
       LOG.info("joined {} ms after the process was started", millisSince(executed));
       joining.run();
     }
-    SpeakerMetrics counting = metrics;
+    Consumer<Note> counting = metrics;
     if (counting == null) {
       if (early.size() < EARLY_MAX) {
         early.add(note);
@@ -68,20 +67,20 @@ public final class NoteReporter implements NotificationDispatcher.Listener {
       return;
     }
     countEarly(counting);
-    counting.note(note);
+    counting.accept(note);
   }
 
   @Override
   public void onIdle(long nanos) {
     log.settle(nanos);
-    SpeakerMetrics counting = metrics;
+    Consumer<Note> counting = metrics;
     if (counting != null) {
       countEarly(counting);
     }
   }
 
-  private void countEarly(SpeakerMetrics counting) {
-    early.forEach(counting::note);
+  private void countEarly(Consumer<Note> counting) {
+    early.forEach(counting);
     early.clear();
   }
 

@@ -1,29 +1,22 @@
 package dev.starling.speaker.report.overview;
 
-import dev.starling.frr.model.Neighbor;
-import dev.starling.frr.state.FrrState;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
-import dev.starling.speaker.apps.health.CheckStatus;
-import dev.starling.speaker.apps.hooks.ApplicationStatus;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Silence;
-import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.SpeakerStatus.IpStatus;
-import dev.starling.speaker.core.SpeakerStatus.LinkStatus;
-import dev.starling.speaker.core.bgp.plan.PeerCandidate;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
-import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.http.Findings;
-import dev.starling.speaker.kube.plan.Unplanned;
-import dev.starling.speaker.report.assignment.AssignmentReport;
 import dev.starling.speaker.status.cluster.NodeReport;
 import dev.starling.speaker.status.cluster.RouteTable;
+import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.speaker.status.node.RoutingStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,24 +48,13 @@ public final class NodeReporter {
   private static final Set<Silence> REFUSALS =
       Set.of(Silence.IP_OF_GATEWAY, Silence.IP_OF_LINK, Silence.ANSWERED_ELSEWHERE);
 
-  /**
-   * This speaker's state outside of the core.
-   *
-   * @param obstacles why a link is not captured, by link
-   * @param apiServer what is wrong with the connection to the API server; empty if nothing is
-   * @param unplanned the Kubernetes objects that are not announced
-   */
+  /** The status of this speaker, and what the overview needs beyond it. */
   public record Facts(
-      String version,
+      NodeStatus status,
       Instant started,
-      String scheduling,
       SpeakerSettings config,
-      List<String> faults,
       MembershipStatus membership,
-      Findings findings,
-      Map<String, String> obstacles,
-      String apiServer,
-      List<Unplanned> unplanned) {}
+      BgpReport bgp) {}
 
   private RouteTable routes = new RouteTable(List.of());
   private BgpReport encodedFrom = BgpReport.NONE;
@@ -97,32 +79,33 @@ public final class NodeReporter {
 
   /** Returns the report. */
   public NodeReport report(ElectionSnapshot election, Facts facts) {
-    SpeakerStatus status = election.status();
-    Findings findings = facts.findings();
-    AssignmentReport assignment = findings.assignment();
-    List<Problem> warnings = new ArrayList<>(findings.addresses().warnings());
-    warnings.addAll(assignment == null ? List.of() : assignment.warnings());
-    warnings.addAll(findings.applications().failedCommands());
-    NodeReport.Routes delivered = delivered(findings.bgp());
+    NodeStatus status = facts.status();
+    AssignmentStatus assignment = status.assignment();
+    KubernetesStatus kubernetes = status.kubernetes();
+    List<Problem> warnings = new ArrayList<>(status.warnings());
+    warnings.addAll(status.applications().failedCommands());
+    NodeReport.Routes delivered = delivered(facts.bgp());
     return new NodeReport(
-        facts.version(),
+        status.version(),
         facts.started().toEpochMilli(),
         status.state().name(),
-        cut(status.why()),
-        facts.membership().strained(),
-        cut(facts.scheduling()),
+        cut(status.state().why()),
+        status.membership().strained(),
+        cut(status.scheduling()),
         election.outcome().owners().values().stream().filter(status.node()::equals).count(),
         refused(election),
-        cut(facts.apiServer()),
-        notAnnounced(facts.unplanned()),
+        kubernetes == null ? "" : cut(kubernetes.trouble()),
+        kubernetes == null ? List.of() : notAnnounced(kubernetes.notAnnounced()),
         settings(facts),
-        first(status.links(), LinkStatus::usable, link -> link(link, facts)),
+        first(status.links(), NodeStatus.Link::usable, NodeReporter::link),
         status.links().size(),
-        checks(findings.applications()),
-        BgpFields.isInUse(findings.bgp()) ? bgp(findings.bgp(), delivered.count()) : null,
+        checks(status.applications()),
+        status.bgp() == null ? null : bgp(status.bgp(), delivered.count()),
         delivered,
-        assignment == null ? List.of() : List.copyOf(assignment.pools(POOLS_MAX)),
-        problems(findings.problems()),
+        assignment == null || !assignment.leads()
+            ? List.of()
+            : List.copyOf(assignment.pools().stream().limit(POOLS_MAX).toList()),
+        problems(status.problems()),
         problems(warnings));
   }
 
@@ -144,10 +127,13 @@ public final class NodeReporter {
     return refused;
   }
 
-  private static List<NodeReport.NotAnnounced> notAnnounced(List<Unplanned> all) {
-    SortedMap<String, List<Unplanned>> byReason =
+  private static List<NodeReport.NotAnnounced> notAnnounced(
+      List<KubernetesStatus.NotAnnounced> all) {
+    SortedMap<String, List<KubernetesStatus.NotAnnounced>> byReason =
         all.stream()
-            .collect(Collectors.groupingBy(Unplanned::reason, TreeMap::new, Collectors.toList()));
+            .collect(
+                Collectors.groupingBy(
+                    KubernetesStatus.NotAnnounced::reason, TreeMap::new, Collectors.toList()));
     return first(
         List.copyOf(byReason.values()),
         _ -> false,
@@ -169,26 +155,26 @@ public final class NodeReporter {
           NodeReport.Settings.DRAIN_ANNOTATION,
           Objects.requireNonNullElse(kubernetes.drainAnnotation(), ""));
     }
-    return new NodeReport.Settings(first(facts.faults(), _ -> false, NodeReporter::cut), values);
+    return new NodeReport.Settings(
+        first(facts.status().config().faults(), _ -> false, NodeReporter::cut), values);
   }
 
-  private static NodeReport.Link link(LinkStatus link, Facts facts) {
-    LinkEvidence check = facts.findings().links().get(link.name());
+  private static NodeReport.Link link(NodeStatus.Link link) {
     return new NodeReport.Link(
         link.name(),
         link.mac(),
         link.up(),
         link.carrier(),
         link.usable(),
-        cut(facts.obstacles().getOrDefault(link.name(), "")),
-        check == null ? null : check.reach().word(),
-        check != null && check.dead());
+        cut(link.obstacle()),
+        link.reaches(),
+        link.dead());
   }
 
   private static NodeReport.Checks checks(ApplicationStatus applications) {
-    Map<String, List<CheckStatus>> byState =
+    Map<String, List<ApplicationStatus.Check>> byState =
         applications.checks().stream()
-            .collect(Collectors.groupingBy(check -> check.state().verdict().state().word()));
+            .collect(Collectors.groupingBy(ApplicationStatus.Check::state));
     return new NodeReport.Checks(
         byState.getOrDefault("passing", List.of()).size(),
         byState.getOrDefault("failing", List.of()).size(),
@@ -198,30 +184,25 @@ public final class NodeReporter {
             _ -> false,
             check ->
                 new NodeReport.FailedCheck(
-                    cut(check.service()), cut(check.name()), cut(check.state().lastError()))));
+                    cut(check.service()), cut(check.name()), cut(check.lastError()))));
   }
 
-  private static NodeReport.Bgp bgp(BgpReport report, int routes) {
-    Recipients recipients = new Recipients(report);
-    List<Neighbor> peers =
-        report.status().plan().peering().peers().stream().map(PeerCandidate::neighbor).toList();
+  private static NodeReport.Bgp bgp(RoutingStatus bgp, int routes) {
     return new NodeReport.Bgp(
-        peers.size(),
-        peers.stream().filter(recipients::isEstablished).count(),
-        first(peers, recipients::isEstablished, peer -> session(peer, report.frr())),
+        bgp.peers().size(),
+        bgp.peers().stream().filter(RoutingStatus.Peer::established).count(),
+        first(bgp.peers(), RoutingStatus.Peer::established, NodeReporter::session),
         routes);
   }
 
-  private static NodeReport.Session session(Neighbor peer, FrrState frr) {
-    FrrState.SessionState session = frr.sessions().get(peer.address().text());
-    FrrState.BfdState bfd = frr.bfd().get(peer.address().text());
+  private static NodeReport.Session session(RoutingStatus.Peer peer) {
     return new NodeReport.Session(
         cut(peer.name()),
-        peer.address().text(),
-        session == null ? "Unknown" : session.state(),
-        session != null && session.isEstablished(),
-        peer.bfd() == null ? "" : bfd == null ? "unknown" : bfd.state(),
-        session == null ? "" : cut(session.lastError()));
+        peer.address(),
+        peer.state(),
+        peer.established(),
+        peer.bfd() == null ? "" : peer.bfd().state(),
+        cut(peer.lastError()));
   }
 
   private static List<Problem> problems(List<Problem> problems) {

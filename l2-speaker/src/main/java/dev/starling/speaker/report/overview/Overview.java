@@ -2,6 +2,7 @@ package dev.starling.speaker.report.overview;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.http.BadRequest;
 import dev.starling.speaker.http.Query;
@@ -43,7 +44,7 @@ public final class Overview {
 
   private final MemberId self;
   private final Supplier<@Nullable ElectionSnapshot> election;
-  private final Supplier<NodeReporter.Facts> facts;
+  private final Function<SpeakerStatus, NodeReporter.Facts> facts;
   private final PeerExchange peers;
   private final NodeReporter reporter = new NodeReporter();
   private final Object simulating = new Object();
@@ -56,7 +57,7 @@ public final class Overview {
   public Overview(
       MemberId self,
       Supplier<@Nullable ElectionSnapshot> election,
-      Supplier<NodeReporter.Facts> facts,
+      Function<SpeakerStatus, NodeReporter.Facts> facts,
       PeerExchange peers) {
     this.self = self;
     this.election = election;
@@ -71,7 +72,7 @@ public final class Overview {
             self,
             send,
             election,
-            snapshot -> reporter.report(snapshot, facts.get()),
+            snapshot -> reporter.report(snapshot, facts.apply(snapshot.status())),
             () -> cached = null));
   }
 
@@ -146,7 +147,7 @@ public final class Overview {
     Map<MemberId, PeerReport> received = peers.reports(PeerExchange.peers(snapshot, self));
     long began = System.nanoTime();
     Instant time = Instant.now();
-    NodeReporter.Facts local = facts.get();
+    NodeReporter.Facts local = facts.apply(snapshot.status());
     Map<String, PeerReport> reports = new HashMap<>();
     snapshot
         .reporters()
@@ -159,7 +160,7 @@ public final class Overview {
             snapshot,
             local.membership(),
             reports,
-            reporter.routes(local.findings().bgp()),
+            reporter.routes(local.bgp()),
             peers.failovers(began),
             time);
     Reply cluster = Reply.json(Json.bytes(ClusterStatus.of(state, peers.dropped())));

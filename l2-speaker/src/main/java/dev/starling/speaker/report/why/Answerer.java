@@ -4,16 +4,17 @@ import dev.starling.election.Eligibility;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
-import dev.starling.ipam.model.Finding;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.SpeakerStatus.IpStatus;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.restart.Grace;
-import dev.starling.speaker.report.assignment.AssignmentReport;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.status.cluster.Drain;
+import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.speaker.status.node.AssignmentStatus.Finding;
 import dev.starling.speaker.status.why.IpFacts;
 import dev.starling.speaker.status.why.KubernetesReasons;
 import dev.starling.speaker.status.why.NodeAnswer;
@@ -50,7 +51,7 @@ final class Answerer {
     if (state.cluster().isEmpty()) {
       state.services().forEach(service -> add(service.name(), service.ips()));
     }
-    state.findings().bgp().status().plan().services().forEach(it -> add(it.name(), it.ips()));
+    state.bgp().status().plan().services().forEach(it -> add(it.name(), it.ips()));
     state
         .cluster()
         .forEach(
@@ -58,7 +59,7 @@ final class Answerer {
                 add(
                     it.name(),
                     it.ips().stream().map(ServiceIp::parse).filter(Objects::nonNull).toList()));
-    findings().forEach(finding -> add(finding.service().toString(), List.of()));
+    findings().forEach(finding -> add(finding.service(), List.of()));
   }
 
   /** Only a {@code whole} answer names the other nodes, so a peer's does not grow with them. */
@@ -99,8 +100,8 @@ final class Answerer {
   }
 
   private List<Finding> findings() {
-    AssignmentReport assignment = state.findings().assignment();
-    return assignment == null ? List.of() : assignment.status().findings();
+    AssignmentStatus assignment = state.node().assignment();
+    return assignment == null ? List.of() : assignment.findings();
   }
 
   private NodeAnswer.Service service(String name) {
@@ -114,15 +115,13 @@ final class Answerer {
     }
     NodeAnswer.Finding finding = null;
     for (Finding it : findings()) {
-      if (it.service().toString().equals(name)) {
-        finding = new NodeAnswer.Finding(it.cause().word(), cut(it.text()));
+      if (it.service().equals(name)) {
+        finding = new NodeAnswer.Finding(it.cause(), cut(it.message()));
       }
     }
-    AssignmentReport assignment = state.findings().assignment();
+    AssignmentStatus assignment = state.node().assignment();
     var allocator =
-        assignment == null
-            ? null
-            : new NodeAnswer.Allocator(true, cut(assignment.status().waitingFor()));
+        assignment == null ? null : new NodeAnswer.Allocator(true, cut(assignment.waitingFor()));
     return new NodeAnswer.Service(name, plan, finding, allocator);
   }
 
@@ -130,7 +129,7 @@ final class Answerer {
     IpStatus status = find(state.status().ips(), ip);
     // Of Services that share an IP, one is enough for its route.
     List<BgpStatus.Route> routes =
-        state.findings().bgp().status().routes().stream().filter(it -> it.ip().equals(ip)).toList();
+        state.bgp().status().routes().stream().filter(it -> it.ip().equals(ip)).toList();
     IpFacts.Route route =
         Stream.concat(routes.stream().filter(BgpStatus.Route::isAnnounced), routes.stream())
             .findFirst()
@@ -195,7 +194,7 @@ final class Answerer {
   }
 
   private IpFacts.@Nullable Grace grace(ServiceIp ip) {
-    for (Grace grace : state.findings().graces().reversed()) {
+    for (Grace grace : state.graces().reversed()) {
       if (grace.holders().containsKey(ip)) {
         return new IpFacts.Grace(
             grace.leftMillis(state.status().atNanos()),
@@ -228,7 +227,7 @@ final class Answerer {
   }
 
   private IpFacts.Route route(BgpStatus.Route route) {
-    Recipients recipients = new Recipients(state.findings().bgp());
+    Recipients recipients = new Recipients(state.bgp());
     List<Neighbor> peers = recipients.of(route);
     return new IpFacts.Route(
         route.withheld().equals("draining") ? ownCause("draining") : route.withheld(),
@@ -243,11 +242,11 @@ final class Answerer {
   }
 
   private Optional<String> failedCheck(String service) {
-    return state.findings().applications().checks().stream()
+    return state.node().applications().checks().stream()
         .filter(it -> it.service().equals(service))
-        .filter(it -> it.state().verdict().state().word().equals("failing"))
+        .filter(ApplicationStatus.Check::isFailing)
         .findFirst()
-        .map(it -> cut("check " + it.name() + ": " + it.state().lastError()));
+        .map(it -> cut("check " + it.name() + ": " + it.lastError()));
   }
 
   private static String cut(String text) {

@@ -1,11 +1,13 @@
 package dev.starling.speaker.report.why;
 
+import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.source.ClusterService;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +22,14 @@ public record LocalState(
     SpeakerStatus status,
     List<ServicePlan> services,
     List<LinkState> links,
-    Findings findings,
+    NodeStatus node,
+    BgpReport bgp,
+    List<Grace> graces,
     List<ClusterService> cluster,
     OwnerTable.@Nullable Outcome election) {
   /** Returns the state without the cluster's other Services. */
   LocalState about(String service) {
     List<ClusterService> one = cluster.stream().filter(it -> it.name().equals(service)).toList();
-    return new LocalState(status, services, links, findings, one, election);
+    return new LocalState(status, services, links, node, bgp, graces, one, election);
   }
 }

@@ -26,6 +26,7 @@ import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.source.deadnode.DeadNodes;
+import dev.starling.speaker.status.node.KubernetesStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -260,12 +261,12 @@ public final class KubernetesPlanSource implements PlanSource {
   }
 
   @Override
-  public KubernetesReport report(List<ReservedAddresses.Withheld> withheld) {
+  public KubernetesStatus report(List<ReservedAddresses.Withheld> withheld) {
     List<Unplanned> all = new ArrayList<>();
     withheld.forEach(each -> all.add(new Unplanned(each.what(), each.reason(), "", true)));
     all.addAll(planner.unplanned());
     ClusterConnection open = connection;
-    return new KubernetesReport(
+    return KubernetesReport.of(
         open == null ? null : open.status(),
         open == null ? null : open.writerStatus(),
         all,

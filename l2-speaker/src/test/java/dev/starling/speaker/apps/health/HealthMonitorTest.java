@@ -44,10 +44,9 @@ class HealthMonitorTest {
     assertThat(next()).isEqualTo("web DEMOTED");
     give(2, DOWN);
     assertThat(next()).isEqualTo("web EXCLUDED");
-    assertThat(monitor.status().getLast().fields(System.nanoTime()))
-        .containsEntry("state", "failing")
-        .containsEntry("lastError", "refused")
-        .containsEntry("passes", 1L);
+    assertThat(monitor.status().getLast())
+        .extracting(it -> it.state(), it -> it.lastError(), it -> it.passes())
+        .containsExactly("failing", "refused", 1L);
   }
 
   @Test
@@ -58,7 +57,7 @@ class HealthMonitorTest {
     assertThat(next()).isEqualTo("web HEALTHY");
     monitor.configure(config(web("checks: [" + ONE + ", " + TWO + "]")));
     assertThat(posted).isEmpty();
-    assertThat(monitor.status()).extracting(each -> each.state().passes()).containsExactly(1L, 0L);
+    assertThat(monitor.status()).extracting(each -> each.passes()).containsExactly(1L, 0L);
     give(2, DOWN);
     assertThat(next()).isEqualTo("web EXCLUDED");
     monitor.configure(config(web("checks: " + ONE)));

@@ -3,6 +3,7 @@ package dev.starling.speaker.apps.hooks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.apps.exec.Exit;
+import dev.starling.speaker.status.node.ApplicationStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,10 +14,15 @@ class ApplicationStatusTest {
 
   @Test
   void aFailedCommandIsAWarningUntilALaterOneOfTheServiceRuns() {
-    assertThat(new ApplicationStatus(List.of(), List.of(claim, failed)).failedCommands())
+    assertThat(
+            new ApplicationStatus(List.of(), List.of(claim.report(20), failed.report(20)))
+                .failedCommands())
         .singleElement()
         .matches(problem -> problem.message().contains("onRelease of db failed"));
     HookStatus later = claim.ended(new Exit(Exit.Kind.SUCCESS, ""), 10);
-    assertThat(new ApplicationStatus(List.of(), List.of(later, failed)).failedCommands()).isEmpty();
+    assertThat(
+            new ApplicationStatus(List.of(), List.of(later.report(20), failed.report(20)))
+                .failedCommands())
+        .isEmpty();
   }
 }

@@ -13,6 +13,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.health.CommandScheduler;
+import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +129,7 @@ class HookRunnerTest {
     assertThat(started.poll(300, TimeUnit.MILLISECONDS)).isNull();
     finish.release();
     assertThat(next()).isEqualTo("api claim MASTER start");
-    assertThat(runner.status()).extracting(HookStatus::service).containsOnly("api");
+    assertThat(runner.status()).extracting(ApplicationStatus.Command::service).containsOnly("api");
   }
 
   @Test

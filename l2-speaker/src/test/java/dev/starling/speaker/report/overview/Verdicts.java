@@ -1,15 +1,19 @@
 package dev.starling.speaker.report.overview;
 
 import dev.starling.membership.MembershipStatus;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
-import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.status.cluster.ClusterAssembler;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.NodeReport;
 import dev.starling.speaker.status.cluster.PeerReport;
 import dev.starling.speaker.status.cluster.RouteTable;
 import dev.starling.speaker.status.cluster.Verdict;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +33,8 @@ public final class Verdicts {
           new TreeMap<>());
 
   /** What a running speaker knows. */
-  public record Member(ElectionSnapshot election, SpeakerSettings config, Findings findings) {}
+  public record Member(
+      ElectionSnapshot election, SpeakerSettings config, List<Problem> problems, BgpReport bgp) {}
 
   private Verdicts() {}
 
@@ -39,23 +44,17 @@ public final class Verdicts {
   public static Verdict of(Member asked, List<Member> running) {
     Map<String, PeerReport> reports = new HashMap<>();
     for (Member each : running) {
-      var facts =
-          new NodeReporter.Facts(
-              "",
-              Instant.EPOCH,
-              "",
-              each.config,
-              List.of(),
-              MEMBERSHIP,
-              each.findings,
-              Map.of(),
-              "",
-              List.of());
+      NodeStatus status =
+          new StatusAssembler(each.election.status())
+              .problems(each.problems)
+              .bgp(BgpFields.of(each.bgp))
+              .build();
+      var facts = new NodeReporter.Facts(status, Instant.EPOCH, each.config, MEMBERSHIP, each.bgp);
       var report = new NodeReport.Stamped(new NodeReporter().report(each.election, facts), 0, 0);
       reports.put(each.config.node(), new PeerReport(report, 0, 0L));
     }
     reports.keySet().retainAll(asked.election.facts().keySet());
-    RouteTable routes = new NodeReporter().routes(asked.findings.bgp());
+    RouteTable routes = new NodeReporter().routes(asked.bgp);
     return ClusterStatus.of(
             new ClusterAssembler()
                 .assemble(asked.election, MEMBERSHIP, reports, routes, List.of(), Instant.EPOCH),

@@ -56,7 +56,9 @@ class ExplanationTest {
             plain.status(),
             plain.services(),
             plain.links(),
-            Samples.restarting("10.0.0.81"),
+            plain.node(),
+            plain.bgp(),
+            List.of(Samples.grace("10.0.0.81")),
             List.of(),
             null);
     assertThat(Json.text(Answerer.of(Subject.of("mail"), state, false)))

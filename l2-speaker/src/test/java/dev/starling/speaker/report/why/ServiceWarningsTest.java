@@ -13,8 +13,8 @@ import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
-import dev.starling.speaker.http.Findings;
 import dev.starling.speaker.kube.model.WithheldReason;
+import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.status.why.ElectionReasons;
 import dev.starling.speaker.status.why.KubernetesReasons;
@@ -201,13 +201,13 @@ class ServiceWarningsTest {
     var plan =
         ServicePlan.alike(
             WEB, new TreeSet<>(Set.of(IP)), new TreeSet<>(Set.of("eth0")), null, false);
-    var none = new Findings(List.of(), Map.of());
     return new LocalState(
         status,
         elected.isEmpty() ? List.of() : List.of(plan),
         List.of(),
-        new Findings(
-            List.of(), Map.of(), none.addresses(), none.applications(), bgp, null, List.of()),
+        new StatusAssembler(status).build(),
+        bgp,
+        List.of(),
         List.of(new ClusterService(WEB, List.of(IP.text()), withheld, "", Map.of())),
         null);
   }

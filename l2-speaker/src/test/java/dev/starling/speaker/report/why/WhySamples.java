@@ -2,9 +2,10 @@ package dev.starling.speaker.report.why;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Samples;
+import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.http.Findings;
+import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.source.ClusterService;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,9 @@ public final class WhySamples {
         Samples.status(),
         List.of(service("web", "10.0.0.80"), service("mail", "10.0.0.81")),
         List.of(ETH0),
-        new Findings(List.of(), Map.of()),
+        new StatusAssembler(Samples.status()).build(),
+        BgpReport.NONE,
+        List.of(),
         cluster,
         null);
   }

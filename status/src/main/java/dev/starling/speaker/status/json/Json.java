@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps records to JSON objects and back. A component is a field of the same name, in the same
- * order. Its type is a string, boolean, int, long, double, {@link Word} enum, record, list, map
- * with string keys, or {@code Object} for a value that passes through as {@link #parse} returns it.
+ * order. Its type is a string, boolean, int, long, double, {@link Word} enum, record, list, sorted
+ * set of strings, map with string keys, or {@code Object} for a value that passes through as {@link
+ * #parse} returns it.
  *
  * <p>An older or newer speaker may have written the input. Reading therefore ignores unknown
  * fields. A field that is absent or has another type becomes null if its component is {@code
@@ -84,9 +85,14 @@ public final class Json {
 
   private Json() {}
 
+  /** Returns a generator that leaves {@code out} open. */
+  public static JsonGenerator generator(OutputStream out) throws IOException {
+    return FACTORY.createGenerator(out);
+  }
+
   /** Writes {@code value} in UTF-8 on one line without a line end, and leaves {@code out} open. */
   public static void write(Object value, OutputStream out) throws IOException {
-    try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    try (JsonGenerator json = generator(out)) {
       write(json, value);
     }
   }

@@ -12,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -123,7 +125,11 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
       return null;
     } else if (type instanceof ParameterizedType generic) {
       Type[] arguments = generic.getActualTypeArguments();
-      return arguments.length == 1 ? list(value, arguments[0]) : map(value, arguments[1]);
+      if (arguments.length == 2) {
+        return map(value, arguments[1]);
+      }
+      List<?> list = list(value, arguments[0]);
+      return list != null && generic.getRawType() == SortedSet.class ? new TreeSet<>(list) : list;
     }
     Class<?> plain = (Class<?>) type;
     if (plain == String.class) {
@@ -150,7 +156,7 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
     return type == double.class || type == Double.class ? number.doubleValue() : null;
   }
 
-  private static @Nullable Object list(Object value, Type element) {
+  private static @Nullable List<?> list(Object value, Type element) {
     return value instanceof List<?> items
         ? items.stream().map(item -> convert(item, element)).filter(Objects::nonNull).toList()
         : null;
@@ -177,6 +183,8 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
       return false;
     } else if (type == List.class || type == Collection.class) {
       return List.of();
+    } else if (type == SortedSet.class) {
+      return Collections.emptySortedSet();
     } else if (type == Map.class || type == Object.class) {
       return Map.of();
     } else if (type.isRecord()) {

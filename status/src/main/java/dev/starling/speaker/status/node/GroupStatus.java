@@ -3,7 +3,6 @@ package dev.starling.speaker.status.node;
 import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.status.json.Json;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,7 +39,7 @@ public record GroupStatus(
     return holders;
   }
 
-  public record Capability(String name, boolean active, Collection<String> waitingFor) {}
+  public record Capability(String name, boolean active, List<String> waitingFor) {}
 
   /** The host probe, in the words of {@link HostProbeStatus}. */
   public record HostProbe(

@@ -3,6 +3,8 @@ package dev.starling.speaker.status.node;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.SpeakerStatus.MemberStatus;
+import dev.starling.speaker.core.SpeakerStatus.ViewStatus;
 import dev.starling.speaker.status.json.Json;
 import java.util.Collection;
 import java.util.List;
@@ -31,7 +33,7 @@ public record NodeStatus(
     List<Problem> problems,
     @Json.OmitEmpty List<Problem> warnings,
     Permit permit,
-    @Nullable View view,
+    @Nullable ViewStatus view,
     @Json.OmitEmpty List<Restart> restarts,
     List<Link> links,
     List<Ip> ips,
@@ -45,7 +47,7 @@ public record NodeStatus(
     String scheduling) {
 
   /** Returns the members of the view, oldest first; none before the first view. */
-  public List<Member> members() {
+  public List<MemberStatus> members() {
     return view == null ? List.of() : view.members();
   }
 
@@ -62,17 +64,6 @@ public record NodeStatus(
 
   /** The lease; {@code remainingMillis} is null if it has no end. */
   public record Permit(boolean held, @Nullable Long remainingMillis) {}
-
-  public record View(String epoch, long ageMillis, List<Member> members) {}
-
-  public record Member(
-      String node,
-      String member,
-      boolean self,
-      boolean known,
-      boolean settled,
-      boolean draining,
-      Collection<String> usableLinks) {}
 
   /** A peer in its restart grace. This node is {@code answering} for some of its {@code ips}. */
   public record Restart(

@@ -2,6 +2,7 @@ package dev.starling.speaker.status.node;
 
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.status.json.Json;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,7 @@ public record RoutingStatus(
       boolean delivered,
       String reason,
       String why,
-      List<String> prefixes,
+      Collection<String> prefixes,
       @Json.Name("static") boolean isStatic,
-      List<String> peers) {}
+      Collection<String> peers) {}
 }

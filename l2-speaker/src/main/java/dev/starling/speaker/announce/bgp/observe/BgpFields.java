@@ -6,25 +6,26 @@ import dev.starling.frr.model.Router;
 import dev.starling.frr.model.StaticBfdPeer;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.core.MappedList;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.PeerCandidate;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.bgp.plan.Rejection;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
-import java.util.LinkedHashMap;
-import java.util.List;
+import dev.starling.speaker.status.node.RoutingStatus;
+import java.util.AbstractCollection;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a report to the field {@code bgp} of the status. */
 public final class BgpFields {
   /** The state of a session that FRR has not reported. */
   static final String UNKNOWN = "Unknown";
-
-  /** A faulty template can produce thousands of objects. */
-  private static final int REJECTED_MAX = 256;
 
   private final BgpReport report;
   private final Recipients recipients;
@@ -34,9 +35,9 @@ public final class BgpFields {
     recipients = new Recipients(report);
   }
 
-  /** Returns texts, numbers, flags, iterables and maps. */
-  public static Map<String, @Nullable Object> of(BgpReport report) {
-    return new BgpFields(report).all();
+  /** Returns null unless BGP {@link #isInUse}. */
+  public static @Nullable RoutingStatus of(BgpReport report) {
+    return isInUse(report) ? new BgpFields(report).all() : null;
   }
 
   /** Whether this node has a peer, a routed service or a rejected object. */
@@ -49,124 +50,114 @@ public final class BgpFields {
         && peering.rejected().isEmpty());
   }
 
-  private Map<String, @Nullable Object> all() {
+  private RoutingStatus all() {
     Peering peering = report.status().plan().peering();
     Router router = peering.router();
     boolean peered = !peering.peers().isEmpty();
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("localAs", peered ? router.as() : null);
-    fields.put("routerId", peered ? router.id().text() : null);
-    fields.put("listenPort", router.listenPort());
-    fields.put("converged", report.frr().converged());
-    fields.put("refused", report.frr().refused());
-    fields.put("daemons", lazily(report.frr().daemons(), BgpFields::daemon));
-    fields.put("peers", lazily(peering.peers(), peer -> peer(peer, router)));
-    fields.put("serving", report.routing().serving());
-    fields.put("staticBfd", lazily(router.staticBfd(), this::staticBfd));
-    fields.put("fastWithdrawal", fastWithdrawal());
-    List<Rejection> rejected = peering.rejected();
-    fields.put("rejectedCount", rejected.size());
-    fields.put(
-        "rejected", rejected.stream().limit(REJECTED_MAX).map(BgpFields::rejection).toList());
-    fields.put("routes", lazily(report.status().routes(), this::route));
-    return fields;
+    return new RoutingStatus(
+        peered ? router.as() : null,
+        peered ? router.id().text() : null,
+        router.listenPort(),
+        report.frr().converged(),
+        report.frr().refused(),
+        report.frr().daemons().stream().map(BgpFields::daemon).toList(),
+        peering.peers().stream().map(peer -> peer(peer, router)).toList(),
+        report.routing().serving(),
+        router.staticBfd().stream().map(this::staticBfd).toList(),
+        fastWithdrawal(),
+        peering.rejected().size(),
+        new MappedList<>(peering.rejected(), BgpFields::rejected),
+        new MappedList<>(report.status().routes(), this::route),
+        /* filtered= */ false,
+        report.frr());
   }
 
-  /** Converts one element at a time, so that thousands of routes need no memory. */
-  private static <T> Iterable<Object> lazily(List<T> items, Function<T, Object> convert) {
-    return () -> items.stream().map(convert).iterator();
+  private static RoutingStatus.Daemon daemon(FrrState.DaemonState it) {
+    return new RoutingStatus.Daemon(
+        it.daemon().word(), it.connected(), it.version(), it.error(), it.restarts());
   }
 
-  private static Object daemon(FrrState.DaemonState daemon) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("name", daemon.daemon().word());
-    fields.put("connected", daemon.connected());
-    fields.put("version", daemon.version());
-    fields.put("error", daemon.error());
-    fields.put("restarts", daemon.restarts());
-    return fields;
-  }
-
-  private Object peer(PeerCandidate peer, Router router) {
+  private RoutingStatus.Peer peer(PeerCandidate peer, Router router) {
     Neighbor neighbor = peer.neighbor();
     FrrState.SessionState session = report.frr().sessions().get(neighbor.address().text());
     if (session == null) {
       session = new FrrState.SessionState(UNKNOWN, 0, 0, 0, 0, "", Map.of(), Map.of());
     }
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("name", neighbor.name());
-    fields.put("address", neighbor.address().text());
-    fields.put("origin", peer.origin());
-    fields.put("state", session.state());
-    fields.put("established", session.isEstablished());
-    fields.put("uptimeMillis", session.uptimeMillis());
-    fields.put("prefixesSent", session.prefixesSent());
-    fields.put("drops", session.drops());
-    fields.put("lastError", session.lastError());
-    fields.put("bfd", neighbor.bfd() == null ? null : bfd(neighbor.address()));
-    fields.put("settings", PeerSettings.of(peer, router));
-    return fields;
+    return new RoutingStatus.Peer(
+        neighbor.name(),
+        neighbor.address().text(),
+        peer.origin(),
+        session.state(),
+        session.isEstablished(),
+        session.uptimeMillis(),
+        session.prefixesSent(),
+        session.drops(),
+        session.lastError(),
+        neighbor.bfd() == null ? null : bfd(neighbor.address()),
+        PeerSettings.of(peer, router));
   }
 
-  private Object staticBfd(StaticBfdPeer peer) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("address", peer.address().text());
-    fields.put("source", peer.source());
-    fields.put("multihop", peer.multihop());
-    fields.put("profile", PeerSettings.describe(peer.profile()));
-    fields.putAll(bfd(peer.address()));
-    return fields;
+  private RoutingStatus.StaticBfd staticBfd(StaticBfdPeer peer) {
+    return new RoutingStatus.StaticBfd(
+        peer.address().text(),
+        peer.source() == null ? null : peer.source().toString(),
+        peer.multihop(),
+        PeerSettings.describe(peer.profile()),
+        bfd(peer.address()));
   }
 
-  private Map<String, Object> bfd(PeerAddress address) {
+  private RoutingStatus.Bfd bfd(PeerAddress address) {
     FrrState.BfdState session = report.frr().bfd().get(address.text());
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("state", session == null ? "unknown" : session.state());
-    fields.put("uptimeMillis", session == null ? 0 : session.uptimeMillis());
-    fields.put("diagnostic", session == null ? "" : session.diagnostic());
-    return fields;
+    return session == null
+        ? new RoutingStatus.Bfd("unknown", 0, "")
+        : new RoutingStatus.Bfd(session.state(), session.uptimeMillis(), session.diagnostic());
   }
 
-  private Object route(BgpStatus.Route route) {
+  private RoutingStatus.Route route(BgpStatus.Route route) {
     RoutedService service = route.service();
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("ip", route.ip().text());
-    fields.put("service", service.name());
-    fields.put("announced", route.isAnnounced());
-    fields.put("delivered", recipients.isDelivered(route));
-    fields.put("reason", route.withheld());
-    fields.put("why", Reasons.explain(route.withheld()));
-    fields.put(
-        "prefixes",
-        service.advertisements().stream()
-            .map(each -> each.prefixOf(route.ip()).toString())
-            .distinct()
-            .toList());
-    fields.put("static", Recipients.isStatic(service));
-    fields.put("peers", recipients.of(route).stream().map(Neighbor::name).toList());
-    return fields;
+    return new RoutingStatus.Route(
+        route.ip().text(),
+        service.name(),
+        route.isAnnounced(),
+        recipients.isDelivered(route),
+        route.withheld(),
+        Reasons.explain(route.withheld()),
+        onDemand(
+            () ->
+                service.advertisements().stream()
+                    .map(each -> each.prefixOf(route.ip()).toString())
+                    .distinct()),
+        Recipients.isStatic(service),
+        onDemand(() -> recipients.of(route).stream().map(Neighbor::name)));
   }
 
-  private Object fastWithdrawal() {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put(
-        "state",
+  /** A scrape visits every route, but reads neither its prefixes nor its peers. */
+  private static Collection<String> onDemand(Supplier<Stream<String>> items) {
+    return new AbstractCollection<>() {
+      @Override
+      public Iterator<String> iterator() {
+        return items.get().iterator();
+      }
+
+      @Override
+      public int size() {
+        return (int) items.get().count();
+      }
+    };
+  }
+
+  private RoutingStatus.FastWithdrawal fastWithdrawal() {
+    String state =
         switch (report.status().fastWithdrawal()) {
           case OFF -> "off";
           case WAITING -> "waiting";
           case ACTIVE -> "active";
-        });
-    fields.put("waitingFor", report.status().waitingFor());
-    fields.put("med", report.routing().med());
-    return fields;
+        };
+    return new RoutingStatus.FastWithdrawal(
+        state, report.status().waitingFor(), report.routing().med());
   }
 
-  private static Object rejection(Rejection rejection) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("object", rejection.what());
-    fields.put("reason", rejection.reason());
-    fields.put("detail", rejection.detail());
-    fields.put("fault", rejection.fault());
-    return fields;
+  private static RoutingStatus.Rejected rejected(Rejection it) {
+    return new RoutingStatus.Rejected(it.what(), it.reason(), it.detail(), it.fault());
   }
 }

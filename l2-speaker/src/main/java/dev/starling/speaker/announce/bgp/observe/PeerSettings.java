@@ -5,6 +5,7 @@ import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;
 import dev.starling.speaker.core.bgp.plan.PeerCandidate;
+import dev.starling.speaker.status.node.RoutingStatus.Setting;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -14,14 +15,14 @@ final class PeerSettings {
   private static final String NONE = "none";
 
   private final Map<String, String> sources;
-  private final Map<String, Object> fields = new LinkedHashMap<>();
+  private final Map<String, Setting> fields = new LinkedHashMap<>();
 
   private PeerSettings(Map<String, String> sources) {
     this.sources = sources;
   }
 
-  /** Returns {@code {value, source}} by the name in the settings file. Values are texts. */
-  static Map<String, Object> of(PeerCandidate peer, Router router) {
+  /** Returns the settings by their names in the settings file. */
+  static Map<String, Setting> of(PeerCandidate peer, Router router) {
     Neighbor neighbor = peer.neighbor();
     var settings = new PeerSettings(peer.sources());
     PeerAddress address = neighbor.address();
@@ -65,9 +66,6 @@ final class PeerSettings {
   }
 
   private void add(String name, Object value, String sourceKey) {
-    Map<String, String> field = new LinkedHashMap<>();
-    field.put("value", value.toString());
-    field.put("source", sources.getOrDefault(sourceKey, "default"));
-    fields.put(name, field);
+    fields.put(name, new Setting(value.toString(), sources.getOrDefault(sourceKey, "default")));
   }
 }

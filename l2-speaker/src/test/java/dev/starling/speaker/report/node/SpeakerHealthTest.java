@@ -12,7 +12,6 @@ import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Speaker;
-import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.kube.KindStatus;
 import dev.starling.speaker.kube.KubeStatus;
 import dev.starling.speaker.loop.EffectExecutor;
@@ -22,8 +21,10 @@ import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.NotificationDispatcher;
 import dev.starling.speaker.loop.ScriptedMembership;
+import dev.starling.speaker.metrics.EdgeCounters;
 import dev.starling.speaker.metrics.SpeakerMetrics;
 import dev.starling.speaker.source.KubernetesReport;
+import dev.starling.speaker.status.node.KubernetesStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class StatusProviderTest {
+class SpeakerHealthTest {
   private static final long SETTLE_NANOS = 1_000_000_000;
 
   private final List<Throwable> broken = new ArrayList<>();
@@ -73,27 +74,15 @@ class StatusProviderTest {
   private List<String> overruns = List.of();
   private long watched;
   private long linksTicked;
-  private @Nullable KubernetesReport report;
+  private @Nullable KubernetesStatus report;
   private long now;
 
-  private final StatusProvider statusProvider =
-      new StatusProvider(
-          new StatusProvider.Parts(
-              loop,
-              queue,
-              table,
-              () -> watched,
-              () -> linksTicked,
-              membership,
-              () -> new ConfigStatus("starling.yaml", Instant.EPOCH, List.of()),
-              notifications,
-              () -> "normal",
-              () -> overruns,
-              () -> report,
-              () -> ""),
-          "test",
-          Instant.now(),
-          this::now);
+  private final SpeakerHealth health =
+      new SpeakerHealth(loop, table, () -> watched, () -> linksTicked, () -> overruns);
+
+  private List<String> whyNotReady() {
+    return health.whyNotReady(() -> "", () -> report, membership);
+  }
 
   private long now() {
     return now;
@@ -108,14 +97,13 @@ class StatusProviderTest {
   @Test
   void aLoopThatTurnsIsHealthyAndOneThatDoesNotIsNot() throws InterruptedException {
     now = 900_000_000L;
-    assertThat(statusProvider.health().ok()).isTrue();
+    assertThat(health.whyUnhealthy(now)).isEmpty();
 
     now = 1_500_000_000L;
-    assertThat(statusProvider.health().reasons())
-        .containsExactly("the loop has not moved for 1500 ms");
+    assertThat(health.whyUnhealthy(now)).containsExactly("the loop has not moved for 1500 ms");
 
     loop.turn();
-    assertThat(statusProvider.health().ok()).isTrue();
+    assertThat(health.whyUnhealthy(now)).isEmpty();
   }
 
   @Test
@@ -126,14 +114,14 @@ class StatusProviderTest {
     now = 4_000_000_000L;
     loop.turn();
 
-    assertThat(statusProvider.health().reasons())
+    assertThat(health.whyUnhealthy(now))
         .containsExactly("the interfaces are not watched", "eth0 is not captured: told to");
   }
 
   @Test
   void aWaitPastItsDeadlineFailsTheHealthCheck() {
     overruns = List.of("still joining");
-    assertThat(statusProvider.health().reasons()).containsExactly("still joining");
+    assertThat(health.whyUnhealthy(now)).containsExactly("still joining");
   }
 
   @Test
@@ -141,11 +129,11 @@ class StatusProviderTest {
     now = 31_000_000_000L;
     watched = now;
     loop.turn();
-    assertThat(statusProvider.health().reasons())
+    assertThat(health.whyUnhealthy(now))
         .containsExactly("the link thread has been stuck for 31000 ms");
 
     linksTicked = now;
-    assertThat(statusProvider.health().ok()).isTrue();
+    assertThat(health.whyUnhealthy(now)).isEmpty();
   }
 
   @Test
@@ -156,7 +144,7 @@ class StatusProviderTest {
         new LinkInfo("eth0", true, 7, true, true, 1, up.mac(), false, "br0", 1500, up.assigned()));
     loop.turn();
 
-    assertThat(statusProvider.health().ok()).isTrue();
+    assertThat(health.whyUnhealthy(now)).isEmpty();
     assertThat(table.all())
         .extracting(Port::obstacle)
         .containsExactly("port of br0: name br0 instead");
@@ -170,19 +158,22 @@ class StatusProviderTest {
     opener.refusing = true;
     ports.seen(FakeOpener.up("eth1"));
     loop.turn();
-    assertThat(statusProvider.health().ok()).isTrue();
+    assertThat(health.whyUnhealthy(now)).isEmpty();
   }
 
   @Test
   void aSpeakerIsNotReadyBeforeItHasSettled() {
-    assertThat(statusProvider.readiness().reasons()).containsExactly("not settled yet");
+    assertThat(whyNotReady()).containsExactly("not settled yet");
   }
 
   @Test
   void notesOfTheStartAreCountedOnceThereAreMetrics() {
     reporter.onNote(new Note.Suspected("n2", 200), 0);
-    SpeakerMetrics metrics = new SpeakerMetrics(statusProvider.numbers());
-    reporter.count(metrics);
+    SpeakerMetrics metrics =
+        new SpeakerMetrics(
+            new StatusAssembler(loop.lastStatus())::build,
+            () -> EdgeCounters.of(table, queue, loop, notifications, 0, null));
+    reporter.count(metrics::note);
     reporter.onNote(new Note.Suspected("n3", 200), 0);
 
     assertThat(metrics.scrape())
@@ -202,8 +193,8 @@ class StatusProviderTest {
   @Test
   void aSpeakerThatItsClusterDoesNotCountSaysSo() {
     var known = new KubeStatus(true, 1, List.of(), Collections.emptySortedMap());
-    report = new KubernetesReport(known, null, List.of(), "no Pod of ours");
-    assertThat(statusProvider.readiness().reasons()).containsExactly("no Pod of ours");
+    report = KubernetesReport.of(known, null, List.of(), "no Pod of ours");
+    assertThat(whyNotReady()).containsExactly("no Pod of ours");
   }
 
   @Test
@@ -211,12 +202,12 @@ class StatusProviderTest {
     var kind =
         new KindStatus("pods", KindStatus.State.STARTING, 0, 0, 0, 0, 0, 0, "connection refused");
     report =
-        new KubernetesReport(
+        KubernetesReport.of(
             new KubeStatus(false, 0, List.of(kind), Collections.emptySortedMap()),
             null,
             List.of(),
             "");
-    assertThat(statusProvider.readiness().reasons())
+    assertThat(whyNotReady())
         .singleElement()
         .asString()
         .contains("has not told yet", "pods: connection refused");

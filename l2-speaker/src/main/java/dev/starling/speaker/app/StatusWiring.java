@@ -1,0 +1,130 @@
+package dev.starling.speaker.app;
+
+import dev.starling.membership.Membership;
+import dev.starling.speaker.announce.address.AddressWorker;
+import dev.starling.speaker.announce.bgp.BgpWorker;
+import dev.starling.speaker.announce.bgp.observe.BgpFields;
+import dev.starling.speaker.announce.bgp.observe.BgpMonitor;
+import dev.starling.speaker.announce.link.LinkWorker;
+import dev.starling.speaker.announce.link.Port;
+import dev.starling.speaker.announce.link.PortTable;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.Diagnosis;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.host.HostSubnets;
+import dev.starling.speaker.http.Health;
+import dev.starling.speaker.http.NodePages;
+import dev.starling.speaker.loop.Loop;
+import dev.starling.speaker.metrics.SpeakerMetrics;
+import dev.starling.speaker.report.assignment.AssignmentReport;
+import dev.starling.speaker.report.node.MembershipReport;
+import dev.starling.speaker.report.node.NoteReporter;
+import dev.starling.speaker.report.node.ProblemMonitor;
+import dev.starling.speaker.report.node.ProgressDeadline;
+import dev.starling.speaker.report.node.SpeakerHealth;
+import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.speaker.report.overview.NodeReporter;
+import dev.starling.speaker.report.why.LocalState;
+import dev.starling.speaker.source.ConfigReloader;
+import dev.starling.speaker.source.PlanSource;
+import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.speaker.status.node.NodeStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Asks each edge of a running speaker for its part of the status. Thread-safe. */
+record StatusWiring(
+    RunningSpeaker.Identity identity,
+    Supplier<SpeakerSettings> settings,
+    Supplier<String> scheduling,
+    ConfigReloader reloader,
+    Loop loop,
+    Membership membership,
+    PortTable ports,
+    LinkWorker links,
+    AddressWorker addresses,
+    BgpWorker bgp,
+    Applications applications,
+    PlanSource plans,
+    ProblemMonitor problems) {
+
+  /** How long a request for the state may wait for the loop. */
+  private static final Duration PATIENCE = Duration.ofMillis(500);
+
+  NodePages pages(ProgressDeadline deadline, BgpMonitor routes, SpeakerMetrics metrics) {
+    var health =
+        new SpeakerHealth(
+            loop, ports, links::lastPollNanos, links::lastTickNanos, deadline::overruns);
+    return new NodePages(
+        () -> Health.of(health.whyUnhealthy(System.nanoTime())),
+        () -> Health.of(health.whyNotReady(routes::pending, this::kubernetes, membership)),
+        () -> NodePages.body(whole(loop.status(PATIENCE))),
+        metrics::scrape);
+  }
+
+  /** Leaves out the addresses and the warnings, which take time and have no metric. */
+  NodeStatus forMetrics() {
+    return gather(loop.status(PATIENCE)).build();
+  }
+
+  NodeReporter.Facts forPeers(SpeakerStatus core) {
+    return new NodeReporter.Facts(
+        whole(core), identity.executed(), settings.get(), membership.status(), bgp.report());
+  }
+
+  LocalState forWhy(List<ServicePlan> services) {
+    var snapshot = loop.snapshot(Duration.ofMillis(200));
+    SpeakerStatus core = snapshot == null ? loop.status(Duration.ZERO) : snapshot.status();
+    return new LocalState(
+        core,
+        services,
+        ports.all().stream().map(Port::state).toList(),
+        gather(core).build(),
+        bgp.report(),
+        loop.diagnosis().graces(),
+        plans.clusterServices(),
+        snapshot == null ? null : snapshot.outcome());
+  }
+
+  private NodeStatus whole(SpeakerStatus core) {
+    StatusAssembler status = gather(core).addresses(addresses.report());
+    if (plans.allocatorStatus() != null) {
+      status.warnings(AssignmentReport.warnings(settings.get(), HostSubnets.all()));
+    }
+    return status.build();
+  }
+
+  private StatusAssembler gather(SpeakerStatus core) {
+    SortedMap<String, String> obstacles = new TreeMap<>();
+    ports.all().forEach(port -> obstacles.put(port.name(), port.obstacle()));
+    long uptimeMillis = NoteReporter.millisSince(identity.executed());
+    Diagnosis diagnosis = loop.diagnosis();
+    return new StatusAssembler(core.explained(obstacles))
+        .process(identity.version(), uptimeMillis, Instant.now(), scheduling.get())
+        .problems(problems.current())
+        .diagnosis(diagnosis)
+        .applications(applications.status())
+        .config(reloader.status())
+        .membership(
+            MembershipReport.of(
+                membership.status(),
+                membership.hostProbe(),
+                loop.capabilities(),
+                diagnosis.stalls(),
+                System.nanoTime()))
+        .bgp(BgpFields.of(bgp.report()))
+        .assignment(
+            AssignmentReport.of(plans.allocatorStatus(), plans.allocatorLeader(), settings.get()))
+        .kubernetes(kubernetes());
+  }
+
+  private @Nullable KubernetesStatus kubernetes() {
+    return plans.report(links.withheld());
+  }
+}

@@ -1,0 +1,189 @@
+package dev.starling.speaker.report.node;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.announce.address.AddressReport;
+import dev.starling.speaker.core.Diagnosis;
+import dev.starling.speaker.core.FlightRecord;
+import dev.starling.speaker.core.MappedList;
+import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.log.FlightStory;
+import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.ApplicationStatus;
+import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.speaker.status.node.GroupStatus;
+import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.speaker.status.node.RoutingStatus;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalDouble;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a {@link NodeStatus} from the core's state and from the edges that are added. */
+public final class StatusAssembler {
+
+  private final SpeakerStatus core;
+  private final List<Problem> warnings = new ArrayList<>();
+  private Run process = new Run("", 0, Instant.EPOCH, "");
+  private List<Problem> problems = List.of();
+  private Diagnosis diagnosis = Diagnosis.NONE;
+  private AddressReport addresses = AddressReport.NONE;
+  private ApplicationStatus applications = ApplicationStatus.NONE;
+  private NodeStatus.Config config = new NodeStatus.Config("", "", List.of());
+  private @Nullable GroupStatus membership;
+  private @Nullable RoutingStatus bgp;
+  private @Nullable AssignmentStatus assignment;
+  private @Nullable KubernetesStatus kubernetes;
+
+  private record Run(String version, long uptimeMillis, Instant time, String scheduling) {}
+
+  public StatusAssembler(SpeakerStatus core) {
+    this.core = core;
+  }
+
+  public StatusAssembler process(
+      String version, long uptimeMillis, Instant time, String scheduling) {
+    process = new Run(version, uptimeMillis, time, scheduling);
+    return this;
+  }
+
+  public StatusAssembler addresses(AddressReport addresses) {
+    this.addresses = addresses;
+    return warnings(addresses.warnings());
+  }
+
+  public StatusAssembler warnings(List<Problem> more) {
+    warnings.addAll(more);
+    return this;
+  }
+
+  public StatusAssembler problems(List<Problem> problems) {
+    this.problems = problems;
+    return this;
+  }
+
+  public StatusAssembler diagnosis(Diagnosis diagnosis) {
+    this.diagnosis = diagnosis;
+    return this;
+  }
+
+  public StatusAssembler applications(ApplicationStatus applications) {
+    this.applications = applications;
+    return this;
+  }
+
+  public StatusAssembler config(NodeStatus.Config config) {
+    this.config = config;
+    return this;
+  }
+
+  public StatusAssembler membership(GroupStatus membership) {
+    this.membership = membership;
+    return this;
+  }
+
+  public StatusAssembler bgp(@Nullable RoutingStatus bgp) {
+    this.bgp = bgp;
+    return this;
+  }
+
+  public StatusAssembler assignment(@Nullable AssignmentStatus assignment) {
+    this.assignment = assignment;
+    return this;
+  }
+
+  public StatusAssembler kubernetes(@Nullable KubernetesStatus kubernetes) {
+    this.kubernetes = kubernetes;
+    return this;
+  }
+
+  /** Returns the status. It converts an IP only when it is read, so thousands need no memory. */
+  public NodeStatus build() {
+    long leaseMillis = core.permit().remainingMillis();
+    return new NodeStatus(
+        process.version,
+        process.uptimeMillis,
+        process.time.toString(),
+        core.node(),
+        new NodeStatus.State(core.state().name(), core.stateAgeMillis(), core.why()),
+        core.majority(),
+        core.expected(),
+        core.witnessed(),
+        problems,
+        List.copyOf(warnings),
+        new NodeStatus.Permit(core.permit().held(), leaseMillis == -1 ? null : leaseMillis),
+        core.view(),
+        diagnosis.graces().stream().map(this::restart).toList(),
+        core.links().stream().map(this::link).toList(),
+        new MappedList<>(core.ips(), this::ip),
+        bgp,
+        assignment,
+        applications,
+        new MappedList<>(core.failovers(), this::failover),
+        membership == null ? Json.empty(GroupStatus.class) : membership,
+        kubernetes,
+        config,
+        process.scheduling);
+  }
+
+  private NodeStatus.Restart restart(Grace grace) {
+    return new NodeStatus.Restart(
+        grace.node(),
+        grace.planned(),
+        grace.leftMillis(core.atNanos()),
+        grace.holders().size(),
+        grace.answered().size());
+  }
+
+  private NodeStatus.Link link(SpeakerStatus.LinkStatus link) {
+    LinkEvidence check = diagnosis.links().get(link.name());
+    return new NodeStatus.Link(
+        link.name(),
+        link.present(),
+        link.up(),
+        link.carrier(),
+        link.usable(),
+        link.mac(),
+        link.index(),
+        link.witness(),
+        link.obstacle(),
+        check == null ? null : check.reach().word(),
+        check != null && check.dead());
+  }
+
+  private NodeStatus.Ip ip(SpeakerStatus.IpStatus ip) {
+    String mode = addresses.modes().getOrDefault(ip.service(), "");
+    return new NodeStatus.Ip(
+        ip.ip(),
+        ip.service(),
+        ip.policy(),
+        ip.owner(),
+        ip.owned(),
+        ip.answering(),
+        ip.silence() == null ? null : ip.silence().name(),
+        ip.candidates(),
+        ip.excluded(),
+        ip.links(),
+        ip.sinceMillis(),
+        mode,
+        mode.isEmpty() ? null : addresses.links().getOrDefault(ip.ip(), List.of()));
+  }
+
+  private NodeStatus.Failover failover(FlightRecord flight) {
+    FlightStory story = FlightStory.of(flight);
+    OptionalDouble total = story.totalMillis();
+    return new NodeStatus.Failover(
+        flight.cause().name(),
+        flight.from(),
+        flight.to(),
+        flight.epoch(),
+        flight.ips(),
+        flight.ipCount(),
+        story.phases().isEmpty() ? null : Math.round((core.atNanos() - story.startNanos()) / 1e6),
+        total.isEmpty() ? null : total.getAsDouble(),
+        story.phases().stream().map(it -> new NodeStatus.Phase(it.key(), it.millis())).toList());
+  }
+}

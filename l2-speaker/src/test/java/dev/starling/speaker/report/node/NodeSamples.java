@@ -1,0 +1,191 @@
+package dev.starling.speaker.report.node;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.ipam.AllocatorStatus;
+import dev.starling.membership.DropReason;
+import dev.starling.membership.HostProbeStatus;
+import dev.starling.membership.MembershipStatus;
+import dev.starling.membership.Problem;
+import dev.starling.membership.Stall;
+import dev.starling.speaker.Configs;
+import dev.starling.speaker.Samples;
+import dev.starling.speaker.announce.address.AddressReport;
+import dev.starling.speaker.announce.bgp.observe.BgpFields;
+import dev.starling.speaker.announce.bgp.observe.BgpSamples;
+import dev.starling.speaker.apps.hooks.ApplicationSamples;
+import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.Diagnosis;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.linkcheck.Reach;
+import dev.starling.speaker.core.stall.StallStatus;
+import dev.starling.speaker.kube.KindStatus;
+import dev.starling.speaker.kube.KubeStatus;
+import dev.starling.speaker.kube.deadnode.rules.Guard;
+import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
+import dev.starling.speaker.kube.deadnode.rules.WriteResult;
+import dev.starling.speaker.kube.plan.Unplanned;
+import dev.starling.speaker.kube.writes.WriterStatus;
+import dev.starling.speaker.metrics.EdgeCounters;
+import dev.starling.speaker.metrics.MetricSources;
+import dev.starling.speaker.metrics.SpeakerMetrics;
+import dev.starling.speaker.report.assignment.AllocatorSamples;
+import dev.starling.speaker.report.assignment.AssignmentReport;
+import dev.starling.speaker.source.KubernetesReport;
+import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.speaker.status.node.NodeStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What the edges of a speaker know, with something of everything. */
+public final class NodeSamples {
+
+  private static final MarkerStatus MARKING =
+      new MarkerStatus(
+          Map.of(WriteResult.MARKED, 6L),
+          Map.of(Guard.HOST_ANSWERS, 2L),
+          1,
+          Map.of("n2", 2, "n3", 3),
+          Set.of("n3"),
+          List.of(),
+          List.of(),
+          "");
+
+  private static final MembershipStatus MEMBERSHIP =
+      new MembershipStatus(
+          "lab",
+          "",
+          true,
+          List.of(
+              new MembershipStatus.Key("0a1b2c3d", true, true, 1_000, List.of("n3")),
+              new MembershipStatus.Key("55443322", false, true, 5_000, List.of()),
+              new MembershipStatus.Key("99887766", false, false, 60_000, List.of())),
+          List.of(
+              new MembershipStatus.PeerState("n2", true, 9, false, "", -1),
+              new MembershipStatus.PeerState("n3", true, 9, true, "99887766", 12)),
+          new MembershipStatus.Counts(1, 2, 3, 4, 5, 6, 7, 8),
+          new TreeMap<>(Map.of(DropReason.BAD_TAG, 7L)));
+  private static final HostProbeStatus<String> HOST_PROBE =
+      new HostProbeStatus<>(
+          HostProbeStatus.State.ACTIVE,
+          List.of(),
+          Map.of("n2", HostProbeStatus.Kernel.ANSWERS, "n3", HostProbeStatus.Kernel.UNANSWERED),
+          List.of(),
+          new HostProbeStatus.Counts(40, 3, 2, 1));
+  private static final List<Capability.Support> CAPABILITIES =
+      List.of(new Capability.Support(Capability.EXTENSION_FIELDS, List.of("n3")));
+  private static final Diagnosis DIAGNOSIS =
+      new Diagnosis(
+          new TreeMap<>(Map.of("eth0", new LinkEvidence(Reach.NONE, true, false, List.of()))),
+          List.of(),
+          List.of(),
+          List.of(Samples.grace("10.0.0.80")),
+          new StallStatus(
+              3_000_000_000L,
+              "",
+              List.of(
+                  new StallStatus.Entry(
+                      "n2", Stall.Phase.RESUMED, -12_400_000_000L, 640_000_000))));
+  private static final List<Problem> PROBLEMS =
+      List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
+  private static final AddressReport ADDRESSES =
+      new AddressReport(
+          Map.of("web", "owner", "mail", "healthy"),
+          Map.of("10.0.0.80", List.of("lo")),
+          List.of(new Problem("address_missing", "", "No link has it.", "Add it.")));
+  private static final KubeStatus KUBE =
+      new KubeStatus(
+          true,
+          3,
+          List.of(
+              new KindStatus("services", KindStatus.State.WATCHING, 500, 11, 9, 1_000, 1, 2, null),
+              new KindStatus(
+                  "bgpadvertisements", KindStatus.State.LOST, 4, 0, 0, 2_500, 5, 6, "timeout")),
+          new TreeMap<>(Map.of("watch", 7L, "list", 6L)));
+  private static final WriterStatus WRITES =
+      new WriterStatus(
+          new TreeMap<>(Map.of("event/written", 4L)),
+          new TreeMap<>(Map.of("full", 1L)),
+          2,
+          true,
+          "refused",
+          null);
+  private static final List<Unplanned> UNPLANNED =
+      List.of(
+          new Unplanned("app/a", "ipNotAllowed", "192.0.2.7"),
+          new Unplanned("app/b", "ipNotAllowed", ""));
+  private static final String SETTINGS =
+      """
+      bind: 192.0.2.1
+      keyFile: key
+      kubernetes:
+        {namespace: lb, podSelector: app=starling, assign: true, pools: {name: lan, addresses: 198.51.100.240/24}}
+      """;
+  private static final List<Subnet> SUBNETS = List.of(new Subnet(ServiceIp.of("192.0.2.0"), 24));
+
+  private NodeSamples() {}
+
+  /** Returns a speaker on a host, with checks, addresses, BGP, a restart and a stall. */
+  public static NodeStatus host() {
+    return common("realtime refused: why", List.of("starling.yaml:1:1: bad"))
+        .membership(
+            MembershipReport.of(MEMBERSHIP, HOST_PROBE, CAPABILITIES, DIAGNOSIS.stalls(), 0))
+        .problems(PROBLEMS)
+        .diagnosis(DIAGNOSIS)
+        .addresses(ADDRESSES)
+        .applications(ApplicationSamples.failing())
+        .bgp(BgpFields.of(BgpSamples.full()))
+        .build();
+  }
+
+  /** Returns a speaker on Kubernetes whose allocator leads. */
+  public static NodeStatus pod() {
+    return common("normal", List.of())
+        .membership(
+            MembershipReport.of(
+                MEMBERSHIP, HostProbeStatus.off(), CAPABILITIES, StallStatus.NONE, 0))
+        .kubernetes(KubernetesReport.of(KUBE, WRITES, UNPLANNED, ""))
+        .assignment(assignment(AllocatorSamples.troubled()))
+        .warnings(AssignmentReport.warnings(Configs.extended(SETTINGS), SUBNETS))
+        .build();
+  }
+
+  public static AssignmentStatus assignment(AllocatorStatus allocator) {
+    return Objects.requireNonNull(AssignmentReport.of(allocator, "n1", Configs.extended(SETTINGS)));
+  }
+
+  public static EdgeCounters counters(@Nullable MarkerStatus deadNodes) {
+    return new EdgeCounters(
+        List.of(new MetricSources.Count("eth0", "arp", 5)),
+        List.of(new MetricSources.Count("eth0", "not_ours", 100)),
+        12,
+        Map.of("Note", 3L),
+        4,
+        1_500_000,
+        6,
+        Map.of(),
+        deadNodes);
+  }
+
+  /** Returns the metrics of {@link #host}, after one note of each kind. */
+  public static String hostMetrics() {
+    var metrics = new SpeakerMetrics(NodeSamples::host, () -> counters(null));
+    Samples.NOTES.forEach(metrics::note);
+    return metrics.scrape();
+  }
+
+  public static String podMetrics() {
+    return new SpeakerMetrics(NodeSamples::pod, () -> counters(MARKING)).scrape();
+  }
+
+  private static StatusAssembler common(String scheduling, List<String> faults) {
+    return new StatusAssembler(Samples.status())
+        .process("0.1.0", 2_100, Instant.EPOCH, scheduling)
+        .config(new NodeStatus.Config("starling.yaml", "2026-11-30T03:15:25Z", faults));
+  }
+}
