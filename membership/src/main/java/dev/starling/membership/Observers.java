@@ -10,7 +10,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  *
  * <p>A lease rests on all members computing the same observers, so the number must follow from the
  * view alone. A member therefore states what it supports in the lower half of its incarnation,
- * which older speakers draw at random and never interpret (decision 58).
+ * which older speakers draw at random and never interpret.
  *
  * @param configured the setting {@code detection.observers}, or its default
  */

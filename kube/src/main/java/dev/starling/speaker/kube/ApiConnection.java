@@ -209,7 +209,7 @@ public final class ApiConnection implements AutoCloseable {
 
   /**
    * The body of the answer to a GET. To be closed. One that has an end may come packed: the JVM
-   * unpacks much faster than it decrypts (decision 9).
+   * unpacks much faster than it decrypts.
    *
    * @param silenceMillis how long it may fall silent
    * @param wholeMillis how long it may take until its end; 0 for ever

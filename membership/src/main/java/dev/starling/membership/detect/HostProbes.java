@@ -18,9 +18,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a dead host before the timeout, by probing its kernel when a heartbeat is late (decision
- * 57). A probe counts as unanswered only if a reference host has replied to the probe after it, so
- * an observer that is cut off, or behind a switch that pauses, reports no member.
+ * Finds a dead host before the timeout, by probing its kernel when a heartbeat is late
+ * (docs/explanation/design-detection.md). A probe counts as unanswered only if a reference host has
+ * replied to the probe after it, so an observer that is cut off, or behind a switch that pauses,
+ * reports no member.
  */
 final class HostProbes {
   /** A report is repeated after three probes, and outlasts one repetition. */

@@ -3,7 +3,7 @@ package dev.starling.membership.detect;
 /**
  * How long one member's answers take. A late one has waited in a queue, that member's or ours: it
  * tells of congestion, where a missing one may tell of loss or death. More datagrams would make it
- * worse (RFC 8085, section 3.1; decision 28).
+ * worse (RFC 8085, section 3.1).
  */
 final class RoundTrips {
   /** So many answers in time, one after the other, show that a queue stays short. */

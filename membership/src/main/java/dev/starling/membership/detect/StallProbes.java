@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a stalled speaker from a dead host, by probing the kernel of each observed member whose
- * heartbeat is late (decision 60). {@link Subjects#timeoutNanos} acts on the replies.
+ * heartbeat is late (docs/explanation/design-detection.md). {@link Subjects#timeoutNanos} acts on
+ * the replies.
  */
 final class StallProbes {
   /** {@link HostProbes} shares the socket, and counts from 1. */

@@ -237,7 +237,7 @@ final class Subjects {
     return probed.values();
   }
 
-  /* Lateness is estimated (decisions 24, 28 and 29) only where no kernel can be asked. */
+  /* Lateness is estimated only where no kernel can be asked. */
   private long plainTimeoutNanos(MemberId member, @Nullable Subject subject) {
     if (subject != null && subject.echoes && graceNanos > 0) {
       return timeoutNanos;

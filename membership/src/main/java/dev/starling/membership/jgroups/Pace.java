@@ -1,7 +1,8 @@
 package dev.starling.membership.jgroups;
 
 /**
- * The timers of the group's protocols, which follow the round-trip time (decision 28).
+ * The timers of the group's protocols, which follow the round-trip time
+ * (docs/explanation/design-detection.md).
  *
  * @param delayMillis how long most answers wait in queues at present; 0 while they come in time
  */

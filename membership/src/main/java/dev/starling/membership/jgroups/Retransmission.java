@@ -19,7 +19,7 @@ import org.jgroups.util.SeqnoList;
 /**
  * JGroups' reliable multicasts and unicasts, on one timer that follows the round-trip time. Their
  * own timers are fixed: what only waits in a queue for a second would be sent twenty times more,
- * into the same queue (decision 28). The timer stops while nothing is in flight.
+ * into the same queue. The timer stops while nothing is in flight.
  */
 final class Retransmission {
   private static final long TICK_MILLIS = Pace.USUAL.retransmitMillis();
@@ -195,7 +195,7 @@ final class Retransmission {
 
     /*
      * JGroups would go on for four minutes. What is sent to a host without power waits in the
-     * kernel, and that for ten of them blocks the socket (decision 8).
+     * kernel, and that for ten of them blocks the socket.
      */
     private boolean mayBeThere(Address other) {
       return members.contains(other) || heard.test(other);

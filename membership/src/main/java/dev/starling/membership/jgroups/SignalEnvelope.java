@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes that JGroups puts around a {@link SignalHeader}, so that a heartbeat needs no message
- * object (decision 59). They are copied from a message that JGroups has serialized, and only the
- * peer's address differs between datagrams. Immutable.
+ * object. They are copied from a message that JGroups has serialized, and only the peer's address
+ * differs between datagrams. Immutable.
  */
 final class SignalEnvelope {
   private static final int ADDRESS_BYTES = 2 * Long.BYTES;

@@ -170,8 +170,8 @@ final class DetectionIT {
 
   /** Until every speaker may answer by the last view that it was told of, and none is strained. */
   static void awaitPermits(Cluster cluster) {
-    // In its first 0.4 s a speaker bears a silence for four timeouts (decision 28). So does a
-    // strained one, until ten seconds after its last pause (decision 24).
+    // In its first 0.4 s a speaker bears a silence for four timeouts. So does a
+    // strained one, until ten seconds after its last pause.
     await()
         .during(Duration.ofMillis(700))
         .pollInterval(Duration.ofMillis(5))

@@ -10,8 +10,8 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * A protocol feature that a speaker may use only when every member of its view supports it.
  *
  * <p>Wire protocol 1 rejects unknown flags, fields and messages, so the capabilities travel in the
- * list of MAC addresses of a description, as one multicast address that no link can have (decision
- * 33). Its first byte is {@code 0x53}, and each of the other 40 bits is one capability.
+ * list of MAC addresses of a description, as one multicast address that no link can have. Its first
+ * byte is {@code 0x53}, and each of the other 40 bits is one capability.
  */
 @Internal
 public enum Capability {

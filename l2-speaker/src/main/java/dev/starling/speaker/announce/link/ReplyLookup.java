@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up the routes for the clients of one link (decision 66). */
+/** Looks up the routes for the clients of one link. */
 final class ReplyLookup {
   private static final int SUBNETS_MAX = 8;
   private static final int VRF_IPS_MAX = 256;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Finds a speaker that stays too long in states that should end by themselves: without a view, in a
  * merge, settling, yielding or without its lease. A change from one to another does not restart the
  * time. States that a restart cannot end do not count, or a liveness probe would restart the
- * speaker again and again (decision 36).
+ * speaker again and again.
  */
 public final class ProgressDeadline implements Supplier<List<Problem>> {
   /** Beyond the settle time. The longest wait by design is 30 s of yielding. */

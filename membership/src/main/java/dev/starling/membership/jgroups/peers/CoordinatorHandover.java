@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes this member the coordinator, without a change of members. Only coordinators can merge
- * groups, so one that cannot reach an outsider would keep that outsider out for ever (decision 36).
+ * groups, so one that cannot reach an outsider would keep that outsider out for ever.
  */
 public final class CoordinatorHandover {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorHandover.class);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * JGroups' membership protocol, in which any member passes a view on to one that the coordinator
- * does not reach (decision 26).
+ * does not reach.
  *
  * <p>After each view a member sends its id to a few others. The member with the newer view sends it
  * in full. Both messages are JGroups' own, and an older speaker ignores an id that is ahead of its

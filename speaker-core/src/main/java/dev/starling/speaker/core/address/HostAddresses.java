@@ -39,7 +39,7 @@ public final class HostAddresses {
   /** The speaker recognises its addresses by a lifetime of at most this. */
   private static final int LIFETIME_MAX_SECONDS = 300;
 
-  /** Observers wait for up to four timeouts before they evict a slow owner (decision 24). */
+  /** Observers wait for up to four timeouts before they evict a slow owner. */
   private static final int SLOW_LEASES = 4;
 
   private record Managed(String service, AddressMode mode, boolean candidate) {}

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles descriptions and their acknowledgements. A broken path between two members changes no
- * view, so an unacknowledged description is also relayed through a third member (decision 26).
+ * view, so an unacknowledged description is also relayed through a third member.
  */
 public final class DescriptionExchange {
   private final MemberId self;

@@ -25,9 +25,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects unique IPs in a cluster whose members do not all observe one another (decision 58). An
- * owner's permit then also needs a quorum lease, and no unique IP moves while a speaker outside the
- * view may hold both leases. Where all expected nodes observe one another, it permits everything.
+ * Protects unique IPs in a cluster whose members do not all observe one another
+ * (docs/explanation/design-ownership.md). An owner's permit then also needs a quorum lease, and no
+ * unique IP moves while a speaker outside the view may hold both leases. Where all expected nodes
+ * observe one another, it permits everything.
  */
 public final class UniqueGuard {
   private static final int REPORTS_MAX = 4096;

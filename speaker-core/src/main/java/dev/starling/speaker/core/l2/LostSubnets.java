@@ -14,8 +14,8 @@ import java.util.TreeSet;
 
 /**
  * The subnets with service IPs that this node is cut off from: it has or had an address in them on
- * a failed link, and has none on a working one (decision 27). They are remembered, because a link
- * may lose its addresses with its carrier, or disappear.
+ * a failed link, and has none on a working one. They are remembered, because a link may lose its
+ * addresses with its carrier, or disappear.
  */
 final class LostSubnets {
   /** With the name of the link that had it. */

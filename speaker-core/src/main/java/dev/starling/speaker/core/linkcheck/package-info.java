@@ -1,6 +1,6 @@
 /**
  * Checks that each service link reaches its segment and that the host can reply there, and demotes
- * this node for the IPs of a link that fails (decision 34). Pure.
+ * this node for the IPs of a link that fails (docs/explanation/design-ownership.md). Pure.
  */
 @Internal
 @NullMarked

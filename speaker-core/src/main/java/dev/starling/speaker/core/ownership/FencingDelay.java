@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays a claim until the lease of a departed member must have expired. That member may be alive:
- * a crash hint can be wrong (decision 6), and a merge under packet loss can leave it out.
+ * a crash hint can be wrong, and a merge under packet loss can leave it out.
  *
  * <p>A member that enough observers found silent loses its lease one timeout after it was last
  * heard. Any other member keeps it until one timeout after a quorum has left the old view. Unique

@@ -1,6 +1,6 @@
 /**
  * Lets a node keep its IPs while its speaker restarts. The node that would take an IP over answers
- * with the absent node's MAC address instead (decision 54). Pure.
+ * with the absent node's MAC address instead (docs/explanation/design-ownership.md). Pure.
  */
 @Internal
 @NullMarked

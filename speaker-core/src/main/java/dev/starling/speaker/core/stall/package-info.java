@@ -1,4 +1,7 @@
-/** Keeps the IPs of a peer in service while its speaker is stalled (decision 60). */
+/**
+ * Keeps the IPs of a peer in service while its speaker is stalled
+ * (docs/explanation/design-detection.md).
+ */
 @Internal
 @NullMarked
 package dev.starling.speaker.core.stall;
