@@ -20,16 +20,22 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The configuration of bgpd. Decision 45 gives the reason for each fixed command. */
+/** The configuration of bgpd. */
 public final class BgpDiffer implements Differ {
   private static final List<String> INSTANCE =
       List.of(
+          // BIRD would keep the routes of a dead node for 120 s.
           "bgp graceful-restart-disable",
+          // A peer with graceful restart would drop the routes when the new session opens.
           "bgp graceful-restart preserve-fw-state",
+          // Such a peer might keep the routes after a deliberate close.
           "no bgp graceful-restart notification",
           "no bgp default ipv4-unicast",
+          // With zebra, nothing would be announced.
           "no bgp network import-check",
+          // FRR 8.4 would not send a new MED.
           "no bgp suppress-duplicates",
+          // Updates would wait for this timer, as for the delay timer of the route maps.
           "coalesce-time 0");
 
   /** What bgpd has of one neighbor. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The route maps of bgpd. A prefix has the tag of its class, and each neighbor's outbound map has
  * one entry for each tag. One {@code network} command therefore changes all peers and attributes of
- * a prefix at once (decision 45).
+ * a prefix at once.
  */
 final class RouteClasses {
   /** The most classes that prefixes may ask for. */

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Pings the API server over the connection that the watches use, and replaces the client when that
- * connection is silent (decision 38). Thread-safe.
+ * connection is silent. Thread-safe.
  *
  * <p>Watches move to the new client at once. Lists and writes stay on the old one, because the
  * server may only be slow. They are aborted if the new connection answers before the old one does.

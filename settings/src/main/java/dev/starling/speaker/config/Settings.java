@@ -285,7 +285,7 @@ public final class Settings {
 
   /**
    * {@link #DETECTION_OBSERVERS} on Kubernetes while the view has a speaker without quorum leases,
-   * which uses this number (decision 21).
+   * which uses this number (design-kubernetes.md).
    */
   static final int OBSERVERS_IN_KUBERNETES = 16;
 

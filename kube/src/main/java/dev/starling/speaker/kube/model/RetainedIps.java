@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the IPs of a Service in its pool after the pool has lost them, until the allocator
- * renumbers the Service (decision 64). A status alone proves nothing: this speaker must have seen
- * the IPs in that pool, or their claims must name the Service. For one thread.
+ * renumbers the Service. A status alone proves nothing: this speaker must have seen the IPs in that
+ * pool, or their claims must name the Service. For one thread.
  */
 @Internal
 public final class RetainedIps {

@@ -5,10 +5,10 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a speaker writes a key into a Secret that has none (decision 49). Each write is
- * conditional on the version at which the Secret was empty, so at most one succeeds, and a repeated
- * write is harmless. The answer to a write only sets the time of the next one: every speaker, the
- * winner too, takes the key from its watch.
+ * Decides when a speaker writes a key into a Secret that has none. Each write is conditional on the
+ * version at which the Secret was empty, so at most one succeeds, and a repeated write is harmless.
+ * The answer to a write only sets the time of the next one: every speaker, the winner too, takes
+ * the key from its watch.
  */
 @Internal
 public final class KeyGeneration {

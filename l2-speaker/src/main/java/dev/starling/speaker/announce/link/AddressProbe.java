@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the hosts that hold addresses in this node's subnets (decision 64). It opens a capture of
- * its own, because the speaker's captures drop frames about addresses outside the plan.
+ * Finds the hosts that hold addresses in this node's subnets. It opens a capture of its own,
+ * because the speaker's captures drop frames about addresses outside the plan.
  */
 @Internal
 public final class AddressProbe {

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Announces service IPs to routers. It emits the whole desired state of FRR whenever that changes.
- * Without {@code ownerOnly} a route needs neither the election nor the lease (decision 44).
+ * Without {@code ownerOnly} a route needs neither the election nor the lease.
  */
 public final class BgpAdvertiser implements Advertiser {
   /** A new view lacks a quorum until its descriptions arrive, which must not flap every route. */

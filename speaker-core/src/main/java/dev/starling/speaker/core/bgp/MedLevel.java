@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Fast withdrawal: all members announce with one MED, the level, and the survivors of a death lower
- * it, so that a router prefers their routes to the stale ones (decision 44).
+ * it, so that a router prefers their routes to the stale ones.
  */
 final class MedLevel {
   /** At one death a second this lasts 126 years. */

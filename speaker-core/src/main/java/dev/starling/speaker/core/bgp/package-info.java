@@ -1,4 +1,4 @@
-/** Decides which routes this node announces, and with which MED (decision 44). Pure. */
+/** Decides which routes this node announces, and with which MED (design-bgp.md). Pure. */
 @Internal
 @NullMarked
 package dev.starling.speaker.core.bgp;

@@ -1,4 +1,4 @@
-/** Makes a node that has missed a change of the plan yield to its peers (decision 65). */
+/** Makes a node that has missed a change of the plan yield to its peers (design-kubernetes.md). */
 @Internal
 @NullMarked
 package dev.starling.speaker.core.stale;

@@ -1,4 +1,4 @@
-/** Decides which Pods of a dead node are marked as not ready (decision 56). Pure. */
+/** Decides which Pods of a dead node are marked as not ready (design-kubernetes.md). Pure. */
 @Internal
 @NullMarked
 package dev.starling.speaker.kube.deadnode.rules;
