@@ -3,10 +3,11 @@ package dev.starling.speaker.cli;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.cli.status.StatusFilter;
+import dev.starling.speaker.cli.status.StatusView;
 import dev.starling.speaker.cli.status.UnknownNames;
-import dev.starling.speaker.cli.status.Verdict;
 import dev.starling.speaker.cli.status.Watch;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,35 +84,33 @@ final class StatusCommand implements Command {
       console.out().print(new String(client.get("/status"), StandardCharsets.UTF_8));
       return ExitCode.OK;
     }
-    JsonTree status = client.read(client.get("/status"));
-    String unknown = unknownName(client, filter, status);
+    var status = client.parse(client.get("/status"), NodeStatus.class);
+    String unknown = unknownName(client, filter, status.value());
     if (!unknown.isEmpty()) {
       // For programs an empty selection is an answer, with exit code 0.
       if (!json) {
-        throw UnknownNames.isStarting(status) ? new Failure(unknown) : wrong(arguments, unknown);
+        throw UnknownNames.isStarting(status.value())
+            ? new Failure(unknown)
+            : wrong(arguments, unknown);
       }
       warn(unknown, console);
     }
-    Watch.Sample sample = sample(client, filter, status);
+    StatusView view = StatusView.ask(client, status, filter);
     if (json) {
-      console.out().println(sample.status().json().with("verdict", sample.verdict().json()).text());
+      console.out().println(view.json());
     } else {
-      sample.verdict().print(sample.status(), all, console.out());
+      view.print(all, console.out());
     }
-    return check ? sample.verdict().exitCode() : ExitCode.OK;
+    return check ? view.exitCode() : ExitCode.OK;
   }
 
-  private static Watch.Sample sample(SpeakerClient client, StatusFilter filter, JsonTree status) {
-    return new Watch.Sample(filter.apply(status), Verdict.ask(client, status));
-  }
-
-  private static String unknownName(SpeakerClient client, StatusFilter filter, JsonTree status) {
+  private static String unknownName(SpeakerClient client, StatusFilter filter, NodeStatus status) {
     return UnknownNames.find(
         filter,
         status,
         () -> {
           byte[] cluster = client.getIfServed("/api/cluster");
-          return cluster == null ? List.of() : client.read(cluster).objects("nodes");
+          return cluster == null ? List.of() : client.read(cluster, ClusterStatus.class).nodes();
         });
   }
 
@@ -131,9 +130,9 @@ final class StatusCommand implements Command {
         AtomicReference<String> unknown = new AtomicReference<>("");
         watch.poll(
             () -> {
-              JsonTree status = client.read(client.get("/status"));
-              unknown.set(unknownName(client, filter, status));
-              return sample(client, filter, status);
+              var status = client.parse(client.get("/status"), NodeStatus.class);
+              unknown.set(unknownName(client, filter, status.value()));
+              return StatusView.ask(client, status, filter);
             },
             Instant.now());
         String text = String.valueOf(unknown.get());

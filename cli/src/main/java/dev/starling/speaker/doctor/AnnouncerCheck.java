@@ -1,7 +1,7 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,18 +45,18 @@ public final class AnnouncerCheck {
     public static Members of(SpeakerView view) {
       Map<String, String> nodeByMac = new HashMap<>();
       Set<String> unidentified = new HashSet<>();
-      for (JsonTree node : view.cluster().objects("nodes")) {
-        JsonTree report = node.object("report");
-        List<JsonTree> links = report.objects("links");
-        links.forEach(link -> nodeByMac.put(link.text("mac"), node.text("name")));
-        if (!node.flag("self") && (links.isEmpty() || links.size() < report.whole("linkCount"))) {
-          unidentified.add(node.text("name"));
+      for (var node : view.cluster().nodes()) {
+        var report = node.reported();
+        var links = report.links();
+        links.forEach(link -> nodeByMac.put(Objects.toString(link.mac(), ""), node.name()));
+        if (!node.self() && (links.isEmpty() || links.size() < report.linkCount())) {
+          unidentified.add(node.name());
         }
       }
       List<String> missing =
           view.peers().stream()
-              .filter(node -> node.flag("expected") && !node.flag("member"))
-              .map(node -> node.text("name"))
+              .filter(node -> node.expected() && !node.member())
+              .map(ClusterStatus.Node::name)
               .toList();
       return new Members(nodeByMac, unidentified, view.owners(), missing);
     }

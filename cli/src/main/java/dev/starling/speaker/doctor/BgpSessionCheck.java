@@ -1,7 +1,6 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.status.json.JsonTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,27 +48,27 @@ public final class BgpSessionCheck {
    * @param explained the speaker's own problems, which appear some seconds after a session fails
    */
   public static List<Finding> ofSpeaker(SpeakerView view, List<Finding> explained) {
-    JsonTree bgp = view.report().object("bgp");
-    long count = bgp.whole("sessionCount");
-    if (count == 0) {
+    var bgp = view.report().bgp();
+    if (bgp == null || bgp.sessionCount() == 0) {
       return List.of(Topic.BGP.skipped("This node has no BGP peer."));
     }
     List<Finding> found = new ArrayList<>();
-    boolean good = bgp.whole("establishedCount") == count;
-    for (JsonTree session : bgp.objects("sessions")) {
-      String address = session.text("address");
-      boolean bfdDown = !List.of("", "up").contains(session.text("bfd").toLowerCase(Locale.ROOT));
-      boolean bad = !session.flag("established") || bfdDown;
+    long count = bgp.sessionCount();
+    boolean good = bgp.establishedCount() == count;
+    for (var session : bgp.sessions()) {
+      String address = session.address();
+      boolean bfdDown = !List.of("", "up").contains(session.bfd().toLowerCase(Locale.ROOT));
+      boolean bad = !session.established() || bfdDown;
       good &= !bad;
       Pattern named = Pattern.compile(Pattern.quote(address) + "\\b");
       if (bad
           && explained.stream()
               .noneMatch(
                   each -> each.check() == Topic.BGP && named.matcher(each.message()).find())) {
-        String state = session.flag("established") ? "without BFD" : session.text("state");
+        String state = session.established() ? "without BFD" : session.state();
         found.add(
             Topic.BGP.failure(
-                ("The session with " + address + " is " + state + ". " + session.text("lastError"))
+                ("The session with " + address + " is " + state + ". " + session.lastError())
                     .strip(),
                 "Check the router's neighbor for this node, the AS numbers, the password and BFD."));
       }

@@ -1,5 +1,6 @@
 package dev.starling.speaker.doctor;
 
+import dev.starling.speaker.status.cluster.ClusterStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +39,9 @@ public final class CpuCheck {
     List<String> good = new ArrayList<>();
     if (view != null) {
       List<String> strained =
-          view.cluster().objects("nodes").stream()
-              .filter(node -> node.object("report").flag("strained"))
-              .map(node -> node.text("name"))
+          view.cluster().nodes().stream()
+              .filter(node -> node.reported().strained())
+              .map(ClusterStatus.Node::name)
               .toList();
       if (!strained.isEmpty()) {
         found.add(
@@ -55,7 +56,7 @@ public final class CpuCheck {
           .forEach(quota -> found.add(throttled(quota, kubernetes)));
       good.add("No CPU limit throttles it.");
     }
-    boolean realtime = view != null && view.report().text("scheduling").equals("realtime");
+    boolean realtime = view != null && view.report().scheduling().equals("realtime");
     if (load.pressure() != null && !realtime) {
       String waited =
           "Tasks waited for a CPU during " + Math.round(load.pressure()) + "% of the last minute.";

@@ -1,11 +1,15 @@
 package dev.starling.speaker.doctor;
 
+import dev.starling.membership.Problem;
 import dev.starling.speaker.config.Fault;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.Drain;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Judges the peers by what the running speaker knows, and sorts its problems into the checks. */
 public final class MemberCheck {
@@ -47,11 +51,9 @@ public final class MemberCheck {
    */
   public static List<Finding> judge(SpeakerView view, boolean hostChecked, List<Fault> shown) {
     MemberCheck check = new MemberCheck(view);
-    for (String list : List.of("problems", "warnings")) {
-      view.report().objects(list).stream()
-          .filter(each -> !hostChecked || !FOUND_ON_THE_HOST.contains(each.text("cause")))
-          .forEach(each -> check.problem(each, list.equals("warnings")));
-    }
+    Predicate<Problem> wanted = each -> !hostChecked || !FOUND_ON_THE_HOST.contains(each.cause());
+    view.report().problems().stream().filter(wanted).forEach(each -> check.problem(each, false));
+    view.report().warnings().stream().filter(wanted).forEach(each -> check.problem(each, true));
     check.state();
     check.unannounced();
     check.faults(view.self(), shown);
@@ -81,24 +83,24 @@ public final class MemberCheck {
     };
   }
 
-  private void problem(JsonTree problem, boolean warning) {
-    String cause = problem.text("cause");
+  private void problem(Problem problem, boolean warning) {
+    String cause = problem.cause();
     Topic topic = topicOf(cause);
-    String message = problem.text("message");
-    String remedy = problem.text("remedy");
+    String message = problem.message();
+    String remedy = problem.remedy();
     Finding finding =
         warning || MILD.contains(cause)
             ? topic.warning(message, remedy)
             : topic.failure(message, remedy);
     results.add(topic == Topic.PEER_CLOCK ? finding.fixedBy("timedatectl set-ntp true") : finding);
-    reported.add(List.of(topic, problem.text("peer")));
-    reported.add(List.of(problem.text("peer")));
+    reported.add(List.of(topic, problem.peer()));
+    reported.add(List.of(problem.peer()));
   }
 
   private void state() {
-    String state = view.self().text("state");
+    String state = view.self().state();
     String message = "The speaker of " + view.node() + " is " + state + ".";
-    String why = message + " " + view.report().text("why");
+    String why = message + " " + view.report().why();
     results.add(
         switch (state) {
           case "ACTIVE", "SETTLING" -> Topic.SPEAKER.pass(message);
@@ -113,11 +115,11 @@ public final class MemberCheck {
   }
 
   private Finding drained() {
-    if (view.self().flag("excluded")) {
+    if (view.self().excluded()) {
       return Topic.SPEAKER.pass(
           view.node() + " owns no IP, as its label exclude-from-external-load-balancers asks.");
     }
-    String why = view.report().text("why").split(";", 2)[0];
+    String why = String.join(", ", Drain.parse(view.report().why()).reasons());
     return Topic.SPEAKER.warning(
         view.node() + " is drained" + (why.isEmpty() ? "." : " (" + why + ")."),
         "When the maintenance is over, run 'starling undrain'. It names a reason that it cannot"
@@ -126,16 +128,16 @@ public final class MemberCheck {
 
   /** Without a quorum the speaker cannot know what the other side of a partition announces. */
   private void unannounced() {
-    if (!view.cluster().flag("majority")) {
+    if (!view.cluster().majority()) {
       return;
     }
-    for (JsonTree finding : view.cluster().object("verdict").objects("findings")) {
-      if (Set.of("ip_unannounced", "nodes_excluded").contains(finding.text("cause"))) {
-        String message = finding.text("message");
-        String remedy = finding.text("remedy").replace('`', '\'');
+    for (var finding : view.cluster().verdict().findings()) {
+      if (Set.of("ip_unannounced", "nodes_excluded").contains(finding.cause())) {
+        String message = finding.message();
+        String remedy = finding.remedy().replace('`', '\'');
         // Unless this node is drained, the cause may be an application or another host.
         results.add(
-            view.self().text("state").equals("DRAINING") && !view.self().flag("excluded")
+            view.self().state().equals("DRAINING") && !view.self().excluded()
                 ? Topic.SPEAKER.failure(message, remedy)
                 : Topic.SPEAKER.warning(message, remedy));
       }
@@ -143,17 +145,17 @@ public final class MemberCheck {
   }
 
   private boolean isCutShort() {
-    return view.report().objects("problems").size() >= SpeakerView.LISTED_MAX;
+    return view.report().problems().size() >= SpeakerView.LISTED_MAX;
   }
 
-  private void faults(JsonTree node, List<Fault> shown) {
-    List<String> faults = node.object("report").object("settings").texts("faults");
+  private void faults(ClusterStatus.Node node, List<Fault> shown) {
+    List<String> faults = node.reported().settings().faults();
     if (!faults.isEmpty() && shown.stream().noneMatch(own -> isSame(own, faults.getFirst()))) {
-      String name = node.text("name");
+      String name = node.name();
       results.add(
           Topic.SETTINGS.failure(
               name + " has refused its changed settings file: " + faults.getFirst(),
-              (node.flag("self") ? "Correct the file" : "Correct the file there")
+              (node.self() ? "Correct the file" : "Correct the file there")
                   + "; 'starling check' lists every fault."));
       reported.add(List.of(Topic.SETTINGS, name));
     }
@@ -164,16 +166,16 @@ public final class MemberCheck {
     return reported.contains(":" + fault.line() + ":" + fault.column() + ": " + fault.path());
   }
 
-  private void peer(JsonTree node) {
-    String name = node.text("name");
+  private void peer(ClusterStatus.Node node) {
+    String name = node.name();
     faults(node, List.of());
     for (Topic topic : PeerResults.TOPICS) {
       if (reported.contains(List.of(topic, name))) {
         continue;
       }
-      if (node.flag("member")) {
+      if (node.member()) {
         member(topic, node);
-      } else if (topic == Topic.PEER_PATH && node.text("state").equals("RESTARTING")) {
+      } else if (topic == Topic.PEER_PATH && node.state().equals("RESTARTING")) {
         results.add(
             topic.warning(
                 name + " keeps its IPs within its restart grace, and has no speaker.",
@@ -189,35 +191,35 @@ public final class MemberCheck {
     }
   }
 
-  private void member(Topic topic, JsonTree node) {
-    String name = node.text("name");
-    JsonTree report = node.object("report");
+  private void member(Topic topic, ClusterStatus.Node node) {
+    String name = node.name();
+    var report = node.report();
     if (topic == Topic.PEER_PATH) {
       path(node);
     } else if (topic == Topic.PEER_KEY) {
-      key(name, node.text("key"));
-    } else if (!node.has("report")) {
-      results.skip(topic, node.flag("reports") ? "No report yet" : "Too old to report", name);
+      key(name, node.key());
+    } else if (report == null) {
+      results.skip(topic, node.reports() ? "No report yet" : "Too old to report", name);
     } else if (topic == Topic.SETTINGS) {
-      settings(name, report.object("settings").object("values"));
-    } else if (report.has("clockOffsetMillis")) {
-      results.clock(name, Math.round(report.number("clockOffsetMillis") / 1_000));
+      settings(name, report.content().settings().values());
+    } else if (report.clockOffsetMillis() != null) {
+      results.clock(name, Math.round(report.clockOffsetMillis() / 1e3));
     } else {
       results.skip(topic, "Not measured yet", name);
     }
   }
 
   /** Membership alone proves nothing, because only a member's observers exchange heartbeats. */
-  private void path(JsonTree node) {
-    if (node.has("report") || node.has("lastHeardMillis")) {
-      results.pass(Topic.PEER_PATH, node.text("name"));
+  private void path(ClusterStatus.Node node) {
+    if (node.report() != null || node.lastHeardMillis() != null) {
+      results.pass(Topic.PEER_PATH, node.name());
     } else {
-      results.skip(Topic.PEER_PATH, "In the group, but not heard directly", node.text("name"));
+      results.skip(Topic.PEER_PATH, "In the group, but not heard directly", node.name());
     }
   }
 
   private void key(String name, String key) {
-    String own = view.self().text("key");
+    String own = view.self().key();
     if (key.isEmpty() || own.isEmpty()) {
       results.skip(Topic.PEER_KEY, "The newest key is not known", name);
     } else if (key.equals(own)) {
@@ -230,12 +232,12 @@ public final class MemberCheck {
     }
   }
 
-  private void settings(String name, JsonTree theirs) {
-    JsonTree ours = view.report().object("settings").object("values");
+  private void settings(String name, Map<String, String> theirs) {
+    var ours = view.report().settings().values();
     List<String> differences =
-        ours.names().stream()
-            .filter(key -> theirs.has(key) && !theirs.text(key).equals(ours.text(key)))
-            .map(key -> key + " (" + theirs.text(key) + " there, " + ours.text(key) + " here)")
+        ours.keySet().stream()
+            .filter(key -> theirs.containsKey(key) && !theirs.get(key).equals(ours.get(key)))
+            .map(key -> key + " (" + theirs.get(key) + " there, " + ours.get(key) + " here)")
             .toList();
     if (!differences.isEmpty()) {
       results.add(

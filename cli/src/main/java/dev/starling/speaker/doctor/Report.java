@@ -1,10 +1,13 @@
 package dev.starling.speaker.doctor;
 
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The findings of one run: by check, the worst of each first, and every check at least once. */
 public record Report(String node, List<Finding> findings) {
@@ -44,23 +47,29 @@ public record Report(String node, List<Finding> findings) {
   }
 
   /** Returns the report as the command prints it with {@code --json}. */
-  public JsonObject json() {
-    JsonObject counts = new JsonObject();
+  public String json() {
+    Map<String, Long> counts = new LinkedHashMap<>();
     for (Finding.Level level : Finding.Level.values()) {
-      counts.with(level.word(), count(level));
+      counts.put(level.word(), count(level));
     }
-    return new JsonObject()
-        .with("node", node)
-        .with("counts", counts)
-        .with("findings", findings.stream().map(Report::json).toList());
+    return Json.text(new Printed(node, counts, findings.stream().map(Row::of).toList()));
   }
 
-  private static JsonObject json(Finding finding) {
-    return new JsonObject()
-        .with("check", finding.check().word())
-        .with("level", finding.level().word())
-        .with("message", finding.message())
-        .with("remedy", finding.remedy().isEmpty() ? null : finding.remedy())
-        .with("command", finding.command().isEmpty() ? null : finding.command());
+  private record Printed(String node, Map<String, Long> counts, List<Row> findings) {}
+
+  private record Row(
+      String check,
+      String level,
+      String message,
+      @Nullable String remedy,
+      @Nullable String command) {
+    static Row of(Finding it) {
+      return new Row(
+          it.check().word(),
+          it.level().word(),
+          it.message(),
+          it.remedy().isEmpty() ? null : it.remedy(),
+          it.command().isEmpty() ? null : it.command());
+    }
   }
 }

@@ -1,10 +1,14 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.IpPage;
+import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.speaker.status.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * What the running speaker has answered.
@@ -12,43 +16,46 @@ import java.util.Map;
  * @param cluster its {@code /api/cluster}
  * @param ips one page of its {@code /api/ips}
  */
-public record SpeakerView(JsonTree cluster, JsonTree ips) {
+public record SpeakerView(ClusterStatus cluster, IpPage ips) {
   /** A report lists no more problems, links or sessions than this. */
   static final int LISTED_MAX = 8;
 
   /** Returns the speaker's node name. */
   public String node() {
-    return cluster.text("node");
+    return cluster.node();
   }
 
   /** Returns the speaker's own entry among the nodes. */
-  JsonTree self() {
-    return cluster.objects("nodes").stream()
-        .filter(node -> node.flag("self"))
+  ClusterStatus.Node self() {
+    return cluster.nodes().stream()
+        .filter(ClusterStatus.Node::self)
         .findFirst()
-        .orElseGet(() -> cluster.object("self"));
+        .orElseGet(() -> Json.empty(ClusterStatus.Node.class));
   }
 
-  JsonTree report() {
-    return self().object("report");
+  NodeReport report() {
+    return self().reported();
   }
 
   /** Returns the addresses of the speaker's BGP peers. */
   public List<String> routers() {
-    return report().object("bgp").objects("sessions").stream().map(s -> s.text("address")).toList();
+    NodeReport.Bgp bgp = report().bgp();
+    return bgp == null
+        ? List.of()
+        : bgp.sessions().stream().map(NodeReport.Session::address).toList();
   }
 
-  List<JsonTree> peers() {
-    return cluster.objects("nodes").stream().filter(node -> !node.flag("self")).toList();
+  List<ClusterStatus.Node> peers() {
+    return cluster.nodes().stream().filter(node -> !node.self()).toList();
   }
 
   /** Returns the owner of each listed IP that has an election; empty text if it has no owner. */
   public Map<ServiceIp, String> owners() {
     Map<ServiceIp, String> owners = new LinkedHashMap<>();
-    for (JsonTree row : ips.objects("ips")) {
-      ServiceIp ip = ServiceIp.parse(row.text("ip"));
-      if (ip != null && row.flag("elected")) {
-        owners.put(ip, row.text("owner"));
+    for (var row : ips.ips()) {
+      ServiceIp ip = ServiceIp.parse(row.ip());
+      if (ip != null && row.elected()) {
+        owners.put(ip, Objects.requireNonNullElse(row.owner(), ""));
       }
     }
     return owners;

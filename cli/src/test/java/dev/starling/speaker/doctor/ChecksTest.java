@@ -7,7 +7,9 @@ import dev.starling.speaker.doctor.AnnouncerCheck.Members;
 import dev.starling.speaker.doctor.AnnouncerCheck.Question;
 import dev.starling.speaker.doctor.AnnouncerCheck.Survey;
 import dev.starling.speaker.doctor.ReversePathCheck.Ingress;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.IpPage;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -33,8 +35,8 @@ class ChecksTest {
 
   private static SpeakerView view(String nodes) throws IOException {
     String json = "{'node':'n1','nodes':[" + nodes + "]}";
-    JsonTree tree = JsonTree.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
-    return new SpeakerView(tree, tree.object("ips"));
+    byte[] bytes = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    return new SpeakerView(Json.read(bytes, ClusterStatus.class), Json.empty(IpPage.class));
   }
 
   @Test

@@ -1,9 +1,10 @@
 package dev.starling.speaker.http;
 
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
@@ -23,11 +24,6 @@ public record Reply(int code, String type, int length, Body body) {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Returns status 200 with a JSON object. */
-  public static Reply json(JsonObject object) {
-    return json(object.bytes());
-  }
-
   /** Returns status 200 with JSON that several responses may share. */
   public static Reply json(byte[] json) {
     return of(200, JSON, json);
@@ -35,11 +31,11 @@ public record Reply(int code, String type, int length, Body body) {
 
   /** Returns status 503, with the cause as the field {@code error}. */
   public static Reply unavailable(String cause) {
-    return of(503, JSON, new JsonObject().with("error", cause).bytes());
+    return of(503, JSON, Json.bytes(Map.of("error", cause)));
   }
 
   static Reply refusal(BadRequest cause) {
-    return of(400, JSON, new JsonObject().with("error", cause.getMessage()).bytes());
+    return of(400, JSON, Json.bytes(Map.of("error", String.valueOf(cause.getMessage()))));
   }
 
   static Reply of(int code, String type, String text) {

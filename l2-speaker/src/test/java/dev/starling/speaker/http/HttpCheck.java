@@ -3,7 +3,7 @@ package dev.starling.speaker.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,10 +77,14 @@ final class HttpCheck {
 
   private static Reply echo(Query query) {
     return Reply.json(
-        new JsonObject()
-            .with("q", query.get("q"))
-            .with("problem", query.flag("problem"))
-            .with("limit", query.number("limit", 50, 500)));
+        Json.bytes(
+            Map.of(
+                "q",
+                query.get("q"),
+                "problem",
+                query.flag("problem"),
+                "limit",
+                query.number("limit", 50, 500))));
   }
 
   private String answers(byte[] request) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.Samples;
-import dev.starling.speaker.status.json.JsonObject;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -101,7 +101,7 @@ class StatusPageIT {
     assertThat(get("/metrics")).endsWith("up 1\n");
     assertThat(get("/api/slow")).startsWith("HTTP/1.1 503").contains("try again");
 
-    peers.complete(Reply.json(new JsonObject()));
+    peers.complete(Reply.json(Json.bytes(Map.of())));
     List<String> answers = new ArrayList<>();
     for (Socket client : clients) {
       answers.add(read(client));

@@ -1,9 +1,8 @@
 package dev.starling.speaker.cli.client;
 
 import dev.starling.speaker.cli.Failure;
-import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.cli.status.Table;
 import dev.starling.speaker.status.json.Json;
-import dev.starling.speaker.status.json.JsonTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -32,6 +31,8 @@ public final class SpeakerClient {
   private final Consumer<String> warning;
   private String address;
   private boolean absent;
+
+  private record ErrorBody(String error) {}
 
   /** The speaker has refused the query; the message says why. */
   public static final class Refused extends RuntimeException {
@@ -107,19 +108,14 @@ public final class SpeakerClient {
   }
 
   /** Reads a body that {@link #get} has returned. */
-  public JsonTree read(byte[] body) {
-    try {
-      return JsonTree.read(body);
-    } catch (IOException _) {
-      throw new Failure(
-          address + " answers, but not as a speaker does; give http.address and http.port of one");
-    }
+  public <T extends Record> T read(byte[] body, Class<T> type) {
+    return parse(body, type).value();
   }
 
-  /** Reads a body that {@link #get} has returned. */
-  public <T extends Record> T read(byte[] body, Class<T> type) {
+  /** Like {@link #read}, and keeps the JSON. */
+  public <T extends Record> Parsed<T> parse(byte[] body, Class<T> type) {
     try {
-      return Json.read(body, type);
+      return Parsed.of(Json.parse(body), type);
     } catch (IOException _) {
       throw new Failure(
           address + " answers, but not as a speaker does; give http.address and http.port of one");
@@ -155,7 +151,7 @@ public final class SpeakerClient {
       return new Failure("the speaker is " + text);
     }
     if (text.startsWith("{\"error\":")) {
-      String error = Table.shown(JsonTree.read(body).text("error"));
+      String error = Table.shown(Json.read(body, ErrorBody.class).error());
       return code == HttpURLConnection.HTTP_BAD_REQUEST ? new Refused(error) : new Failure(error);
     }
     return new Failure(address + " answers " + code + "; is it a speaker's HTTP port?");

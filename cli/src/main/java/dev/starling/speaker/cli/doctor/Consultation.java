@@ -16,6 +16,9 @@ import dev.starling.speaker.doctor.SpeakerView;
 import dev.starling.speaker.doctor.Topic;
 import dev.starling.speaker.doctor.probe.Examination;
 import dev.starling.speaker.host.SettingsFiles;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.IpPage;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -109,12 +112,12 @@ final class Consultation {
 
   /** Only for the advice: the path may be relative, or belong to another host or a container. */
   private String fileOfSpeaker(SpeakerView view) {
-    if (view.ips().whole("total") > Examination.IPS_MAX) {
+    if (view.ips().total() > Examination.IPS_MAX) {
       // The status lists every IP, and can be too large for a Pod's memory.
       return "";
     }
     try {
-      return client.read(client.get("/status")).object("config").text("file");
+      return client.get("/status", NodeStatus.class).config().file();
     } catch (Failure _) {
       return "";
     }
@@ -143,7 +146,9 @@ final class Consultation {
         return null;
       }
       byte[] ips = client.get("/api/ips?limit=" + Examination.IPS_MAX);
-      SpeakerView view = new SpeakerView(client.read(cluster), client.read(ips));
+      SpeakerView view =
+          new SpeakerView(
+              client.read(cluster, ClusterStatus.class), client.read(ips, IpPage.class));
       if (config == null || view.node().equals(config.node())) {
         return view;
       }

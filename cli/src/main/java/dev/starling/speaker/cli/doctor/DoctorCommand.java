@@ -6,7 +6,7 @@ import dev.starling.speaker.cli.DefaultFile;
 import dev.starling.speaker.cli.StatusAddresses;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
-import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.cli.status.Table;
 import dev.starling.speaker.doctor.Finding;
 import dev.starling.speaker.doctor.Report;
 import dev.starling.speaker.host.SettingsFiles;
@@ -75,7 +75,7 @@ public final class DoctorCommand implements Command {
     Consultation consultation = new Consultation(file, client, SettingsFiles.surroundings().node());
     Report report = consultation.report(named);
     if (SpeakerOption.wantsJson(arguments)) {
-      console.out().println(report.json().text());
+      console.out().println(report.json());
     } else {
       print(report, consultation.advice(), console.out());
     }

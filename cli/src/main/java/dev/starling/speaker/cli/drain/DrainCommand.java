@@ -4,7 +4,7 @@ import dev.starling.speaker.cli.Command;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.client.SpeakerClient;
-import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.cli.status.Table;
 import dev.starling.speaker.control.ControlClient;
 import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;

@@ -2,7 +2,7 @@ package dev.starling.speaker.cli.drain;
 
 import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.cli.explain.SimulateCommand;
-import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.cli.status.Table;
 import dev.starling.speaker.status.json.Json;
 import java.io.PrintWriter;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.client.SpeakerOption;
-import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.cli.status.Table;
 import dev.starling.speaker.status.cluster.Forecast;
 import dev.starling.speaker.status.cluster.Simulation;
 import java.io.PrintWriter;

@@ -6,7 +6,7 @@ import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.drain.DrainOptions;
 import dev.starling.speaker.cli.drain.DrainProcedure;
 import dev.starling.speaker.cli.drain.DrainRequest;
-import dev.starling.speaker.cli.table.Table;
+import dev.starling.speaker.cli.status.Table;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.NodeReport;
 import java.util.List;

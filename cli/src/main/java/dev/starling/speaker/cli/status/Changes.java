@@ -1,19 +1,19 @@
 package dev.starling.speaker.cli.status;
 
-import dev.starling.speaker.cli.table.IpSummary;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Compares each status with the one before, apart from ages and counters. */
 final class Changes {
   private Map<String, String> before = Map.of();
 
   /** Returns one line for each fact that is new, has changed or is gone. */
-  List<String> next(JsonTree status, Verdict verdict) {
-    Map<String, String> now = facts(status, verdict);
+  List<String> next(StatusView view) {
+    Map<String, String> now = facts(view);
     List<String> lines = new ArrayList<>();
     now.forEach(
         (name, value) -> {
@@ -28,46 +28,43 @@ final class Changes {
     return lines;
   }
 
-  private static Map<String, String> facts(JsonTree status, Verdict verdict) {
+  private static Map<String, String> facts(StatusView view) {
+    NodeStatus status = view.status().value();
     Map<String, String> facts = new LinkedHashMap<>();
-    facts.put("verdict", verdict.text());
-    for (JsonTree it : verdict.findings()) {
+    facts.put("verdict", view.headline());
+    for (var it : view.verdict().value().findings()) {
       // Not the message, which may hold an age that changes with every poll.
-      String name = "finding " + it.text("cause") + " " + String.join(",", it.texts("nodes"));
-      facts.putIfAbsent(name.strip(), it.text("level"));
+      String name = "finding " + it.cause() + " " + String.join(",", it.nodes());
+      facts.putIfAbsent(name.strip(), it.level());
     }
-    facts.put("state", status.object("state").text("name"));
-    for (JsonTree it : status.objects("problems")) {
+    facts.put("state", status.state().name());
+    for (var it : status.problems()) {
       facts.merge(
-          ("problem " + it.text("cause") + " " + it.text("peer")).strip(),
-          it.text("message"),
-          (a, b) -> a + " " + b);
+          ("problem " + it.cause() + " " + it.peer()).strip(), it.message(), (a, b) -> a + " " + b);
     }
-    for (JsonTree it : status.object("view").objects("members")) {
-      String state = it.flag("settled") ? "settled" : "settling";
-      facts.put("member " + it.text("node"), it.flag("draining") ? "draining" : state);
+    for (var it : status.members()) {
+      String state = it.settled() ? "settled" : "settling";
+      facts.put("member " + it.node(), it.draining() ? "draining" : state);
     }
-    for (JsonTree it : status.objects("links")) {
-      facts.put(
-          "link " + it.text("name"),
-          it.flag("usable") && !it.flag("dead") ? "usable" : "not usable");
+    for (var it : status.links()) {
+      facts.put("link " + it.name(), it.usable() && !it.dead() ? "usable" : "not usable");
     }
-    for (JsonTree it : status.object("bgp").objects("peers")) {
-      facts.put("bgp peer " + it.text("name"), it.flag("established") ? "established" : "down");
+    if (status.bgp() != null) {
+      for (var it : status.bgp().peers()) {
+        facts.put("bgp peer " + it.name(), it.established() ? "established" : "down");
+      }
     }
-    for (JsonTree it : status.objects("checks")) {
-      facts.put("check " + it.text("service") + " " + it.text("name"), it.text("state"));
+    for (var it : status.applications().checks()) {
+      facts.put("check " + it.service() + " " + it.name(), it.state());
     }
-    for (JsonTree it : status.objects("ips")) {
-      String owner = it.has("owner") ? "owner " + it.text("owner") : "no owner";
-      String silence = IpSummary.isSilent(it) ? ", silent " + it.text("silence") : "";
-      facts.put("ip " + it.text("ip") + " " + it.text("service"), (owner + silence).strip());
+    for (var it : status.ips()) {
+      String owner = it.owner() != null ? "owner " + it.owner() : "no owner";
+      String silence = it.isSilent() ? ", silent " + Objects.toString(it.silence(), "") : "";
+      facts.put("ip " + it.ip() + " " + it.service(), (owner + silence).strip());
     }
-    for (JsonTree it : status.object("bgp").objects("routes")) {
-      String why = it.flag("announced") ? "no session" : "withheld, " + it.text("reason");
-      facts.put(
-          "route " + it.text("ip") + " " + it.text("service"),
-          it.flag("delivered") ? "announced" : why);
+    for (var it : status.routes()) {
+      String why = it.announced() ? "no session" : "withheld, " + it.reason();
+      facts.put("route " + it.ip() + " " + it.service(), it.delivered() ? "announced" : why);
     }
     return facts;
   }

@@ -1,8 +1,15 @@
 package dev.starling.speaker.cli.status;
 
-import dev.starling.speaker.cli.table.IpSummary;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.cli.client.Parsed;
+import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.ApplicationStatus.Check;
+import dev.starling.speaker.status.node.ApplicationStatus.Command;
+import dev.starling.speaker.status.node.NodeStatus;
+import dev.starling.speaker.status.node.NodeStatus.Ip;
+import dev.starling.speaker.status.node.RoutingStatus.Route;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -17,36 +24,48 @@ public record StatusFilter(String service, String node, boolean problems) {
   }
 
   /** Returns the status without the other rows. */
-  public JsonTree apply(JsonTree status) {
-    boolean own = node.isEmpty() || node.equals(status.text("node"));
-    JsonTree kept =
-        keep(
-            status,
-            "ips",
-            ip ->
-                (node.isEmpty() || node.equals(ip.text("owner")))
-                    && (!problems || IpSummary.isSilent(ip)));
-    kept = keep(kept, "checks", it -> own && (!problems || it.text("state").equals("failing")));
-    kept = keep(kept, "commands", it -> own && (!problems || !it.text("error").isEmpty()));
-    JsonTree bgp = keep(status.object("bgp"), "routes", it -> own && (!problems || isUnsent(it)));
-    return status.has("bgp")
-        ? kept.with("bgp", isEmpty() ? bgp : bgp.with("filtered", true))
-        : kept;
+  Parsed<NodeStatus> apply(Parsed<NodeStatus> status) {
+    if (isEmpty()) {
+      return status;
+    }
+    boolean own = node.isEmpty() || node.equals(status.value().node());
+    Map<Object, Object> kept = new LinkedHashMap<>(status.json());
+    keep(
+        kept,
+        "ips",
+        Ip.class,
+        it -> (node.isEmpty() || node.equals(it.owner())) && selects(it.service(), it.isSilent()));
+    keep(kept, "checks", Check.class, it -> own && selects(it.service(), it.isFailing()));
+    keep(
+        kept, "commands", Command.class, it -> own && selects(it.service(), !it.error().isEmpty()));
+    if (kept.get("bgp") instanceof Map<?, ?> whole) {
+      Map<Object, Object> bgp = new LinkedHashMap<>(whole);
+      keep(bgp, "routes", Route.class, it -> own && selects(it.service(), isUnsent(it)));
+      bgp.put("filtered", true);
+      kept.put("bgp", bgp);
+    }
+    return Parsed.of(kept, NodeStatus.class);
   }
 
-  private static boolean isUnsent(JsonTree route) {
-    return !route.flag("delivered") && !route.text("reason").equals("notOwner");
+  private static boolean isUnsent(Route route) {
+    return !route.delivered() && !route.reason().equals("notOwner");
   }
 
-  private JsonTree keep(JsonTree parent, String name, Predicate<JsonTree> wanted) {
-    List<JsonTree> rows =
-        parent.objects(name).stream().filter(wanted.and(this::isOfService)).toList();
-    return parent.has(name) ? parent.with(name, rows) : parent;
+  /** Filters the JSON and not the records, so that a row keeps the fields of a newer speaker. */
+  private static <T extends Record> void keep(
+      Map<Object, Object> parent, String name, Class<T> type, Predicate<T> wanted) {
+    if (parent.get(name) instanceof List<?> rows) {
+      parent.put(name, rows.stream().filter(row -> wanted.test(Json.convert(row, type))).toList());
+    }
+  }
+
+  private boolean selects(String services, boolean hasProblem) {
+    return (!problems || hasProblem) && isOfService(services);
   }
 
   /* Services that share an IP stand in one field, separated by spaces. */
-  boolean isOfService(JsonTree row) {
-    String names = " " + row.text("service") + " ";
+  boolean isOfService(String services) {
+    String names = " " + services + " ";
     String bare = service.replaceFirst("^(svc|services?)/", "");
     return service.isEmpty()
         || names.contains(" " + service + " ")

@@ -1,13 +1,14 @@
 package dev.starling.speaker.cli.status;
 
-import dev.starling.speaker.cli.table.Table;
 import dev.starling.speaker.config.Nearest;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.node.NodeStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Finds a name in a {@link StatusFilter} that the speaker does not know. */
 public final class UnknownNames {
@@ -22,52 +23,50 @@ public final class UnknownNames {
    * @param expected the cluster's nodes; asked only for a node that is no member
    */
   public static String find(
-      StatusFilter filter, JsonTree status, Supplier<List<JsonTree>> expected) {
+      StatusFilter filter, NodeStatus status, Supplier<List<ClusterStatus.Node>> expected) {
     String node = node(filter.node(), status, expected);
     String mistake = node.isEmpty() ? service(filter, status) : node;
     return Table.shown(mistake);
   }
 
   /** Whether the speaker may still lack its view or its plan, and so any name. */
-  public static boolean isStarting(JsonTree status) {
-    return !status.has("view") || status.object("state").text("name").equals("SETTLING");
+  public static boolean isStarting(NodeStatus status) {
+    return status.view() == null || status.state().is(SpeakerState.SETTLING);
   }
 
-  private static String node(String name, JsonTree status, Supplier<List<JsonTree>> expected) {
-    SortedSet<String> known = new TreeSet<>(List.of(status.text("node")));
-    status.object("view").objects("members").forEach(it -> known.add(it.text("node")));
+  private static String node(
+      String name, NodeStatus status, Supplier<List<ClusterStatus.Node>> expected) {
+    SortedSet<String> known = new TreeSet<>(List.of(status.node()));
+    status.members().forEach(it -> known.add(it.node()));
     if (name.isEmpty() || known.contains(name)) {
       return "";
     }
-    expected.get().forEach(it -> known.add(it.text("name")));
+    expected.get().forEach(it -> known.add(it.name()));
     return known.contains(name)
         ? ""
         : "--node: " + speaker(status) + " knows no node '" + name + "'" + names(name, known);
   }
 
-  private static String service(StatusFilter filter, JsonTree status) {
+  private static String service(StatusFilter filter, NodeStatus status) {
     String name = filter.service();
-    List<JsonTree> rows =
-        Stream.of(
-                status.objects("ips"),
-                status.objects("checks"),
-                status.objects("commands"),
-                status.object("bgp").objects("routes"))
-            .flatMap(List::stream)
-            .toList();
+    List<String> rows = new ArrayList<>();
+    status.ips().forEach(it -> rows.add(it.service()));
+    status.applications().checks().forEach(it -> rows.add(it.service()));
+    status.applications().commands().forEach(it -> rows.add(it.service()));
+    status.routes().forEach(it -> rows.add(it.service()));
     if (name.isEmpty() || rows.stream().anyMatch(filter::isOfService)) {
       return "";
     }
     SortedSet<String> known = new TreeSet<>();
-    rows.forEach(row -> known.addAll(List.of(row.text("service").split(" ", -1))));
+    rows.forEach(row -> known.addAll(List.of(row.split(" ", -1))));
     known.remove("");
     // A Kubernetes Service that no node may announce has no row, but 'why' knows it.
     return "--service: %s has no IP of a service '%s'%s; see 'starling why %s'"
         .formatted(speaker(status), name, names(name, known), name);
   }
 
-  private static String speaker(JsonTree status) {
-    return status.text("node") + (isStarting(status) ? " is still starting and" : "");
+  private static String speaker(NodeStatus status) {
+    return status.node() + (isStarting(status) ? " is still starting and" : "");
   }
 
   private static String names(String typed, SortedSet<String> known) {

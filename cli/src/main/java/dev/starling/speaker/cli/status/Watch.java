@@ -1,9 +1,7 @@
 package dev.starling.speaker.cli.status;
 
 import dev.starling.speaker.cli.Failure;
-import dev.starling.speaker.cli.table.Table;
-import dev.starling.speaker.status.json.JsonObject;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.json.Json;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -23,8 +21,10 @@ public final class Watch {
     JSON
   }
 
-  /** The result of one poll. */
-  public record Sample(JsonTree status, Verdict verdict) {}
+  private record Outage(String time, boolean reachable, String error) {}
+
+  private record Update(
+      String time, boolean reachable, Object verdict, List<String> changes, Object status) {}
 
   private final Form form;
   private final boolean all;
@@ -40,7 +40,7 @@ public final class Watch {
   }
 
   /** Prints what a poll shows. A {@link Failure} means that the speaker is unreachable. */
-  public void poll(Supplier<Sample> speaker, Instant now) {
+  public void poll(Supplier<StatusView> speaker, Instant now) {
     String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
     try {
       show(speaker.get(), time);
@@ -56,34 +56,27 @@ public final class Watch {
 
   private void unreachable(String error, String time) {
     if (form == Form.JSON) {
-      out.println(
-          new JsonObject().with("time", time).with("reachable", false).with("error", error).text());
+      out.println(Json.text(new Outage(time, false, error)));
     } else {
       out.println(
           time + " the speaker is unreachable, and the data is stale: " + Table.shown(error));
     }
   }
 
-  private void show(Sample sample, String time) {
+  private void show(StatusView view, String time) {
     if (form == Form.TERMINAL) {
       // One write, so that the screen does not flicker.
       StringWriter frame = new StringWriter();
-      sample.verdict.print(sample.status, all, new PrintWriter(frame));
+      view.print(all, new PrintWriter(frame));
       out.print(HOME_AND_CLEAR + frame);
       return;
     }
-    List<String> lines = changes.next(sample.status, sample.verdict);
+    List<String> lines = changes.next(view);
     if (form == Form.LINES) {
       print(lines, time);
     } else if (!lines.isEmpty() || !reachable) {
       out.println(
-          new JsonObject()
-              .with("time", time)
-              .with("reachable", true)
-              .with("verdict", sample.verdict.json())
-              .with("changes", lines)
-              .with("status", sample.status.json())
-              .text());
+          Json.text(new Update(time, true, view.verdict().json(), lines, view.status().json())));
     }
   }
 

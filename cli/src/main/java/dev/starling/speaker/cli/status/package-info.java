@@ -1,4 +1,4 @@
-/** The filters, the verdict and the watch of {@code starling status}. */
+/** The tables, the filters, the verdict and the watch of {@code starling status}. */
 @Internal
 @NullMarked
 package dev.starling.speaker.cli.status;

@@ -220,7 +220,7 @@ public final class Examination {
     }
     long total =
         kubernetes && view != null
-            ? view.ips().whole("total")
+            ? view.ips().total()
             : targets.stream().filter(target -> !target.links().isEmpty()).count();
     AnnouncerCheck.Members members =
         view == null

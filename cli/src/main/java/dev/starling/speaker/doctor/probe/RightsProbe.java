@@ -15,8 +15,7 @@ import dev.starling.speaker.kube.RefusedException;
 import dev.starling.speaker.kube.deadnode.PodRequests;
 import dev.starling.speaker.kube.writer.ApiReply;
 import dev.starling.speaker.kube.writer.ApiRequest;
-import dev.starling.speaker.status.json.JsonObject;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -37,6 +36,24 @@ final class RightsProbe {
   private static final String IDENTITY = "authentication.k8s.io/v1";
 
   private final ApiRequests requests;
+
+  private record Review(@Json.OmitNull @Nullable Spec spec, String apiVersion, String kind) {}
+
+  private record Spec(Attributes resourceAttributes) {}
+
+  private record Attributes(
+      String verb,
+      String group,
+      String resource,
+      String subresource,
+      String namespace,
+      String name) {}
+
+  private record Reviewed(Result status) {}
+
+  private record Result(boolean allowed, User userInfo) {}
+
+  private record User(String username) {}
 
   private RightsProbe(ApiRequests requests) {
     this.requests = requests;
@@ -106,17 +123,15 @@ final class RightsProbe {
   private List<String> deniedVerbs(Right right) throws IOException {
     List<String> denied = new ArrayList<>();
     for (String verb : right.verbs()) {
-      JsonObject attributes =
-          new JsonObject()
-              .with("verb", verb)
-              .with("group", right.group())
-              .with("resource", right.kind())
-              .with("subresource", right.subresource())
-              .with("namespace", right.namespace())
-              .with("name", right.name());
-      JsonObject review =
-          new JsonObject().with("spec", new JsonObject().with("resourceAttributes", attributes));
-      if (!post(ACCESS, "SelfSubjectAccessReview", review).flag("allowed")) {
+      var attributes =
+          new Attributes(
+              verb,
+              right.group(),
+              right.kind(),
+              right.subresource(),
+              right.namespace(),
+              right.name());
+      if (!post(ACCESS, "SelfSubjectAccessReview", new Spec(attributes)).allowed()) {
         denied.add(verb);
       }
     }
@@ -126,21 +141,19 @@ final class RightsProbe {
   /** Kubernetes tells the name from version 1.28 on. */
   private String user() {
     try {
-      return post(IDENTITY, "SelfSubjectReview", new JsonObject())
-          .object("userInfo")
-          .text("username");
+      return post(IDENTITY, "SelfSubjectReview", null).userInfo().username();
     } catch (IOException _) {
       return "";
     }
   }
 
-  private JsonTree post(String version, String kind, JsonObject body) throws IOException {
+  private Result post(String version, String kind, @Nullable Spec spec) throws IOException {
     String path = "/apis/" + version + "/" + kind.toLowerCase(Locale.ROOT) + "s";
-    String text = body.with("apiVersion", version).with("kind", kind).text();
+    String text = Json.text(new Review(spec, version, kind));
     ApiReply reply = requests.send(new ApiRequest("POST", path, "application/json", text));
     if (reply.code() / 100 != 2) {
       throw new IOException("it answers " + reply.code() + " to a " + kind);
     }
-    return JsonTree.read(reply.body().getBytes(StandardCharsets.UTF_8)).object("status");
+    return Json.read(reply.body().getBytes(StandardCharsets.UTF_8), Reviewed.class).status();
   }
 }

@@ -1,9 +1,9 @@
 package dev.starling.speaker.cli.status;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,11 +28,8 @@ class UnknownNamesTest {
   }
 
   private static String find(String service, String node, String status) throws IOException {
-    List<JsonTree> expected = List.of(json("{'name':'n2'}"));
-    return UnknownNames.find(new StatusFilter(service, node, false), json(status), () -> expected);
-  }
-
-  private static JsonTree json(String text) throws IOException {
-    return JsonTree.read(text.replace('\'', '"').getBytes(UTF_8));
+    var expected = List.of(StatusCheck.parsed("{'name':'n2'}", ClusterStatus.Node.class).value());
+    NodeStatus read = StatusCheck.parsed(status, NodeStatus.class).value();
+    return UnknownNames.find(new StatusFilter(service, node, false), read, () -> expected);
   }
 }

@@ -1,10 +1,9 @@
 package dev.starling.speaker.cli.status;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.cli.Failure;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -35,14 +34,19 @@ class WatchTest {
     restart(Watch.Form.JSON);
     List<String> lines = out.toString().lines().toList();
     assertThat(lines).hasSize(3);
-    assertThat(read(lines.get(1)).text("error")).isEqualTo("no speaker");
-    assertThat(read(lines.get(2)).object("status").objects("ips").getFirst().text("owner"))
-        .isEqualTo("n3");
+    assertThat(lines.get(1).replace('"', '\''))
+        .isEqualTo("{'time':'1970-01-01T00:00:00Z','reachable':false,'error':'no speaker'}");
+    assertThat(lines.get(2).replace('"', '\''))
+        .containsSubsequence(
+            "'reachable':true,'verdict':{'level':'healthy'",
+            "'changes':['ip ",
+            "'status':{",
+            "'owner':'n3'");
   }
 
   @Test
   void aTerminalGetsASummaryOfManyIps() throws IOException {
-    Watch.Sample many = sample(String.join(",", Collections.nCopies(5_000, ON_N2)) + "," + SILENT);
+    StatusView many = sample(String.join(",", Collections.nCopies(5_000, ON_N2)) + "," + SILENT);
     new Watch(Watch.Form.TERMINAL, false, new PrintWriter(out)).poll(() -> many, Instant.EPOCH);
     assertThat(out.toString())
         .startsWith("\u001b[H")
@@ -61,16 +65,15 @@ class WatchTest {
 
   @Test
   void anOlderSpeakerIsJudgedByItsStatus() throws IOException {
-    assertThat(sample(ON_N2).verdict().exitCode()).isZero();
-    assertThat(sample(SILENT).verdict().exitCode()).isEqualTo(3);
-    assertThat(Verdict.ofOneSpeaker(read("{'state':{'name':'ACTIVE'},'expected':3}")).exitCode())
-        .isEqualTo(4);
+    assertThat(sample(ON_N2).exitCode()).isZero();
+    assertThat(sample(SILENT).exitCode()).isEqualTo(3);
+    assertThat(view("{'state':{'name':'ACTIVE'},'expected':3}").exitCode()).isEqualTo(4);
   }
 
   private void restart(Watch.Form form) throws IOException {
     Watch watch = new Watch(form, false, new PrintWriter(out));
-    Watch.Sample before = sample(ON_N2);
-    Watch.Sample after = sample(ON_N2.replace("n2", "n3"));
+    StatusView before = sample(ON_N2);
+    StatusView after = sample(ON_N2.replace("n2", "n3"));
     watch.poll(() -> before, Instant.EPOCH);
     watch.poll(() -> before, Instant.EPOCH);
     watch.poll(WatchTest::unreachable, Instant.EPOCH);
@@ -78,21 +81,21 @@ class WatchTest {
     watch.poll(() -> after, Instant.EPOCH);
   }
 
-  private static Watch.Sample unreachable() {
+  private static StatusView unreachable() {
     throw new Failure("no speaker");
   }
 
   private static List<String> ips(StatusFilter filter) throws IOException {
-    JsonTree status = filter.apply(sample(ON_N2 + "," + SILENT).status());
-    return status.objects("ips").stream().map(ip -> ip.text("ip")).toList();
+    NodeStatus status = filter.apply(sample(ON_N2 + "," + SILENT).status()).value();
+    return status.ips().stream().map(ip -> ip.ip()).toList();
   }
 
-  private static Watch.Sample sample(String ips) throws IOException {
-    JsonTree status = read("{'node':'n1','state':{'name':'ACTIVE'},'ips':[" + ips + "]}");
-    return new Watch.Sample(status, Verdict.ofOneSpeaker(status));
+  private static StatusView sample(String ips) throws IOException {
+    return view("{'node':'n1','state':{'name':'ACTIVE'},'ips':[" + ips + "]}");
   }
 
-  private static JsonTree read(String json) throws IOException {
-    return JsonTree.read(json.replace('\'', '"').getBytes(UTF_8));
+  private static StatusView view(String json) throws IOException {
+    var status = StatusCheck.parsed(json, NodeStatus.class);
+    return new StatusView(status, StatusView.ofOneSpeaker(status.value()));
   }
 }

@@ -3,11 +3,9 @@ package dev.starling.speaker.log;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.Map;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Writes plain Java values as JSON. */
-@NullMarked
 public final class JsonValues {
   private JsonValues() {}
 

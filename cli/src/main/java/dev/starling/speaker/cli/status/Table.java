@@ -1,9 +1,11 @@
-package dev.starling.speaker.cli.table;
+package dev.starling.speaker.cli.status;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Rows of text in aligned columns, fit for a terminal whatever the text. */
 public final class Table {
@@ -15,8 +17,18 @@ public final class Table {
     rows.add(List.of(heads));
   }
 
-  public void row(String... cells) {
-    rows.add(Stream.of(cells).map(Table::shown).toList());
+  /** Adds a row. A cell that is null stays empty. */
+  public void row(@Nullable Object... cells) {
+    rows.add(Arrays.stream(cells).map(cell -> shown(Objects.toString(cell, ""))).toList());
+  }
+
+  /** Counts in a last row those of {@code total} items that have no row. */
+  Table withRestOf(long total) {
+    long more = total - (rows.size() - 1);
+    if (more > 0) {
+      row(Arrays.copyOf(new Object[] {"and " + more + " more"}, rows.getFirst().size()));
+    }
+    return this;
   }
 
   /** {@code text} with a ? for each character that a terminal would obey, or would not show. */

@@ -1,9 +1,9 @@
 package dev.starling.speaker.cli.status;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.cluster.Verdict;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class VerdictTest {
+class StatusViewTest {
   @Test
   void theWorstFindingsFollowTheVerdictAndTheOthersAreCounted() throws IOException {
     assertThat(print(false))
@@ -26,19 +26,16 @@ class VerdictTest {
   }
 
   private static String print(boolean all) throws IOException {
-    List<JsonTree> findings = new ArrayList<>();
+    List<String> findings = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      findings.add(
-          tree("{'nodes':['n1'],'message':'Fault %1$s.','remedy':'Fix %1$s.'}".formatted(i)));
+      findings.add("{'nodes':['n1'],'message':'Fault %1$s.','remedy':'Fix %1$s.'}".formatted(i));
     }
+    var status =
+        StatusCheck.parsed("{'node':'n1','problems':[{'message':'Fault 0.'}]}", NodeStatus.class);
+    var verdict =
+        StatusCheck.parsed("{'findingCount':10,'findings':" + findings + "}", Verdict.class);
     StringWriter out = new StringWriter();
-    new Verdict("warning", "All IPs are announced.", findings, 10)
-        .print(
-            tree("{'node':'n1','problems':[{'message':'Fault 0.'}]}"), all, new PrintWriter(out));
+    new StatusView(status, verdict).print(all, new PrintWriter(out));
     return out.toString();
-  }
-
-  private static JsonTree tree(String json) throws IOException {
-    return JsonTree.read(json.replace('\'', '"').getBytes(UTF_8));
   }
 }

@@ -1,10 +1,11 @@
-package dev.starling.speaker.cli;
+package dev.starling.speaker.cli.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.cli.table.StatusTable;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.cli.client.Parsed;
+import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,15 +23,15 @@ final class StatusCheck {
    * holds nothing that a terminal obeys: any program may listen at that address.
    */
   static @Nullable String check(byte[] json) {
-    JsonTree tree;
+    NodeStatus status;
     try {
-      tree = JsonTree.read(json);
+      status = Json.read(json, NodeStatus.class);
     } catch (IOException e) {
       return null;
     }
     StringWriter out = new StringWriter();
     PrintWriter printer = new PrintWriter(out);
-    new StatusTable(printer).print(tree);
+    new StatusTable(printer, false).print(status);
     printer.flush();
     String table = out.toString().replace(System.lineSeparator(), "\n");
     assertThat(table).contains("\nstate ").contains("\nconfig ").endsWith("\n");
@@ -53,6 +54,11 @@ final class StatusCheck {
           true;
       default -> false;
     };
+  }
+
+  /** Reads JSON that has single quotes. */
+  static <T extends Record> Parsed<T> parsed(String json, Class<T> type) throws IOException {
+    return Parsed.of(Json.parse(json.replace('\'', '"').getBytes(UTF_8)), type);
   }
 
   /** As {@link #check(byte[])}, of text. */

@@ -1,11 +1,11 @@
-package dev.starling.speaker.cli;
+package dev.starling.speaker.cli.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.cli.table.StatusTable;
-import dev.starling.speaker.status.json.JsonTree;
+import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.NodeGolden;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -135,14 +135,14 @@ class StatusTableTest {
     "86400000, 1 d 0 h",
     "1000000000, 11 d 13 h"
   })
-  void agesHaveTwoUnits(double millis, String age) {
+  void agesHaveTwoUnits(long millis, String age) {
     assertThat(StatusTable.age(millis)).isEqualTo(age);
   }
 
   private static String table(byte[] json) throws IOException {
     StringWriter out = new StringWriter();
     PrintWriter printer = new PrintWriter(out);
-    new StatusTable(printer).print(JsonTree.read(json));
+    new StatusTable(printer, false).print(Json.read(json, NodeStatus.class));
     printer.flush();
     return out.toString().replace(System.lineSeparator(), "\n");
   }

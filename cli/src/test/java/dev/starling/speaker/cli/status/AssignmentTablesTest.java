@@ -1,4 +1,4 @@
-package dev.starling.speaker.cli;
+package dev.starling.speaker.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

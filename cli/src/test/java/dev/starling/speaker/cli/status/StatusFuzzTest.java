@@ -1,4 +1,4 @@
-package dev.starling.speaker.cli;
+package dev.starling.speaker.cli.status;
 
 import com.code_intelligence.jazzer.junit.DictionaryEntries;
 import com.code_intelligence.jazzer.junit.FuzzTest;

@@ -1,0 +1,473 @@
+package dev.starling.speaker.cli.status;
+
+import dev.starling.membership.DropReason;
+import dev.starling.membership.MembershipStatus;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.status.cluster.Verdict;
+import dev.starling.speaker.status.node.GroupStatus;
+import dev.starling.speaker.status.node.NodeStatus;
+import java.io.PrintWriter;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A speaker's status for people. */
+public final class StatusTable {
+  private static final int STALLS_MAX = 3;
+
+  private static final int SECOND_MILLIS = 1_000;
+  private static final int MINUTE_MILLIS = 60 * SECOND_MILLIS;
+  private static final int HOUR_MILLIS = 60 * MINUTE_MILLIS;
+  private static final long DAY_MILLIS = 24L * HOUR_MILLIS;
+
+  private final PrintWriter out;
+  private final boolean all;
+
+  /** The explanations of the words that the tables have used. */
+  private final Set<String> legend = new LinkedHashSet<>();
+
+  /** Unless {@code all} is set, a summary takes the place of a long list of IPs. */
+  StatusTable(PrintWriter out, boolean all) {
+    this.out = out;
+    this.all = all;
+  }
+
+  /** Prints the status below the cluster's verdict and its findings. */
+  void print(NodeStatus status, String verdict, List<Verdict.Finding> findings, long omitted) {
+    line("verdict", verdict);
+    for (Verdict.Finding finding : findings) {
+      line("finding", nodesOf(finding) + finding.message());
+      if (!finding.remedy().isEmpty()) {
+        line("  remedy", finding.remedy());
+      }
+    }
+    if (omitted > 0) {
+      line("finding", "and " + omitted + " more" + (all ? "" : "; see --all"));
+    }
+    print(status);
+  }
+
+  void print(NodeStatus status) {
+    head(status);
+    members(status);
+    peers(status.membership());
+    links(status);
+    List<NodeStatus.Ip> ips = status.ips();
+    if (all || ips.size() <= IpSummary.ROWS_MAX) {
+      ips(ips);
+    } else {
+      section(IpSummary.of(ips));
+      ips(IpSummary.silent(ips));
+      line("ips", ips.size() + " in all; list them with --service, --node or --all");
+    }
+    if (status.bgp() != null) {
+      new BgpTables(status.bgp()).tables(all).forEach(this::section);
+    }
+    if (status.assignment() != null) {
+      new AssignmentTables(status.assignment()).tables().forEach(this::section);
+    }
+    if (status.kubernetes() != null) {
+      section(BgpTables.notAnnounced(status.kubernetes()));
+    }
+    checks(status);
+    commands(status);
+    failovers(status);
+    config(status.config());
+    String scheduling = status.scheduling();
+    if (!scheduling.isEmpty() && !scheduling.equals("normal")) {
+      line("priority", scheduling);
+    }
+    if (!legend.isEmpty()) {
+      out.println();
+      legend.forEach(out::println);
+    }
+  }
+
+  /** A peer's message says "this host", so it needs the peer's name. */
+  private static String nodesOf(Verdict.Finding finding) {
+    List<String> nodes = finding.nodes().stream().limit(3).toList();
+    long more = finding.nodeCount() - nodes.size();
+    return nodes.isEmpty()
+        ? ""
+        : String.join(", ", nodes) + (more > 0 ? " and " + more + " more" : "") + ": ";
+  }
+
+  private String explained(String word, String meaning) {
+    legend.add(String.format(Locale.ROOT, "%-10s = %s", word, meaning));
+    return word;
+  }
+
+  private String markIf(boolean self) {
+    return self
+        ? " " + explained("*", "this node; as a usable link, any link for services that name none")
+        : "";
+  }
+
+  private void head(NodeStatus status) {
+    var state = status.state();
+    var permit = status.permit();
+    var view = status.view();
+    String why = state.why().isEmpty() ? "" : " (" + state.why() + ")";
+    line("node", status.node() + ", starling " + status.version());
+    line("state", state.name() + " for " + age(state.ageMillis()) + why);
+    for (var problem : status.problems()) {
+      line("problem", problem.message());
+      line("  remedy", problem.remedy());
+    }
+    refusal(status.config());
+    for (var warning : status.warnings()) {
+      line("warning", warning.message());
+      line("  remedy", warning.remedy());
+    }
+    line(
+        "view",
+        view == null
+            ? "none yet"
+            : view.epoch()
+                + " for "
+                + age(view.ageMillis())
+                + ", "
+                + status.members().size()
+                + (status.members().size() == 1 ? " member of " : " members of ")
+                + status.expected()
+                + " expected, "
+                + (status.majority() ? "a majority" : "no majority"));
+    status.restarts().forEach(this::restart);
+    Long left = permit.remainingMillis();
+    line(
+        "permit",
+        !permit.held() ? "not held: silent" : left == null ? "held" : "held, " + left + " ms left");
+    boolean alone = status.members().size() <= 1;
+    if (alone && view != null && status.expected() > 1) {
+      line("witness", witness(status));
+    }
+    // Only a speaker of an earlier version does not list this among its problems.
+    String problem = status.membership().problem();
+    if (!problem.isEmpty() && status.problems().isEmpty()) {
+      line("problem", problem);
+    }
+    group(status.membership());
+    if (status.bgp() != null) {
+      new BgpTables(status.bgp()).summary(this::line);
+    }
+    if (status.assignment() != null) {
+      new AssignmentTables(status.assignment()).summary(this::line);
+    }
+  }
+
+  private void restart(NodeStatus.Restart grace) {
+    line(
+        "restart",
+        grace.node()
+            + (grace.planned() ? " is restarting its speaker" : " has lost its speaker")
+            + ", and keeps "
+            + grace.ips()
+            + " IP(s) for at most "
+            + age(grace.remainingMillis())
+            + "; this node answers for "
+            + grace.answering()
+            + " of them");
+  }
+
+  private void refusal(NodeStatus.Config config) {
+    List<String> faults = config.faults();
+    faults.forEach(fault -> line("refused", fault));
+    if (!faults.isEmpty()) {
+      line("  remedy", "The previous settings stay in force. Correct the file as the fault says.");
+    }
+  }
+
+  private static String witness(NodeStatus status) {
+    if (status.links().isEmpty()) {
+      return "not asked: no service needs a link";
+    }
+    String unasked =
+        status.links().stream()
+            .filter(link -> link.usable() && !link.witness())
+            .map(NodeStatus.Link::name)
+            .collect(Collectors.joining(" "));
+    return !unasked.isEmpty()
+        ? "none on " + unasked + ": its carrier counts"
+        : status.witnessed() ? witnessed(status) : "does not answer";
+  }
+
+  private static String witnessed(NodeStatus status) {
+    List<String> reached =
+        status.links().stream().map(NodeStatus.Link::reaches).filter(Objects::nonNull).toList();
+    return reached.isEmpty() || reached.contains("witness")
+        ? "answers"
+        : "does not answer, but a peer's host does, or the last peer has left in order";
+  }
+
+  /** An older key has no deadline to count down to: its end depends on the file and the peers. */
+  private static String keyState(MembershipStatus.Key key) {
+    String age = age(key.ageMillis());
+    if (key.newest()) {
+      return ", the newest for " + age;
+    }
+    String until =
+        key.listed()
+            ? "while the key file lists it"
+            : "until 10 min after all members have the newest";
+    return ", loaded " + age + " ago, accepted " + until;
+  }
+
+  private void group(GroupStatus membership) {
+    for (MembershipStatus.Key key : membership.keys()) {
+      List<String> laggards = key.laggards();
+      line(
+          "key",
+          key.id()
+              + keyState(key)
+              + (laggards.isEmpty() ? "" : ", not yet at " + String.join(" ", laggards)));
+    }
+    for (var capability : membership.capabilities()) {
+      if (!capability.active()) {
+        String nodes = String.join(" ", capability.waitingFor());
+        line("upgrade", capability.name() + " is off until supported by " + nodes);
+      }
+    }
+    hostProbe(membership.hostProbe());
+    if (membership.stallGraceMillis() != null) {
+      long graceMillis = membership.stallGraceMillis();
+      String obstacle = membership.stallGraceObstacle();
+      String none = obstacle.isEmpty() ? "no grace" : "no grace: " + obstacle;
+      line("stalls", graceMillis == 0 ? none : "grace of " + graceMillis + " ms");
+    }
+    membership.stalls().stream().limit(STALLS_MAX).forEach(this::stall);
+    String dropped =
+        membership.drops().entrySet().stream()
+            .filter(drop -> drop.getValue() > 0)
+            .map(drop -> drop.getValue() + " " + dropWords(drop.getKey()))
+            .collect(Collectors.joining(", "));
+    line("dropped", dropped.isEmpty() ? "no datagrams" : "datagrams since the start: " + dropped);
+  }
+
+  private void stall(GroupStatus.Stall stall) {
+    line(
+        "stall",
+        "%s for %s ms, %s s ago: %s"
+            .formatted(stall.node(), stall.millis(), stall.ageMillis() / 1_000, stall.outcome()));
+  }
+
+  private void hostProbe(GroupStatus.HostProbe probe) {
+    var hosts = probe.hosts();
+    long answering = Collections.frequency(hosts.values(), "answers");
+    String state =
+        switch (probe.state()) {
+          case "active" -> "active; " + answering + " of " + hosts.size() + " hosts answer";
+          case "waiting" -> "not in use until set on " + String.join(" ", probe.waitingFor());
+          case "too-few-peers" -> "not in use: it needs three members and two observers";
+          default -> "";
+        };
+    if (!state.isEmpty()) {
+      line("host probe", state);
+    }
+  }
+
+  private static String dropWords(String code) {
+    return Stream.of(DropReason.values())
+        .filter(reason -> reason.name().equalsIgnoreCase(code))
+        .map(reason -> reason.describe() + " (" + code + ")")
+        .findFirst()
+        .orElse(code);
+  }
+
+  private void peers(GroupStatus membership) {
+    Table table = new Table("PEER", "IN THE VIEW", "NEWEST KEY", "LAST HEARD");
+    for (var peer : membership.peers()) {
+      boolean heard = peer.lastHeardMillis() >= 0 && !peer.newestKeyId().isEmpty();
+      table.row(
+          peer.node(),
+          peer.member() ? "yes" : "no",
+          peer.newestKeyId(),
+          heard ? age(peer.lastHeardMillis()) + " ago" : "never");
+    }
+    section(table);
+  }
+
+  private void checks(NodeStatus status) {
+    Table table = new Table("SERVICE", "CHECK", "STATE", "FOR", "ON FAILURE", "LAST ERROR");
+    for (var check : status.applications().checks()) {
+      String error = check.lastError();
+      table.row(
+          check.service(),
+          check.name(),
+          check.state(),
+          age(check.ageMillis()),
+          check.onFailure(),
+          error.isEmpty() ? "" : age(check.lastErrorAgoMillis()) + " ago: " + error);
+    }
+    section(table);
+  }
+
+  private void commands(NodeStatus status) {
+    Table table = new Table("SERVICE", "COMMAND", "STATE", "FOR", "REASON", "ERROR");
+    for (var command : status.applications().commands()) {
+      table.row(
+          command.service(),
+          command.command(),
+          command.state(),
+          age(command.ageMillis()),
+          command.reason(),
+          command.error());
+    }
+    section(table);
+  }
+
+  private void members(NodeStatus status) {
+    Table table = new Table("MEMBER", "LIFE", "STATE", "USABLE LINKS");
+    for (var member : status.members()) {
+      String state =
+          !member.known()
+              ? "unknown"
+              : member.draining() ? "draining" : member.settled() ? "settled" : "settling";
+      explained("LIFE", "the id of a speaker's process; it changes with each restart");
+      if (member.usableLinks().contains(ServicePlan.ROUTED)) {
+        explained(ServicePlan.ROUTED, "as a usable link: the node can reach a router");
+      }
+      table.row(
+          member.node() + markIf(member.self()),
+          member.member(),
+          state,
+          String.join(" ", member.usableLinks()));
+    }
+    section(table);
+  }
+
+  private void links(NodeStatus status) {
+    var links = status.links();
+    boolean checked = links.stream().anyMatch(link -> link.reaches() != null);
+    Table table = new Table("LINK", "STATE", "MAC", checked ? "REACHES" : "");
+    for (NodeStatus.Link link : links) {
+      table.row(link.name(), link(link), link.mac(), link.reaches());
+    }
+    section(table);
+  }
+
+  private String link(NodeStatus.Link link) {
+    if (link.dead()) {
+      return explained("dead", "the link has a carrier, but fails its check");
+    }
+    if (link.usable()) {
+      return "usable";
+    }
+    if (!link.present()) {
+      return explained("gone", "this host has no interface of that name");
+    }
+    if (!link.up()) {
+      return "down";
+    }
+    String obstacle = link.obstacle();
+    return !obstacle.isEmpty() ? obstacle : link.carrier() ? "not captured" : "no carrier";
+  }
+
+  private void ips(List<NodeStatus.Ip> ips) {
+    boolean managed = ips.stream().anyMatch(StatusTable::isManaged);
+    Table table =
+        new Table(
+            "IP",
+            "SERVICE",
+            "OWNER",
+            "STATE",
+            "FOR",
+            "CANDIDATES",
+            "EXCLUDED",
+            managed ? "ADDRESS" : "");
+    for (NodeStatus.Ip ip : ips) {
+      String state =
+          ip.answering()
+              ? answering(ip)
+              : ip.silence() != null
+                  ? ip.silence()
+                  : ip.owned()
+                      ? "owned, silent"
+                      : explained(
+                          "elsewhere", "another node owns the IP; its status shows if it answers");
+      List<String> reasons =
+          ip.excluded().entrySet().stream().map(it -> it.getKey() + ":" + it.getValue()).toList();
+      table.row(
+          ip.ip(),
+          ip.service(),
+          Objects.toString(ip.owner(), "") + markIf(ip.owned()),
+          state,
+          age(ip.sinceMillis()),
+          String.join(" ", ip.candidates()),
+          String.join(" ", reasons),
+          managed ? address(ip) : "");
+    }
+    section(table);
+  }
+
+  private String answering(NodeStatus.Ip ip) {
+    return ip.links().contains(ServicePlan.ROUTED)
+        ? explained("routed", "this node owns the IP, and announces it to routers only")
+        : "answering";
+  }
+
+  private static boolean isManaged(NodeStatus.Ip ip) {
+    return !List.of("", "none").contains(ip.address());
+  }
+
+  private static String address(NodeStatus.Ip ip) {
+    List<String> links = Objects.requireNonNullElse(ip.addressOn(), List.of());
+    return ip.address() + (links.isEmpty() ? ", not here" : ", on " + String.join(" ", links));
+  }
+
+  private void failovers(NodeStatus status) {
+    Table table = new Table("FAILOVER", "FROM", "TO", "IPS", "AGO", "TOOK ms", "PHASES ms");
+    for (var flight : status.failovers().reversed()) {
+      String phases =
+          flight.phases().stream()
+              .map(phase -> phase.name() + " " + phase.millis())
+              .collect(Collectors.joining(", "));
+      table.row(
+          flight.cause(),
+          flight.from(),
+          flight.to(),
+          flight.ipCount(),
+          age(Objects.requireNonNullElse(flight.agoMillis(), 0L)),
+          flight.totalMillis(),
+          phases);
+    }
+    section(table);
+  }
+
+  private void config(NodeStatus.Config config) {
+    out.println();
+    line("config", config.file() + ", in force since " + config.loadedAt());
+  }
+
+  private void section(Table table) {
+    if (!table.isEmpty()) {
+      out.println();
+      table.print(out);
+    }
+  }
+
+  private void line(String name, String value) {
+    out.println(String.format(Locale.ROOT, "%-10s %s", name, Table.shown(value)));
+  }
+
+  /** A duration in the two largest units that matter. */
+  public static String age(long millis) {
+    if (millis < SECOND_MILLIS) {
+      return millis + " ms";
+    }
+    if (millis < MINUTE_MILLIS) {
+      return String.format(Locale.ROOT, "%.1f s", (double) millis / SECOND_MILLIS);
+    }
+    if (millis < HOUR_MILLIS) {
+      return millis / MINUTE_MILLIS + " min " + millis % MINUTE_MILLIS / SECOND_MILLIS + " s";
+    }
+    if (millis < DAY_MILLIS) {
+      return millis / HOUR_MILLIS + " h " + millis % HOUR_MILLIS / MINUTE_MILLIS + " min";
+    }
+    return millis / DAY_MILLIS + " d " + millis % DAY_MILLIS / HOUR_MILLIS + " h";
+  }
+}
