@@ -332,8 +332,8 @@ public final class StallGrace implements Advertiser {
   }
 
   /*
-   * Only the successor knows that no node has claimed the IP. Another observer may get the next view
-   * later, and its reply would send a client back to the old owner.
+   * Only the successor knows that no node has claimed the IP. Another observer may get the next
+   * view later, and its reply would send a client back to the old owner.
    */
   private boolean mayAnswer(
       SilentPeer peer, OwnerTable.Wanted want, Input now, SortedMap<String, NodeFacts> others) {
