@@ -1,5 +1,7 @@
 package dev.starling.chaos.packages;
 
+import static dev.starling.chaos.packages.PackageFiles.HOME;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,69 +14,166 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every page of the source tree, as a reader follows its links. */
+/** Follows the links of every page, and the paths of pages that other files name. */
 final class LinksTest {
-  private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]*)#?([^)\\s]*)\\)");
+  private static final Path DOCS = HOME.resolve("docs");
+  private static final Pattern LINK = Pattern.compile("]\\((?!\\w+://)([^)#\\s]*)#?([^)\\s]*)\\)");
+  private static final Pattern PATH = Pattern.compile("(docs/[a-z0-9/-]+\\.md)#?([\\w-]*)");
+  private static final Pattern CODE = Pattern.compile("(?ms)^ *```.*?^ *```");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+  private static final Pattern ID = Pattern.compile("<a id=\"([^\"]+)\"");
+
+  private record Link(Path source, Path target, String anchor) {}
 
   @Test
-  void eachLeadsToAFileAndAHeadingThatAreThere() throws IOException {
-    int links = 0;
-    for (Path page : pages()) {
-      for (MatchResult link : LINK.matcher(Files.readString(page)).results().toList()) {
-        if (!link.group(1).contains("://")) {
-          follow(page, link);
-          links++;
-        }
-      }
+  void everyLinkLeadsToAFileAndAnAnchor() throws IOException {
+    List<Link> links = new ArrayList<>();
+    for (Path page : pages(HOME)) {
+      links.addAll(links(page));
     }
-    assertThat(links).isGreaterThan(100);
+
+    assertThat(links).hasSizeGreaterThan(100);
+    assertThat(broken(links)).isEmpty();
   }
 
-  private static void follow(Path page, MatchResult link) throws IOException {
-    Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
-    assertThat(target).as("%s of %s", link.group(), page).exists();
-    if (!link.group(2).isEmpty()) {
-      assertThat(headings(target)).as("%s of %s", link.group(), page).contains(link.group(2));
+  @Test
+  void everyPageThatASourceScriptOrManifestNamesExists() throws IOException {
+    List<Link> links = new ArrayList<>();
+    for (Path file : files(HOME)) {
+      // This charset also reads binary files.
+      PATH.matcher(Files.readString(file, ISO_8859_1))
+          .results()
+          .forEach(path -> links.add(new Link(file, HOME.resolve(path.group(1)), path.group(2))));
     }
+
+    assertThat(links).extracting(Link::source).contains(HOME.resolve("packaging/starling.service"));
+    assertThat(broken(links)).isEmpty();
+  }
+
+  @Test
+  void theIndexListsEveryPage() throws IOException {
+    List<Path> unlisted = new ArrayList<>(pages(DOCS));
+    Path index = DOCS.resolve("README.md");
+    unlisted.remove(index);
+    links(index).forEach(link -> unlisted.remove(link.target()));
+
+    for (Path page : unlisted) {
+      assertThat(Files.readAllLines(page).size()).as("lines of the unlisted %s", page).isOne();
+    }
+  }
+
+  /** Released alerts, messages, manual pages, units and settings files name these pages. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "bgp",
+        "dead-nodes",
+        "frr",
+        "gateways",
+        "hosts",
+        "kubectl",
+        "kubernetes",
+        "kubernetes-reference",
+        "metallb",
+        "restarts",
+        "settings",
+        "troubleshooting",
+        "upgrading"
+      })
+  void aReleasedPathForwardsToItsPage(String name) throws IOException {
+    assertThat(links(DOCS.resolve(name + ".md"))).isNotEmpty();
+  }
+
+  @Test
+  void aMissingFileOrHeadingIsFound(@TempDir Path folder) throws IOException {
+    String text =
+        """
+        # The `node`'s name
+        ```
+        # comment
+        ```
+        [good](#the-nodes-name) [in code](#comment) [no file](gone.md#top)
+        """;
+    Path page = Files.writeString(folder.resolve("page.md"), text);
+
+    assertThat(broken(links(page))).extracting(Link::anchor).containsExactly("comment", "top");
+  }
+
+  private static List<Link> links(Path page) throws IOException {
+    return LINK.matcher(prose(page))
+        .results()
+        .map(
+            link -> {
+              Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+              return new Link(page, target.normalize(), link.group(2));
+            })
+        .toList();
+  }
+
+  private static List<Link> broken(List<Link> links) throws IOException {
+    List<Link> broken = new ArrayList<>();
+    for (Link link : links) {
+      if (!Files.exists(link.target())
+          || !(link.anchor().isEmpty() || anchors(link.target()).contains(link.anchor()))) {
+        broken.add(link);
+      }
+    }
+    return broken;
+  }
+
+  /** The names that GitHub gives to the headings of a page, and its explicit anchors. */
+  private static List<String> anchors(Path page) throws IOException {
+    String text = prose(page);
+    Stream<String> headings =
+        HEADING
+            .matcher(text)
+            .results()
+            .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+            .map(heading -> heading.replaceAll("[^\\w -]", "").replace(' ', '-'));
+    return Stream.concat(headings, ID.matcher(text).results().map(id -> id.group(1))).toList();
+  }
+
+  private static String prose(Path page) throws IOException {
+    return CODE.matcher(Files.readString(page)).replaceAll("");
+  }
+
+  private static List<Path> pages(Path root) throws IOException {
+    return files(root).stream().filter(file -> file.toString().endsWith(".md")).toList();
   }
 
   /** Without what a build has left, which may vanish meanwhile, and what an editor or Git keeps. */
-  private static List<Path> pages() throws IOException {
-    List<Path> pages = new ArrayList<>();
+  private static List<Path> files(Path root) throws IOException {
+    List<Path> files = new ArrayList<>();
     Files.walkFileTree(
-        PackageFiles.HOME,
+        root,
         new SimpleFileVisitor<Path>() {
           @Override
           public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
             String name = String.valueOf(folder.getFileName());
             boolean ours =
-                !name.startsWith(".") && !Set.of("target", "node_modules").contains(name);
-            return ours || folder.equals(PackageFiles.HOME)
+                name.startsWith(".")
+                    ? Set.of(".ci", ".github").contains(name)
+                    : !Set.of("target", "node_modules").contains(name);
+            return ours || folder.equals(root)
                 ? FileVisitResult.CONTINUE
                 : FileVisitResult.SKIP_SUBTREE;
           }
 
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            if (file.toString().endsWith(".md")) {
-              pages.add(file);
+            if (attributes.isRegularFile()) {
+              files.add(file);
             }
             return FileVisitResult.CONTINUE;
           }
         });
-    return pages;
-  }
-
-  /** The names that GitHub gives to the headings of a page. */
-  private static List<String> headings(Path page) throws IOException {
-    return Files.readAllLines(page).stream()
-        .filter(line -> line.startsWith("#"))
-        .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
-        .map(line -> line.replaceAll("[^\\w -]", "").replace(' ', '-'))
-        .toList();
+    return files;
   }
 }
