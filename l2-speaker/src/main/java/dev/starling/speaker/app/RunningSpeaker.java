@@ -29,13 +29,11 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Speaker;
-import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.cluster.KeyConvergence;
 import dev.starling.speaker.core.restart.RestartState;
 import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
-import dev.starling.speaker.http.Route;
 import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.WarmUps;
 import dev.starling.speaker.loop.EffectExecutor;
@@ -56,11 +54,8 @@ import dev.starling.speaker.report.node.HostProbeMonitor;
 import dev.starling.speaker.report.node.NoteReporter;
 import dev.starling.speaker.report.node.ProblemMonitor;
 import dev.starling.speaker.report.node.ProgressDeadline;
-import dev.starling.speaker.report.overview.Overview;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
 import dev.starling.speaker.report.why.ServiceWarnings;
-import dev.starling.speaker.report.why.Suspects;
-import dev.starling.speaker.report.why.WhyRoute;
 import dev.starling.speaker.serve.control.Control;
 import dev.starling.speaker.serve.systemd.StatusLine;
 import dev.starling.speaker.serve.systemd.SystemdNotifier;
@@ -72,9 +67,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -317,36 +310,13 @@ final class RunningSpeaker {
         HttpEndpoint.start(
             inForce.http().address(),
             status.pages(deadline, bgpMonitor, metrics),
-            routes(status),
+            status.serveCluster(peers, warnings, () -> services),
             () -> HostGuard.of(inForce));
   }
 
   private EdgeCounters counters() {
     return EdgeCounters.of(
         ports, queue, loop, notifications, addresses.errors(), deadNodes.status());
-  }
-
-  private Map<String, Route> routes(StatusWiring wiring) {
-    Overview overview =
-        new Overview(
-            membership.self(),
-            () -> loop.snapshot(Duration.ofMillis(500)),
-            wiring::forPeers,
-            peers);
-    WhyRoute why =
-        new WhyRoute(() -> wiring.forWhy(services), subject -> peers.ask(WhyRoute.KIND, subject));
-    peers.register(WhyRoute.KIND, why::answerPeer);
-    overview.start(membership::send);
-    var kubernetes = inForce.kubernetes();
-    if (kubernetes != null && kubernetes.events()) {
-      Supplier<SpeakerStatus> status = () -> loop.status(Duration.ofMillis(500));
-      var suspects =
-          new Suspects(plans::withheldServices, status, bgp::report, overview::unannounced);
-      warnings.start(suspects, why, plans::warn);
-    }
-    Map<String, Route> routes = new HashMap<>(overview.routes());
-    routes.put("/api/why", why);
-    return routes;
   }
 
   private void reconfigure(SpeakerSettings changed) {

@@ -15,6 +15,7 @@ import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.host.HostSubnets;
 import dev.starling.speaker.http.Health;
 import dev.starling.speaker.http.NodePages;
+import dev.starling.speaker.http.Route;
 import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.metrics.SpeakerMetrics;
 import dev.starling.speaker.report.assignment.AssignmentReport;
@@ -24,15 +25,23 @@ import dev.starling.speaker.report.node.ProblemMonitor;
 import dev.starling.speaker.report.node.ProgressDeadline;
 import dev.starling.speaker.report.node.SpeakerHealth;
 import dev.starling.speaker.report.node.StatusAssembler;
-import dev.starling.speaker.report.overview.NodeReporter;
-import dev.starling.speaker.report.why.LocalState;
+import dev.starling.speaker.report.overview.Overview;
+import dev.starling.speaker.report.overview.OwnReport;
+import dev.starling.speaker.report.overview.peers.PeerExchange;
+import dev.starling.speaker.report.why.Answerer;
+import dev.starling.speaker.report.why.Catalog;
+import dev.starling.speaker.report.why.ServiceWarnings;
+import dev.starling.speaker.report.why.Suspects;
+import dev.starling.speaker.report.why.WhyRoute;
 import dev.starling.speaker.source.ConfigReloader;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.status.node.KubernetesStatus;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -73,23 +82,35 @@ record StatusWiring(
     return gather(loop.status(PATIENCE)).build();
   }
 
-  NodeReporter.Facts forPeers(SpeakerStatus core) {
-    return new NodeReporter.Facts(
-        whole(core), identity.executed(), settings.get(), membership.status(), bgp.report());
+  /** Starts to answer the peers and to warn of Services, and returns the routes under /api. */
+  Map<String, Route> serveCluster(
+      PeerExchange peers, ServiceWarnings warnings, Supplier<List<ServicePlan>> services) {
+    var report = new OwnReport(identity.executed(), settings, bgp::report);
+    var overview =
+        new Overview(membership.self(), () -> loop.snapshot(PATIENCE), this::whole, report, peers);
+    var why = new WhyRoute(() -> answerer(services), subject -> peers.ask(WhyRoute.KIND, subject));
+    peers.register(WhyRoute.KIND, why::answerPeer);
+    overview.start(membership::send);
+    var kubernetes = settings.get().kubernetes();
+    if (kubernetes != null && kubernetes.events()) {
+      Supplier<SpeakerStatus> status = () -> loop.status(PATIENCE);
+      var suspects =
+          new Suspects(plans::withheldServices, status, bgp::report, overview::unannounced);
+      warnings.start(suspects, why, plans::warn);
+    }
+    Map<String, Route> routes = new HashMap<>(overview.routes());
+    routes.put("/api/why", why);
+    return routes;
   }
 
-  LocalState forWhy(List<ServicePlan> services) {
+  private Answerer answerer(Supplier<List<ServicePlan>> services) {
     var snapshot = loop.snapshot(Duration.ofMillis(200));
     SpeakerStatus core = snapshot == null ? loop.status(Duration.ZERO) : snapshot.status();
-    return new LocalState(
-        core,
-        services,
-        ports.all().stream().map(Port::state).toList(),
-        gather(core).build(),
-        bgp.report(),
-        loop.diagnosis().graces(),
-        plans.clusterServices(),
-        snapshot == null ? null : snapshot.outcome());
+    List<String> general =
+        ports.all().stream().filter(port -> port.state().general()).map(Port::name).toList();
+    var catalog = new Catalog(services.get(), general, bgp.report(), plans.clusterServices());
+    return new Answerer(
+        gather(core).build(), snapshot == null ? null : snapshot.outcome(), catalog);
   }
 
   private NodeStatus whole(SpeakerStatus core) {

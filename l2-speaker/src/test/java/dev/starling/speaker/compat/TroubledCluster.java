@@ -26,10 +26,9 @@ import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.assignment.AssignmentReport;
 import dev.starling.speaker.report.node.MembershipReport;
 import dev.starling.speaker.report.node.StatusAssembler;
-import dev.starling.speaker.report.overview.NodeReporter;
 import dev.starling.speaker.report.overview.Overview;
+import dev.starling.speaker.report.overview.OwnReport;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
-import dev.starling.speaker.report.why.LocalState;
 import dev.starling.speaker.report.why.WhyRoute;
 import dev.starling.speaker.report.why.WhySamples;
 import dev.starling.speaker.source.ClusterService;
@@ -103,21 +102,12 @@ final class TroubledCluster implements AutoCloseable {
     BgpReport bgp = kubernetes ? BgpSamples.many(130) : BgpSamples.full();
     NodeStatus status = status(election.status(), kubernetes).bgp(BgpFields.of(bgp)).build();
     var config = kubernetes ? CONFIG : Configs.extended(Configs.THREE);
-    var facts =
-        new NodeReporter.Facts(status, Instant.ofEpochMilli(1_000), config, MEMBERSHIP, bgp);
-    LocalState plain = WhySamples.state(List.of());
+    var report = new OwnReport(Instant.ofEpochMilli(1_000), () -> config, () -> bgp);
     var state =
-        new LocalState(
-            plain.status(),
-            plain.services(),
-            plain.links(),
-            status,
-            bgp,
-            kubernetes ? List.of() : List.of(Samples.grace("10.0.0.80")),
-            kubernetes ? SERVICES : List.of(),
-            null);
+        WhySamples.answerer(
+            status(Samples.status(), kubernetes).build(), bgp, kubernetes ? SERVICES : List.of());
     why = new WhyRoute(() -> state, this::answers);
-    var overview = new Overview(N1, () -> election, _ -> facts, peers);
+    var overview = new Overview(N1, () -> election, _ -> status, report, peers);
     overview.start(this::mirror);
 
     peers.onNote(new Note.Failover(Samples.FLIGHT));
@@ -175,6 +165,7 @@ final class TroubledCluster implements AutoCloseable {
     }
     problems.add(
         new Problem("clock_offset", "", "\"ü\" " + "x".repeat(kubernetes ? 400 : 1), "Run NTP."));
+    List<Grace> graces = kubernetes ? List.of() : List.of(Samples.grace("10.0.0.80"));
     var links = new TreeMap<>(Map.of("eth0", new LinkEvidence(Reach.PEER, true, false, List.of())));
     return new StatusAssembler(core.explained(new TreeMap<>(Map.of("eth1", "it is a port of br0"))))
         .process("1.2.3", 0, Instant.EPOCH, "normal")
@@ -182,7 +173,7 @@ final class TroubledCluster implements AutoCloseable {
         .membership(
             MembershipReport.of(MEMBERSHIP, HostProbeStatus.off(), List.of(), StallStatus.NONE, 0))
         .problems(problems)
-        .diagnosis(new Diagnosis(links, List.of(), List.of(), List.of(), StallStatus.NONE))
+        .diagnosis(new Diagnosis(links, List.of(), List.of(), graces, StallStatus.NONE))
         .warnings(List.of(new Problem("address", "", "It is odd.", "Look.")))
         .applications(kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing())
         .kubernetes(kubernetes ? KUBERNETES : null)

@@ -135,7 +135,8 @@ public final class StatusAssembler {
         grace.planned(),
         grace.leftMillis(core.atNanos()),
         grace.holders().size(),
-        grace.answered().size());
+        grace.answered().size(),
+        grace);
   }
 
   private NodeStatus.Link link(SpeakerStatus.LinkStatus link) {

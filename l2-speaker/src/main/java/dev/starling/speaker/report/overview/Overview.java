@@ -17,6 +17,7 @@ import dev.starling.speaker.status.cluster.NodeReport;
 import dev.starling.speaker.status.cluster.PeerReport;
 import dev.starling.speaker.status.cluster.Simulation;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -44,9 +45,9 @@ public final class Overview {
 
   private final MemberId self;
   private final Supplier<@Nullable ElectionSnapshot> election;
-  private final Function<SpeakerStatus, NodeReporter.Facts> facts;
+  private final Function<SpeakerStatus, NodeStatus> status;
   private final PeerExchange peers;
-  private final NodeReporter reporter = new NodeReporter();
+  private final OwnReport report;
   private final Object simulating = new Object();
   private volatile @Nullable Cached cached;
 
@@ -57,11 +58,13 @@ public final class Overview {
   public Overview(
       MemberId self,
       Supplier<@Nullable ElectionSnapshot> election,
-      Function<SpeakerStatus, NodeReporter.Facts> facts,
+      Function<SpeakerStatus, NodeStatus> status,
+      OwnReport report,
       PeerExchange peers) {
     this.self = self;
     this.election = election;
-    this.facts = facts;
+    this.status = status;
+    this.report = report;
     this.peers = peers;
   }
 
@@ -72,7 +75,7 @@ public final class Overview {
             self,
             send,
             election,
-            snapshot -> reporter.report(snapshot, facts.apply(snapshot.status())),
+            snapshot -> report.of(status.apply(snapshot.status()), snapshot),
             () -> cached = null));
   }
 
@@ -147,22 +150,17 @@ public final class Overview {
     Map<MemberId, PeerReport> received = peers.reports(PeerExchange.peers(snapshot, self));
     long began = System.nanoTime();
     Instant time = Instant.now();
-    NodeReporter.Facts local = facts.apply(snapshot.status());
+    NodeStatus local = status.apply(snapshot.status());
     Map<String, PeerReport> reports = new HashMap<>();
     snapshot
         .reporters()
         .forEach(each -> reports.compute(each.node(), (_, _) -> received.get(each.member())));
-    var own = new NodeReport.Stamped(reporter.report(snapshot, local), 0, time.toEpochMilli());
+    var own = new NodeReport.Stamped(report.of(local, snapshot), 0, time.toEpochMilli());
     reports.put(snapshot.status().node(), new PeerReport(own, began, 0L));
     ClusterAssembler assembler = last == null ? new ClusterAssembler() : last.assembler();
     ClusterState state =
         assembler.assemble(
-            snapshot,
-            local.membership(),
-            reports,
-            reporter.routes(local.bgp()),
-            peers.failovers(began),
-            time);
+            snapshot, local.membership(), reports, report.routes(), peers.failovers(began), time);
     Reply cluster = Reply.json(Json.bytes(ClusterStatus.of(state, peers.dropped())));
     long ended = System.nanoTime();
     Cached next =

@@ -7,91 +7,72 @@ import dev.starling.frr.model.Neighbor;
 import dev.starling.speaker.announce.bgp.observe.Recipients;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.core.SpeakerStatus.IpStatus;
 import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.status.cluster.Drain;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import dev.starling.speaker.status.node.AssignmentStatus;
 import dev.starling.speaker.status.node.AssignmentStatus.Finding;
+import dev.starling.speaker.status.node.NodeStatus;
 import dev.starling.speaker.status.why.IpFacts;
 import dev.starling.speaker.status.why.KubernetesReasons;
 import dev.starling.speaker.status.why.NodeAnswer;
 import dev.starling.speaker.status.why.Reason;
 import dev.starling.speaker.status.why.Subject;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what one node knows about a subject. */
-final class Answerer {
+/**
+ * Answers what this node knows about a subject at one moment.
+ *
+ * @param outcome null if the event loop did not answer in time
+ */
+public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Catalog catalog) {
+
   /** With these limits an answer fits into one message to a peer. */
   static final int IPS_MAX = 16;
 
   private static final int LIST_MAX = 4;
   private static final int TEXT_MAX = 300;
 
-  private final LocalState state;
-  private final boolean whole;
-  private final Map<String, SortedSet<ServiceIp>> ipsByName = new HashMap<>();
-
-  private Answerer(LocalState state, boolean whole) {
-    this.state = state;
-    this.whole = whole;
-    // On Kubernetes a plan's name lists all Services that share its IPs.
-    if (state.cluster().isEmpty()) {
-      state.services().forEach(service -> add(service.name(), service.ips()));
-    }
-    state.bgp().status().plan().services().forEach(it -> add(it.name(), it.ips()));
-    state
-        .cluster()
-        .forEach(
-            it ->
-                add(
-                    it.name(),
-                    it.ips().stream().map(ServiceIp::parse).filter(Objects::nonNull).toList()));
-    findings().forEach(finding -> add(finding.service(), List.of()));
+  Answerer about(String service) {
+    return new Answerer(node, outcome, catalog.about(service));
   }
 
   /** Only a {@code whole} answer names the other nodes, so a peer's does not grow with them. */
-  static NodeAnswer of(Subject subject, LocalState state, boolean whole) {
-    return new Answerer(state, whole).about(subject);
-  }
-
-  private void add(String name, Collection<ServiceIp> ips) {
-    ipsByName.computeIfAbsent(name, _ -> new TreeSet<>()).addAll(ips);
-  }
-
-  private SortedSet<ServiceIp> ipsOf(String name) {
-    return ipsByName.getOrDefault(name, new TreeSet<>());
-  }
-
-  private NodeAnswer about(Subject subject) {
+  NodeAnswer answer(Subject subject, boolean whole) {
+    Map<String, Set<ServiceIp>> ipsByName = catalog.ipsByName();
+    findings().forEach(finding -> ipsByName.putIfAbsent(finding.service(), Set.of()));
     ServiceIp asked = subject.ip();
     List<String> names =
         asked == null
             ? subject.matches(ipsByName.keySet())
-            : ipsByName.keySet().stream().filter(it -> ipsOf(it).contains(asked)).sorted().toList();
+            : ipsByName.entrySet().stream()
+                .filter(it -> it.getValue().contains(asked))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     if (names.isEmpty()) {
       return new NodeAnswer(
           asked == null ? subject.near(ipsByName.keySet(), Answerer::isTypo) : List.of(), null);
     }
     Collection<ServiceIp> ips =
-        asked != null ? List.of(asked) : names.size() == 1 ? ipsOf(names.getFirst()) : List.of();
+        asked != null
+            ? List.of(asked)
+            : names.size() == 1 ? ipsByName.getOrDefault(names.getFirst(), Set.of()) : List.of();
     var match =
         new NodeAnswer.Match(
-            names.stream().limit(Subject.NEAR_MAX).map(this::service).toList(),
+            names.stream().limit(Subject.NEAR_MAX).map(name -> service(name, whole)).toList(),
             ips.size(),
-            ips.stream().limit(IPS_MAX).map(ip -> ip(ip, names.getFirst())).toList());
+            ips.stream().limit(IPS_MAX).map(ip -> ip(ip, names.getFirst(), whole)).toList());
     return new NodeAnswer(null, match);
   }
 
@@ -100,13 +81,13 @@ final class Answerer {
   }
 
   private List<Finding> findings() {
-    AssignmentStatus assignment = state.node().assignment();
+    AssignmentStatus assignment = node.assignment();
     return assignment == null ? List.of() : assignment.findings();
   }
 
-  private NodeAnswer.Service service(String name) {
+  private NodeAnswer.Service service(String name, boolean whole) {
     NodeAnswer.Plan plan = null;
-    for (ClusterService it : state.cluster()) {
+    for (ClusterService it : catalog.cluster()) {
       if (it.name().equals(name)) {
         plan =
             new NodeAnswer.Plan(
@@ -119,17 +100,17 @@ final class Answerer {
         finding = new NodeAnswer.Finding(it.cause(), cut(it.message()));
       }
     }
-    AssignmentStatus assignment = state.node().assignment();
+    AssignmentStatus assignment = node.assignment();
     var allocator =
         assignment == null ? null : new NodeAnswer.Allocator(true, cut(assignment.waitingFor()));
     return new NodeAnswer.Service(name, plan, finding, allocator);
   }
 
-  private IpFacts ip(ServiceIp ip, String service) {
-    IpStatus status = find(state.status().ips(), ip);
+  private IpFacts ip(ServiceIp ip, String service, boolean whole) {
+    NodeStatus.Ip status = find(node.ips(), ip);
     // Of Services that share an IP, one is enough for its route.
     List<BgpStatus.Route> routes =
-        state.bgp().status().routes().stream().filter(it -> it.ip().equals(ip)).toList();
+        catalog.bgp().status().routes().stream().filter(it -> it.ip().equals(ip)).toList();
     IpFacts.Route route =
         Stream.concat(routes.stream().filter(BgpStatus.Route::isAnnounced), routes.stream())
             .findFirst()
@@ -138,18 +119,18 @@ final class Answerer {
     return new IpFacts(
         ip.text(),
         service,
-        status == null ? null : election(ip, status),
+        status == null ? null : election(ip, status, whole),
         route,
         failedCheck(service).orElse(null));
   }
 
   /** A binary search ranks 15 of 20,000 IPs. */
-  static @Nullable IpStatus find(List<IpStatus> sorted, ServiceIp ip) {
+  static NodeStatus.@Nullable Ip find(List<NodeStatus.Ip> sorted, ServiceIp ip) {
     int low = 0;
     int high = sorted.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      IpStatus status = sorted.get(middle);
+      NodeStatus.Ip status = sorted.get(middle);
       int order = ServiceIp.of(status.ip()).compareTo(ip);
       if (order == 0) {
         return status;
@@ -160,28 +141,27 @@ final class Answerer {
     return null;
   }
 
-  private IpFacts.Election election(ServiceIp ip, IpStatus status) {
-    String self = state.status().node();
+  private IpFacts.Election election(ServiceIp ip, NodeStatus.Ip status, boolean whole) {
+    String self = node.node();
     Optional<ServicePlan> plan =
-        state.services().stream().filter(it -> it.ips().contains(ip)).findFirst();
+        catalog.services().stream().filter(it -> it.ips().contains(ip)).findFirst();
     ServiceIp key = plan.map(it -> it.keyOf(ip)).orElse(ip);
     Map<String, String> excluded = withOwnCause(status.excluded());
     if (status.candidates().isEmpty()
-        && !state.cluster().isEmpty()
+        && !catalog.cluster().isEmpty()
         && plan.isPresent()
         && plan.get().eligibility() instanceof Eligibility.Listed(var nodes)) {
       // The election knows only the Nodes that have a speaker's Pod.
-      nodes.keySet().forEach(node -> excluded.putIfAbsent(node, "noOwnPod"));
+      nodes.keySet().forEach(name -> excluded.putIfAbsent(name, "noOwnPod"));
     }
-    var election = state.election();
-    boolean preferred = election != null && election.isPreferred(ip, status.candidates());
+    boolean preferred = outcome != null && outcome.isPreferred(ip, status.candidates());
     return new IpFacts.Election(
         true,
         plan.filter(ServicePlan::isRouted).isEmpty(),
         status.owner(),
         status.answering(),
-        state.status().permit().held(),
-        status.silence() == null ? null : status.silence().name(),
+        node.permit().held(),
+        status.silence(),
         status.sinceMillis(),
         status.answering() ? links(status) : null,
         status.candidates().indexOf(self) + 1,
@@ -194,11 +174,11 @@ final class Answerer {
   }
 
   private IpFacts.@Nullable Grace grace(ServiceIp ip) {
-    for (Grace grace : state.graces().reversed()) {
-      if (grace.holders().containsKey(ip)) {
+    for (NodeStatus.Restart restart : node.restarts().reversed()) {
+      Grace grace = restart.grace();
+      if (grace != null && grace.holders().containsKey(ip)) {
         return new IpFacts.Grace(
-            grace.leftMillis(state.status().atNanos()),
-            grace.answered().contains(ip) && state.status().permit().held());
+            restart.remainingMillis(), grace.answered().contains(ip) && node.permit().held());
       }
     }
     return null;
@@ -206,28 +186,31 @@ final class Answerer {
 
   private Map<String, String> withOwnCause(Map<String, ?> excluded) {
     Map<String, String> words = new TreeMap<>();
-    excluded.forEach((node, code) -> words.put(node, code.toString()));
-    words.computeIfPresent(state.status().node(), (_, code) -> ownCause(code));
+    excluded.forEach((name, code) -> words.put(name, code.toString()));
+    words.computeIfPresent(node.node(), (_, code) -> ownCause(code));
     return words;
   }
 
   /** A speaker whose own Node is excluded drains, and has the cause only in its state. */
   private String ownCause(String otherwise) {
-    String cause = Drain.parse(state.status().why()).reasons().getFirst();
+    String cause = Drain.parse(node.state().why()).reasons().getFirst();
     return KubernetesReasons.node(cause).kind() == Reason.Kind.UNKNOWN ? otherwise : cause;
   }
 
-  private List<String> links(IpStatus status) {
-    boolean any = status.links().contains(ServicePlan.ANY_LINK);
-    return state.links().stream()
-        .filter(it -> it.usable() && (status.links().contains(it.name()) || (any && it.general())))
+  private List<String> links(NodeStatus.Ip status) {
+    List<String> general =
+        status.links().contains(ServicePlan.ANY_LINK) ? catalog.generalLinks() : List.of();
+    return node.links().stream()
+        .filter(
+            it ->
+                it.usable() && (status.links().contains(it.name()) || general.contains(it.name())))
         .limit(LIST_MAX)
         .map(it -> it.name() + " (" + it.mac() + ")")
         .toList();
   }
 
   private IpFacts.Route route(BgpStatus.Route route) {
-    Recipients recipients = new Recipients(state.bgp());
+    Recipients recipients = new Recipients(catalog.bgp());
     List<Neighbor> peers = recipients.of(route);
     return new IpFacts.Route(
         route.withheld().equals("draining") ? ownCause("draining") : route.withheld(),
@@ -242,7 +225,7 @@ final class Answerer {
   }
 
   private Optional<String> failedCheck(String service) {
-    return state.node().applications().checks().stream()
+    return node.applications().checks().stream()
         .filter(it -> it.service().equals(service))
         .filter(ApplicationStatus.Check::isFailing)
         .findFirst()

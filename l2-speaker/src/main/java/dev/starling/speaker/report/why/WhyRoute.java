@@ -28,18 +28,18 @@ public final class WhyRoute implements Route {
 
   private static final int QUERY_MAX = 256;
 
-  private final Supplier<LocalState> local;
+  private final Supplier<Answerer> local;
   private final Function<String, Map<String, String>> peers;
 
   /** {@code peers} returns each member's {@link #answerPeer}, by node. */
-  public WhyRoute(Supplier<LocalState> local, Function<String, Map<String, String>> peers) {
+  public WhyRoute(Supplier<Answerer> local, Function<String, Map<String, String>> peers) {
     this.local = local;
     this.peers = peers;
   }
 
   /** Returns what this node knows, for the member that asks. */
   public String answerPeer(String subject) {
-    return Json.text(Answerer.of(Subject.of(subject), local.get(), /* whole= */ false));
+    return Json.text(local.get().answer(Subject.of(subject), /* whole= */ false));
   }
 
   @Override
@@ -52,33 +52,31 @@ public final class WhyRoute implements Route {
   }
 
   Explanation explain(Subject subject) {
-    LocalState state = local.get();
+    Answerer own = local.get();
     return Explainer.of(
-        subject,
-        Viewpoint.of(state.status()),
-        answers(subject, state, peers.apply(subject.text())));
+        subject, Viewpoint.of(own.node()), answers(subject, own, peers.apply(subject.text())));
   }
 
   /** Returns the source of one round's Warnings. It reads the local state once at most. */
   BiFunction<String, Suspect, String> examiner() {
     return new BiFunction<>() {
-      private @Nullable LocalState state;
+      private @Nullable Answerer own;
 
       @Override
       public String apply(String service, Suspect suspect) {
-        if (state == null) {
-          state = local.get();
+        if (own == null) {
+          own = local.get();
         }
         Subject subject = new Subject(service, null);
         Map<String, String> others = suspect.needsPeers() ? peers.apply(service) : Map.of();
         return Explainer.warning(
-            subject, Viewpoint.of(state.status()), answers(subject, state.about(service), others));
+            subject, Viewpoint.of(own.node()), answers(subject, own.about(service), others));
       }
     };
   }
 
   private static SortedMap<String, NodeAnswer> answers(
-      Subject subject, LocalState state, Map<String, String> others) {
+      Subject subject, Answerer own, Map<String, String> others) {
     SortedMap<String, NodeAnswer> answers = new TreeMap<>();
     others.forEach(
         (node, text) -> {
@@ -88,7 +86,7 @@ public final class WhyRoute implements Route {
             // A malformed answer counts as none.
           }
         });
-    answers.put(state.status().node(), Answerer.of(subject, state, /* whole= */ true));
+    answers.put(own.node().node(), own.answer(subject, /* whole= */ true));
     return answers;
   }
 }

@@ -1,6 +1,5 @@
 package dev.starling.speaker.report.overview;
 
-import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
@@ -13,28 +12,25 @@ import dev.starling.speaker.status.cluster.NodeReport;
 import dev.starling.speaker.status.cluster.PeerReport;
 import dev.starling.speaker.status.cluster.RouteTable;
 import dev.starling.speaker.status.cluster.Verdict;
+import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.GroupStatus;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** Gives a simulation the verdict of {@code starling status}, from the members' real reports. */
 public final class Verdicts {
-  private static final MembershipStatus MEMBERSHIP =
-      new MembershipStatus(
-          "test",
-          "",
-          false,
-          List.of(),
-          List.of(),
-          new MembershipStatus.Counts(0, 0, 0, 0, 0, 0, 0, 0),
-          new TreeMap<>());
+  private static final GroupStatus MEMBERSHIP = Json.empty(GroupStatus.class);
 
   /** What a running speaker knows. */
   public record Member(
-      ElectionSnapshot election, SpeakerSettings config, List<Problem> problems, BgpReport bgp) {}
+      ElectionSnapshot election, SpeakerSettings config, List<Problem> problems, BgpReport bgp) {
+    private OwnReport report() {
+      return new OwnReport(Instant.EPOCH, () -> config, () -> bgp);
+    }
+  }
 
   private Verdicts() {}
 
@@ -49,12 +45,11 @@ public final class Verdicts {
               .problems(each.problems)
               .bgp(BgpFields.of(each.bgp))
               .build();
-      var facts = new NodeReporter.Facts(status, Instant.EPOCH, each.config, MEMBERSHIP, each.bgp);
-      var report = new NodeReport.Stamped(new NodeReporter().report(each.election, facts), 0, 0);
+      var report = new NodeReport.Stamped(each.report().of(status, each.election), 0, 0);
       reports.put(each.config.node(), new PeerReport(report, 0, 0L));
     }
     reports.keySet().retainAll(asked.election.facts().keySet());
-    RouteTable routes = new NodeReporter().routes(asked.bgp);
+    RouteTable routes = asked.report().routes();
     return ClusterStatus.of(
             new ClusterAssembler()
                 .assemble(asked.election, MEMBERSHIP, reports, routes, List.of(), Instant.EPOCH),

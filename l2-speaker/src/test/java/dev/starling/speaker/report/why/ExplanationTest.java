@@ -3,19 +3,18 @@ package dev.starling.speaker.report.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.Samples;
-import dev.starling.speaker.core.SpeakerStatus.IpStatus;
+import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.kube.model.NodeExclusion;
+import dev.starling.speaker.report.node.NodeSamples;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.NodeStatus;
 import dev.starling.speaker.status.why.Explanation;
 import dev.starling.speaker.status.why.Subject;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class ExplanationTest {
@@ -50,21 +49,10 @@ class ExplanationTest {
 
   @Test
   void aHolderReportsThatItAnswers() {
-    LocalState plain = WhySamples.state(List.of());
-    var state =
-        new LocalState(
-            plain.status(),
-            plain.services(),
-            plain.links(),
-            plain.node(),
-            plain.bgp(),
-            List.of(Samples.grace("10.0.0.81")),
-            List.of(),
-            null);
-    assertThat(Json.text(Answerer.of(Subject.of("mail"), state, false)))
+    Answerer state = WhySamples.answerer(NodeSamples.host(), BgpReport.NONE, List.of());
+    assertThat(Json.text(state.answer(Subject.of("web"), false)))
         .contains("\"graceMillis\":20000,\"proxying\":true");
-    assertThat(Json.text(Answerer.of(Subject.of("web"), state, false)))
-        .doesNotContain("graceMillis");
+    assertThat(Json.text(state.answer(Subject.of("mail"), false))).doesNotContain("graceMillis");
   }
 
   @Test
@@ -119,24 +107,13 @@ class ExplanationTest {
   @Test
   void aLookupRanksFewOfManyIps() {
     List<Integer> read = new ArrayList<>();
-    List<IpStatus> ips =
+    List<NodeStatus.Ip> ips =
         new AbstractList<>() {
           @Override
-          public IpStatus get(int i) {
+          public NodeStatus.Ip get(int i) {
             read.add(i);
             String ip = "10.1." + i / 256 + "." + i % 256;
-            return new IpStatus(
-                ip,
-                "s",
-                "",
-                null,
-                false,
-                false,
-                null,
-                List.of(),
-                new TreeMap<>(),
-                new TreeSet<>(),
-                0);
+            return Json.convert(Map.of("ip", ip), NodeStatus.Ip.class);
           }
 
           @Override
@@ -155,7 +132,7 @@ class ExplanationTest {
 
   private static Explanation ask(
       String typed, List<ClusterService> cluster, Map<String, String> peers) {
-    LocalState state = WhySamples.state(cluster);
+    Answerer state = WhySamples.state(cluster);
     return new WhyRoute(() -> state, _ -> peers).explain(Subject.of(typed));
   }
 }

@@ -56,7 +56,7 @@ class ServiceWarningsTest {
   private final Suspects suspects =
       new Suspects(
           () -> withheld.isEmpty() ? Map.of() : Map.of(WEB, withheld),
-          () -> state().status(),
+          this::status,
           () -> bgp,
           () -> Set.of(IP));
 
@@ -172,7 +172,11 @@ class ServiceWarningsTest {
     var nodes = new TreeSet<>(Set.of("n1"));
     var owners =
         new Owners(
-            new TreeMap<>(), new TreeSet<>(), new Plan(nodes, state().services()), nodes, leader);
+            new TreeMap<>(),
+            new TreeSet<>(),
+            new Plan(nodes, state().catalog().services()),
+            nodes,
+            leader);
     Map<String, String> texts = Map.of();
     for (int i = 0; i < seconds; i += 2) {
       nowNanos += 2_000_000_000L;
@@ -181,34 +185,32 @@ class ServiceWarningsTest {
     return texts.getOrDefault(WEB, "");
   }
 
-  private LocalState state() {
+  private SpeakerStatus status() {
     SpeakerStatus it = Samples.status();
-    var status =
-        new SpeakerStatus(
-            "n1",
-            0,
-            it.state(),
-            0,
-            "",
-            true,
-            2,
-            true,
-            it.permit(),
-            it.view(),
-            it.links(),
-            elected,
-            List.of());
+    return new SpeakerStatus(
+        "n1",
+        0,
+        it.state(),
+        0,
+        "",
+        true,
+        2,
+        true,
+        it.permit(),
+        it.view(),
+        it.links(),
+        elected,
+        List.of());
+  }
+
+  private Answerer state() {
     var plan =
         ServicePlan.alike(
             WEB, new TreeSet<>(Set.of(IP)), new TreeSet<>(Set.of("eth0")), null, false);
-    return new LocalState(
-        status,
-        elected.isEmpty() ? List.of() : List.of(plan),
-        List.of(),
-        new StatusAssembler(status).build(),
-        bgp,
-        List.of(),
-        List.of(new ClusterService(WEB, List.of(IP.text()), withheld, "", Map.of())),
-        null);
+    var service = new ClusterService(WEB, List.of(IP.text()), withheld, "", Map.of());
+    var catalog =
+        new Catalog(
+            elected.isEmpty() ? List.of() : List.of(plan), List.of(), bgp, List.of(service));
+    return new Answerer(new StatusAssembler(status()).build(), null, catalog);
   }
 }

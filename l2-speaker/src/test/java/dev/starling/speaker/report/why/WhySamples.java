@@ -3,19 +3,16 @@ package dev.starling.speaker.report.why;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.core.LinkState;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.report.node.StatusAssembler;
 import dev.starling.speaker.source.ClusterService;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
 /** The route of n1, which owns web and has no candidate for mail. The member n3 never answers. */
 public final class WhySamples {
-  private static final LinkState ETH0 =
-      new LinkState(
-          "eth0", true, true, true, true, "02:00:00:00:00:01", 2, true, 0, true, List.of());
 
   private static final String FAR =
       """
@@ -26,20 +23,17 @@ public final class WhySamples {
 
   /** Returns the route with one more service, far, that only n2 knows and n3 owns. */
   public static WhyRoute route() {
-    LocalState state = state(List.of());
+    Answerer state = state(List.of());
     return new WhyRoute(() -> state, asked -> asked.equals("far") ? Map.of("n2", FAR) : Map.of());
   }
 
-  public static LocalState state(List<ClusterService> cluster) {
-    return new LocalState(
-        Samples.status(),
-        List.of(service("web", "10.0.0.80"), service("mail", "10.0.0.81")),
-        List.of(ETH0),
-        new StatusAssembler(Samples.status()).build(),
-        BgpReport.NONE,
-        List.of(),
-        cluster,
-        null);
+  public static Answerer state(List<ClusterService> cluster) {
+    return answerer(new StatusAssembler(Samples.status()).build(), BgpReport.NONE, cluster);
+  }
+
+  public static Answerer answerer(NodeStatus status, BgpReport bgp, List<ClusterService> cluster) {
+    var services = List.of(service("web", "10.0.0.80"), service("mail", "10.0.0.81"));
+    return new Answerer(status, null, new Catalog(services, List.of("eth0"), bgp, cluster));
   }
 
   private static ServicePlan service(String name, String ip) {

@@ -1,8 +1,8 @@
 package dev.starling.speaker.status.cluster;
 
-import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.status.node.GroupStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -29,7 +29,7 @@ public final class ClusterAssembler {
   /** {@code reports} are by node, and include this one's. */
   public ClusterState assemble(
       ElectionSnapshot election,
-      MembershipStatus membership,
+      GroupStatus membership,
       Map<String, PeerReport> reports,
       RouteTable routes,
       List<Failover> failovers,
@@ -66,7 +66,7 @@ public final class ClusterAssembler {
   }
 
   private static List<ClusterState.Node> nodes(
-      ElectionSnapshot election, MembershipStatus membership, Map<String, PeerReport> reports) {
+      ElectionSnapshot election, GroupStatus membership, Map<String, PeerReport> reports) {
     SpeakerStatus status = election.status();
     SpeakerStatus.ViewStatus view = status.view();
     Map<String, SpeakerStatus.MemberStatus> members = new HashMap<>();
@@ -79,7 +79,7 @@ public final class ClusterAssembler {
       // Of two members on one node the younger counts, as in the election.
       view.members().forEach(member -> members.put(member.node(), member));
     }
-    Map<String, MembershipStatus.PeerState> peers = new HashMap<>();
+    Map<String, GroupStatus.Peer> peers = new HashMap<>();
     membership.peers().forEach(peer -> peers.put(peer.node(), peer));
     Set<String> reporters =
         election.reporters().stream()
@@ -92,7 +92,7 @@ public final class ClusterAssembler {
     List<ClusterState.Node> nodes = new ArrayList<>();
     for (String name : names) {
       boolean self = name.equals(status.node());
-      MembershipStatus.PeerState peer = self ? null : peers.get(name);
+      GroupStatus.Peer peer = self ? null : peers.get(name);
       String key = self ? ownKey : peer == null ? "" : peer.newestKeyId();
       nodes.add(
           new ClusterState.Node(

@@ -1,9 +1,9 @@
 package dev.starling.speaker.status.cluster;
 
-import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.status.node.GroupStatus;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ public record ClusterState(
       String name,
       boolean expected,
       SpeakerStatus.@Nullable MemberStatus member,
-      MembershipStatus.@Nullable PeerState peer,
+      GroupStatus.@Nullable Peer peer,
       String key,
       boolean reports,
       @Nullable PeerReport report,

@@ -3,6 +3,8 @@ package dev.starling.speaker.status.cluster;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.speaker.status.node.GroupStatus;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,7 @@ public record ClusterStatus(
     Ips ips,
     List<Node> nodes,
     List<Failover> failovers,
-    List<Object> pools,
+    List<AssignmentStatus.Pool> pools,
     long droppedMessages) {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -74,7 +76,7 @@ public record ClusterStatus(
 
   private static Node node(ClusterState.Node node, ClusterState state) {
     SpeakerStatus.MemberStatus member = node.member();
-    MembershipStatus.PeerState peer = node.peer();
+    GroupStatus.Peer peer = node.peer();
     PeerReport report = node.report();
     long heard = peer == null ? MembershipStatus.NEVER : peer.lastHeardMillis();
     return new Node(
@@ -104,7 +106,7 @@ public record ClusterStatus(
         peer.sent().timeMillis() - started + ageMillis);
   }
 
-  private static List<Object> pools(ClusterState state) {
+  private static List<AssignmentStatus.Pool> pools(ClusterState state) {
     for (ClusterState.Node node : state.nodes()) {
       var pools = node.reported().pools();
       if (pools != null && !pools.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,5 @@ public record Failover(String id, @Json.Inline Course course, long agoMillis) {
       List<String> ips,
       int ipCount,
       @Nullable Double totalMillis,
-      List<Phase> phases) {}
-
-  public record Phase(String name, double millis) {}
+      List<NodeStatus.Phase> phases) {}
 }

@@ -2,6 +2,7 @@ package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.AssignmentStatus;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ public record NodeReport(
     Checks checks,
     @Nullable Bgp bgp,
     @Json.OmitNull @Nullable Routes routes,
-    @Json.OmitNull @Nullable List<Object> pools,
+    @Json.OmitNull @Nullable List<AssignmentStatus.Pool> pools,
     List<Problem> problems,
     List<Problem> warnings) {
 

@@ -5,6 +5,7 @@ import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.SpeakerStatus.MemberStatus;
 import dev.starling.speaker.core.SpeakerStatus.ViewStatus;
+import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.json.Json;
 import java.util.Collection;
 import java.util.List;
@@ -67,7 +68,12 @@ public record NodeStatus(
 
   /** A peer in its restart grace. This node is {@code answering} for some of its {@code ips}. */
   public record Restart(
-      String node, boolean planned, long remainingMillis, int ips, int answering) {}
+      String node,
+      boolean planned,
+      long remainingMillis,
+      int ips,
+      int answering,
+      @Json.Ignore @Nullable Grace grace) {}
 
   /** A link. It {@code reaches} a witness, a peer or none; null if it is not checked. */
   public record Link(

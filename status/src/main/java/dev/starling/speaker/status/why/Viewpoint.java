@@ -1,8 +1,8 @@
 package dev.starling.speaker.status.why;
 
 import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.SpeakerStatus.MemberStatus;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,9 +15,8 @@ import java.util.Set;
  */
 public record Viewpoint(
     String self, List<String> members, Set<String> nodes, boolean starting, boolean quorum) {
-  public static Viewpoint of(SpeakerStatus status) {
-    SpeakerStatus.ViewStatus view = status.view();
-    List<MemberStatus> all = view == null ? List.of() : view.members();
+  public static Viewpoint of(NodeStatus status) {
+    List<MemberStatus> all = status.members();
     List<String> members = all.stream().map(MemberStatus::node).distinct().toList();
     Set<String> nodes = new HashSet<>(members);
     nodes.add(status.node());
@@ -27,8 +26,8 @@ public record Viewpoint(
     }
     // The state DRAINING hides SETTLING.
     boolean starting =
-        view == null
-            || status.state() == SpeakerState.SETTLING
+        status.view() == null
+            || status.state().is(SpeakerState.SETTLING)
             || all.stream().anyMatch(it -> it.self() && !it.settled());
     return new Viewpoint(status.node(), members, nodes, starting, status.majority());
   }

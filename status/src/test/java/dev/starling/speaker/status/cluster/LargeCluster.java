@@ -3,7 +3,6 @@ package dev.starling.speaker.status.cluster;
 import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
-import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.Description;
@@ -17,6 +16,7 @@ import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.GroupStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -114,15 +113,7 @@ public final class LargeCluster {
   }
 
   ClusterState state() {
-    var membership =
-        new MembershipStatus(
-            "test",
-            "",
-            false,
-            List.of(),
-            List.of(),
-            new MembershipStatus.Counts(0, 0, 0, 0, 0, 0, 0, 0),
-            new TreeMap<>());
+    var membership = Json.empty(GroupStatus.class);
     ElectionSnapshot real = election();
     return assembler.assemble(
         new ElectionSnapshot(

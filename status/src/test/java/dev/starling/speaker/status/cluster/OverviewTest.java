@@ -189,6 +189,18 @@ class OverviewTest {
   }
 
   @Test
+  void aReportOfAnotherReleaseIsReadAsFarAsItIsKnown() {
+    LargeCluster small = new LargeCluster(3, 1);
+    small.report("n2", Map.of("state", "DOZING", "later", List.of(1), "links", 7, "version", "9"));
+
+    ClusterStatus.Node node = small.cluster().nodes().get(1);
+
+    assertThat(node.state()).isEqualTo("DOZING");
+    assertThat(node.reported().version()).isEqualTo("9");
+    assertThat(node.reported().links()).isEmpty();
+  }
+
+  @Test
   void aStartingSpeakerReportsNoOutage() {
     Verdict verdict = new LargeCluster(0, 3, 2).cluster().verdict();
 

@@ -3,9 +3,8 @@ package dev.starling.speaker.status.why;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.speaker.core.SpeakerState;
-import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -62,22 +61,7 @@ class ExplainerTest {
 
   @Test
   void aSpeakerThatIsStartingCannotTell() throws IOException {
-    var permit = new SpeakerStatus.PermitStatus(true, -1);
-    var status =
-        new SpeakerStatus(
-            "n1",
-            0,
-            SpeakerState.SETTLING,
-            0,
-            "started",
-            false,
-            3,
-            false,
-            permit,
-            null,
-            List.of(),
-            List.of(),
-            List.of());
+    var status = read("{'node':'n1','state':{'name':'SETTLING'}}", NodeStatus.class);
     for (String facts : List.of("{}", "{'services':[{'name':'db'}]}")) {
       Explanation answer = explain("db", Viewpoint.of(status), facts);
       assertThat(answer.summary()).contains("n1 is still starting and cannot tell");

@@ -6,6 +6,7 @@ import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.log.FlightStory;
 import dev.starling.speaker.status.cluster.Failover;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -74,7 +75,7 @@ final class FailoverHistory {
             flight.ipCount(),
             story.totalMillis().isEmpty() ? null : story.totalMillis().getAsDouble(),
             story.phases().stream()
-                .map(phase -> new Failover.Phase(phase.key(), phase.millis()))
+                .map(phase -> new NodeStatus.Phase(phase.key(), phase.millis()))
                 .toList());
     return new Entry(
         self + "-" + ++count, story.phases().isEmpty() ? nowNanos : story.startNanos(), course);

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when reports flow. A speaker subscribes to its peers only while a client asks it, and a
@@ -37,7 +36,7 @@ final class Subscriptions {
   private final Map<MemberId, PeerReport> reports = new TreeMap<>();
   private long wantedUntil = Instants.NEVER;
   private long tickNanos = Instants.NEVER;
-  private @Nullable NodeReport lastReport;
+  private String lastReport = "";
   private long sequence;
 
   Subscriptions(Outbox outbox) {
@@ -118,8 +117,9 @@ final class Subscriptions {
   }
 
   private void publish(NodeReport report, long wallMillis) {
-    boolean changed = !report.equals(lastReport);
-    lastReport = report;
+    String content = Json.text(report);
+    boolean changed = !content.equals(lastReport);
+    lastReport = content;
     if (!changed && unanswered.isEmpty()) {
       return;
     }

@@ -1,17 +1,10 @@
-package dev.starling.speaker.report.overview;
+package dev.starling.speaker.status.cluster;
 
-import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Problem;
-import dev.starling.speaker.announce.bgp.BgpReport;
-import dev.starling.speaker.announce.bgp.observe.Recipients;
-import dev.starling.speaker.config.KubernetesSection;
-import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerStatus.IpStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.ownership.OwnerTable;
-import dev.starling.speaker.status.cluster.NodeReport;
-import dev.starling.speaker.status.cluster.RouteTable;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import dev.starling.speaker.status.node.AssignmentStatus;
 import dev.starling.speaker.status.node.KubernetesStatus;
@@ -24,7 +17,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -48,46 +40,22 @@ public final class NodeReporter {
   private static final Set<Silence> REFUSALS =
       Set.of(Silence.IP_OF_GATEWAY, Silence.IP_OF_LINK, Silence.ANSWERED_ELSEWHERE);
 
-  /** The status of this speaker, and what the overview needs beyond it. */
-  public record Facts(
+  private NodeReporter() {}
+
+  /** {@code settings} are the values that tools need, by name. */
+  public static NodeReport report(
       NodeStatus status,
+      ElectionSnapshot election,
       Instant started,
-      SpeakerSettings config,
-      MembershipStatus membership,
-      BgpReport bgp) {}
-
-  private RouteTable routes = new RouteTable(List.of());
-  private BgpReport encodedFrom = BgpReport.NONE;
-  private NodeReport.Routes encoded = routes.encode(_ -> false);
-
-  /** Returns the routed IPs of a plan; the same object while the routes are the same. */
-  synchronized RouteTable routes(BgpReport bgp) {
-    if (!routes.isOf(bgp.status().routes())) {
-      routes = new RouteTable(bgp.status().routes());
-    }
-    return routes;
-  }
-
-  @SuppressWarnings("ReferenceEquality") // Testing 20,000 routes four times a second is costly.
-  private synchronized NodeReport.Routes delivered(BgpReport bgp) {
-    if (bgp != encodedFrom) {
-      encoded = routes(bgp).encode(new Recipients(bgp)::isDelivered);
-      encodedFrom = bgp;
-    }
-    return encoded;
-  }
-
-  /** Returns the report. */
-  public NodeReport report(ElectionSnapshot election, Facts facts) {
-    NodeStatus status = facts.status();
+      Map<String, String> settings,
+      NodeReport.Routes delivered) {
     AssignmentStatus assignment = status.assignment();
     KubernetesStatus kubernetes = status.kubernetes();
     List<Problem> warnings = new ArrayList<>(status.warnings());
     warnings.addAll(status.applications().failedCommands());
-    NodeReport.Routes delivered = delivered(facts.bgp());
     return new NodeReport(
         status.version(),
-        facts.started().toEpochMilli(),
+        started.toEpochMilli(),
         status.state().name(),
         cut(status.state().why()),
         status.membership().strained(),
@@ -96,7 +64,8 @@ public final class NodeReporter {
         refused(election),
         kubernetes == null ? "" : cut(kubernetes.trouble()),
         kubernetes == null ? List.of() : notAnnounced(kubernetes.notAnnounced()),
-        settings(facts),
+        new NodeReport.Settings(
+            first(status.config().faults(), _ -> false, NodeReporter::cut), settings),
         first(status.links(), NodeStatus.Link::usable, NodeReporter::link),
         status.links().size(),
         checks(status.applications()),
@@ -104,7 +73,7 @@ public final class NodeReporter {
         delivered,
         assignment == null || !assignment.leads()
             ? List.of()
-            : List.copyOf(assignment.pools().stream().limit(POOLS_MAX).toList()),
+            : assignment.pools().stream().limit(POOLS_MAX).toList(),
         problems(status.problems()),
         problems(warnings));
   }
@@ -140,23 +109,6 @@ public final class NodeReporter {
         group ->
             new NodeReport.NotAnnounced(
                 group.getFirst().reason(), group.size(), cut(group.getFirst().what())));
-  }
-
-  private static NodeReport.Settings settings(Facts facts) {
-    SpeakerSettings config = facts.config();
-    Map<String, String> values = new LinkedHashMap<>();
-    values.put("detection.interval", config.detection().interval().toMillis() + "ms");
-    values.put("detection.timeout", config.detection().timeout().toMillis() + "ms");
-    values.put("detection.observers", String.valueOf(config.detection().observers()));
-    KubernetesSection kubernetes = config.kubernetes();
-    if (kubernetes != null) {
-      values.put("kubernetes.loadBalancerClass", kubernetes.loadBalancerClass());
-      values.put(
-          NodeReport.Settings.DRAIN_ANNOTATION,
-          Objects.requireNonNullElse(kubernetes.drainAnnotation(), ""));
-    }
-    return new NodeReport.Settings(
-        first(facts.status().config().faults(), _ -> false, NodeReporter::cut), values);
   }
 
   private static NodeReport.Link link(NodeStatus.Link link) {

@@ -1,0 +1,75 @@
+package dev.starling.speaker.report.overview;
+
+import dev.starling.speaker.announce.bgp.BgpReport;
+import dev.starling.speaker.announce.bgp.observe.Recipients;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.status.cluster.NodeReport;
+import dev.starling.speaker.status.cluster.NodeReporter;
+import dev.starling.speaker.status.cluster.RouteTable;
+import dev.starling.speaker.status.node.NodeStatus;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** Gathers what this node's report has beyond its status: some settings, and its routes. */
+public final class OwnReport {
+
+  private final Instant started;
+  private final Supplier<SpeakerSettings> settings;
+  private final Supplier<BgpReport> bgp;
+  private RouteTable routes = new RouteTable(List.of());
+  private BgpReport encodedFrom = BgpReport.NONE;
+  private NodeReport.Routes encoded = routes.encode(_ -> false);
+
+  public OwnReport(Instant started, Supplier<SpeakerSettings> settings, Supplier<BgpReport> bgp) {
+    this.started = started;
+    this.settings = settings;
+    this.bgp = bgp;
+  }
+
+  NodeReport of(NodeStatus status, ElectionSnapshot election) {
+    return NodeReporter.report(
+        status, election, started, values(settings.get()), delivered(bgp.get()));
+  }
+
+  RouteTable routes() {
+    return routes(bgp.get());
+  }
+
+  /** Returns the routed IPs of a plan; the same object while the routes are the same. */
+  private synchronized RouteTable routes(BgpReport bgp) {
+    if (!routes.isOf(bgp.status().routes())) {
+      routes = new RouteTable(bgp.status().routes());
+    }
+    return routes;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Testing 20,000 routes four times a second is costly.
+  private synchronized NodeReport.Routes delivered(BgpReport bgp) {
+    if (bgp != encodedFrom) {
+      encoded = routes(bgp).encode(new Recipients(bgp)::isDelivered);
+      encodedFrom = bgp;
+    }
+    return encoded;
+  }
+
+  private static Map<String, String> values(SpeakerSettings config) {
+    Map<String, String> values = new LinkedHashMap<>();
+    values.put("detection.interval", config.detection().interval().toMillis() + "ms");
+    values.put("detection.timeout", config.detection().timeout().toMillis() + "ms");
+    values.put("detection.observers", String.valueOf(config.detection().observers()));
+    KubernetesSection kubernetes = config.kubernetes();
+    if (kubernetes != null) {
+      values.put("kubernetes.loadBalancerClass", kubernetes.loadBalancerClass());
+      values.put(
+          NodeReport.Settings.DRAIN_ANNOTATION,
+          Objects.requireNonNullElse(kubernetes.drainAnnotation(), ""));
+    }
+    return values;
+  }
+}
