@@ -67,7 +67,7 @@ public final class ConfigReloader implements AutoCloseable {
   /**
    * A reloader that has not begun.
    *
-   * @param first what is in force; its keys are those of the Secret if the key file has none
+   * @param firstKeys the keys in force: those of the Secret if the key file has none
    */
   public ConfigReloader(
       FileSource source,

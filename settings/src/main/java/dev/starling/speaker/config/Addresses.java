@@ -1,8 +1,6 @@
 package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.yaml.Faults;
-import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.net.InetAddress;
 import java.util.List;
@@ -10,7 +8,7 @@ import java.util.regex.Pattern;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
-/** Reads addresses. Each method returns null after it has noted a fault. */
+/** Reads addresses. Null means that a value is absent or has a noted fault. */
 @Internal
 public final class Addresses {
   private static final String WANTED =
@@ -44,76 +42,70 @@ public final class Addresses {
               "(?=([0-9]+\\.){3}[0-9]+$)(.*\\.)?0[0-9].*",
               "has a leading zero, which may mean octal", "leave out the zero"));
 
-  private final Faults faults;
-  private final Values values;
-
-  public Addresses(Faults faults) {
-    this.faults = faults;
-    this.values = new Values(faults);
-  }
+  private Addresses() {}
 
   /** An address that a frame on a segment may name as its sender: no host's own, no group's. */
-  @Nullable ServiceIp onSegment(YamlNode node, String path) {
-    ServiceIp ip = any(node, path);
+  static @Nullable ServiceIp onSegment(Value value) {
+    ServiceIp ip = any(value);
     if (ip == null) {
       return null;
     }
     InetAddress address = ip.address();
     if (address.isLoopbackAddress()) {
-      return refused(node, path, "a loopback address");
+      return refused(value, "a loopback address");
     }
-    return unicast(ip, node, path);
+    return unicast(ip, value);
   }
 
   /** Returns the prefix length after an address that was read from {@code node} without a fault. */
-  int prefixLength(YamlNode node, ServiceIp ip) {
-    String text = String.valueOf(values.word(node, "", WANTED));
+  static int prefixLength(Value value, ServiceIp ip) {
+    String text = String.valueOf(value.word(WANTED));
     int slash = text.indexOf('/');
     return slash >= 0 ? Integer.parseInt(text.substring(slash + 1)) : ip.isIpv6() ? 128 : 32;
   }
 
   /** An address that a speaker can be reached at; loopback is good for speakers on one host. */
-  public @Nullable InetAddress ofSpeaker(YamlNode node, String path) {
+  public static @Nullable InetAddress ofSpeaker(Value value) {
     // On a point-to-point link, both addresses of the prefix belong to hosts (RFC 3021).
-    ServiceIp ip = any(node, path, 1);
+    ServiceIp ip = any(value, 1);
     if (ip == null) {
       return null;
     }
     if (ip.isIpv6() && ip.address().isLinkLocalAddress()) {
-      refused(node, path, "an IPv6 link-local address, which needs a link to be reached by");
+      refused(value, "an IPv6 link-local address, which needs a link to be reached by");
       return null;
     }
-    ServiceIp unicast = unicast(ip, node, path);
+    ServiceIp unicast = unicast(ip, value);
     return unicast == null ? null : unicast.address();
   }
 
   /** An address to listen on; the unspecified one means all of them. */
-  @Nullable InetAddress toListen(YamlNode node, String path) {
-    if (node instanceof Scalar scalar && scalar.text().equals("localhost")) {
+  static @Nullable InetAddress toListen(Value value) {
+    if (value.node() instanceof Scalar scalar && scalar.text().equals("localhost")) {
       return ServiceIp.of("127.0.0.1").address();
     }
-    ServiceIp ip = any(node, path);
+    ServiceIp ip = any(value);
     if (ip == null) {
       return null;
     }
-    if (!ip.address().isAnyLocalAddress() && unicast(ip, node, path) == null) {
+    if (!ip.address().isAnyLocalAddress() && unicast(ip, value) == null) {
       return null;
     }
     return ip.address();
   }
 
   /** Any one address. A prefix length after it, as {@code ip address} prints it, is ignored. */
-  public @Nullable ServiceIp any(YamlNode node, String path) {
-    return any(node, path, 0);
+  public static @Nullable ServiceIp any(Value value) {
+    return any(value, 0);
   }
 
   /**
-   * As {@link #any(YamlNode, String)}.
+   * As {@link #any(Value)}.
    *
    * @param spareBits with at most this many host bits, the first address of a prefix is a host's
    */
-  private @Nullable ServiceIp any(YamlNode node, String path, int spareBits) {
-    String text = values.word(node, path, WANTED);
+  private static @Nullable ServiceIp any(Value value, int spareBits) {
+    String text = value.word(WANTED);
     if (text == null) {
       return null;
     }
@@ -121,23 +113,23 @@ public final class Addresses {
     String literal = slash < 0 || text.contains(" ") ? text : text.substring(0, slash);
     ServiceIp ip = ServiceIp.parse(literal);
     if (ip == null) {
-      explain(node, path, literal);
+      explain(value, literal);
       return null;
     }
     if (!ip.isIpv6() && literal.indexOf(':') >= 0) {
-      faults.add(node, path, node.what() + " is IPv4 written as IPv6", "write " + ip);
+      value.refuse("is IPv4 written as IPv6", "write " + ip);
       return null;
     }
-    return slash < 0 || isHost(ip, text.substring(slash + 1), spareBits, node, path) ? ip : null;
+    return slash < 0 || isHost(ip, text.substring(slash + 1), spareBits, value) ? ip : null;
   }
 
-  private boolean isHost(ServiceIp ip, String length, int spareBits, YamlNode node, String path) {
+  private static boolean isHost(ServiceIp ip, String length, int spareBits, Value value) {
     byte[] bytes = ip.address().getAddress();
     int bits = 8 * bytes.length;
     int hostBits = length.matches("[0-9]{1,3}") ? bits - Integer.parseInt(length) : -1;
     if (hostBits < 0) {
       String remedy = "give a length of at most " + bits + ", or the address alone";
-      faults.add(node, path, node.what() + " has no prefix length after the /", remedy);
+      value.refuse("has no prefix length after the /", remedy);
       return false;
     }
     int ones = 0;
@@ -146,43 +138,43 @@ public final class Addresses {
     }
     if (ones == 0 && hostBits > spareBits) {
       String remedy = "list each address, or write " + ip + " for this one alone";
-      faults.add(node, path, node.what() + " is a network, and may mean a range", remedy);
+      value.refuse("is a network, and may mean a range", remedy);
       return false;
     }
     if (ones == hostBits && hostBits > 1 && !ip.isIpv6()) {
-      refused(node, path, "the broadcast address of its network");
+      refused(value, "the broadcast address of its network");
       return false;
     }
     return true;
   }
 
-  private void explain(YamlNode node, String path, String text) {
+  private static void explain(Value value, String text) {
     for (Hint hint : HINTS) {
       if (text.length() <= MAX_LENGTH && hint.form.matcher(text).matches()) {
-        faults.add(node, path, node.what() + " " + hint.problem, hint.remedy);
+        value.refuse(hint.problem, hint.remedy);
         return;
       }
     }
-    faults.add(node, path, node.what() + " is no IP address", "give " + WANTED);
+    value.refuse("is no IP address", "give " + WANTED);
   }
 
-  private @Nullable ServiceIp unicast(ServiceIp ip, YamlNode node, String path) {
+  private static @Nullable ServiceIp unicast(ServiceIp ip, Value value) {
     InetAddress address = ip.address();
     byte[] bytes = address.getAddress();
     if (address.isMulticastAddress()) {
-      return refused(node, path, "a multicast address");
+      return refused(value, "a multicast address");
     }
     if (address.isAnyLocalAddress() || (!ip.isIpv6() && bytes[0] == 0)) {
-      return refused(node, path, "an unspecified address");
+      return refused(value, "an unspecified address");
     }
     if (ip.text().equals("255.255.255.255")) {
-      return refused(node, path, "the broadcast address");
+      return refused(value, "the broadcast address");
     }
     return ip;
   }
 
-  private @Nullable ServiceIp refused(YamlNode node, String path, String kind) {
-    faults.add(node, path, node.what() + " is " + kind, "give a unicast address of the segment");
+  private static @Nullable ServiceIp refused(Value value, String kind) {
+    value.refuse("is " + kind, "give a unicast address of the segment");
     return null;
   }
 }

@@ -2,9 +2,9 @@ package dev.starling.speaker.config;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.config.yaml.Faults;
-import dev.starling.speaker.config.yaml.YamlNode.Scalar;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jetbrains.annotations.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -15,34 +15,24 @@ public final class CommandValues {
 
   /** A node's name; or null, after {@code refusal} has got the problem and the remedy. */
   public static @Nullable String node(String text, Consumer<String> refusal) {
-    Faults faults = new Faults();
-    String name = new Values(faults).name(scalar(text), "", Settings.NODE.max());
-    report(faults, refusal);
-    return name;
+    return read(text, Settings.NODE, Value::name, refusal);
   }
 
   /** An address; or null, after {@code refusal} has got the problem and the remedy. */
   public static @Nullable ServiceIp address(String text, Consumer<String> refusal) {
-    Faults faults = new Faults();
-    ServiceIp ip = new Addresses(faults).any(scalar(text), "");
-    report(faults, refusal);
-    return ip;
+    return read(text, Settings.IP_ADDRESS, Addresses::any, refusal);
   }
 
   /** A value of {@code failback}; or null, after {@code refusal} has got the problem. */
   public static @Nullable Duration failback(String text, Consumer<String> refusal) {
+    return read(text, Settings.FAILBACK, PreferenceReader::failback, refusal);
+  }
+
+  private static <T> @Nullable T read(
+      String text, Setting setting, Function<Value, @Nullable T> reader, Consumer<String> refusal) {
     Faults faults = new Faults();
-    Duration failback =
-        new PreferenceReader(faults, null).failback(scalar(text), "", PlacementSettings.FAILBACK);
-    report(faults, refusal);
-    return failback;
-  }
-
-  private static Scalar scalar(String text) {
-    return new Scalar(1, 1, text, false);
-  }
-
-  private static void report(Faults faults, Consumer<String> refusal) {
+    T value = reader.apply(Value.of(text, setting, faults));
     faults.inOrder().forEach(fault -> refusal.accept(fault.problem() + "; " + fault.remedy()));
+    return value;
   }
 }

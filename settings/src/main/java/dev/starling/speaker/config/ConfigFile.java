@@ -1,6 +1,5 @@
 package dev.starling.speaker.config;
 
-import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.InlinePasswords;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.Mistakes;

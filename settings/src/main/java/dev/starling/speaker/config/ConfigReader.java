@@ -4,10 +4,8 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Observers;
 import dev.starling.speaker.config.SpeakerSettings.Detection;
 import dev.starling.speaker.config.SpeakerSettings.Peer;
-import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.BgpReader;
 import dev.starling.speaker.config.bgp.BgpSection;
-import dev.starling.speaker.config.bgp.PoolRoutesReader;
 import dev.starling.speaker.config.bgp.Speakers;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
@@ -19,19 +17,26 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the whole file: its single settings here, its lists through their own readers. */
 final class ConfigReader {
   private static final int MAX_LISTED = 8;
+  private static final int HOST_NAME_BYTES = 254;
+  private static final Pattern HOST_NAME = Pattern.compile("[\\w-]+(\\.[\\w-]+)*\\.?");
+  private static final Set<String> OFF = Set.of("0", "off", "false", "no");
+
+  /** No speaker returns sooner, so a shorter grace would only delay the failover. */
+  private static final Duration SHORTEST_GRACE = Duration.ofSeconds(1);
 
   private final Faults faults;
-  private final Values values;
-  private final Addresses addresses;
+
   private final Surroundings host;
   private final @Nullable String frrSockets;
   private final Variables variables;
@@ -40,8 +45,7 @@ final class ConfigReader {
     this.variables = variables;
     this.frrSockets = frrSockets;
     this.faults = faults;
-    this.values = new Values(faults);
-    this.addresses = new Addresses(faults);
+
     this.host = host;
   }
 
@@ -51,46 +55,45 @@ final class ConfigReader {
     if (!file.readable()) {
       return new ConfigFile.Reading(faults.inOrder(), null, false, null);
     }
-    String keyFile = text(file, Settings.KEY_FILE);
-    boolean byFile = file.section(Settings.KUBERNETES) == null;
+    String keyFile = file.get(Settings.KEY_FILE).text("a path");
+    boolean byFile = file.raw(Settings.KUBERNETES) == null;
     SpeakerSettings config = settings(file, keyFile, byFile);
 
-    return new ConfigFile.Reading(
-        faults.inOrder(), keyFile.isEmpty() ? null : keyFile, !byFile, config);
+    return new ConfigFile.Reading(faults.inOrder(), keyFile, !byFile, config);
   }
 
-  private @Nullable SpeakerSettings settings(Section file, String keyFile, boolean byFile) {
+  private @Nullable SpeakerSettings settings(
+      Section file, @Nullable String keyFile, boolean byFile) {
     String node = node(file);
     InetAddress bind = bind(file, node);
-    int port = integer(file, Settings.PORT);
-    String cluster = name(file, Settings.CLUSTER);
-    boolean oneNodeCluster = flag(file, Settings.ONE_NODE_CLUSTER);
-    var routes = new PoolRoutesReader(faults, file.section("bgp") != null || frrSockets != null);
-    var kubernetesReader = new KubernetesReader(faults, host.namespace(), routes, variables);
-    KubernetesSection kubernetes = kubernetesReader.read(file);
-    PeersReader peersReader = new PeersReader(faults, new PeersReader.Self(node, bind, port));
+    int port = file.integer(Settings.PORT);
+    String cluster =
+        Objects.requireNonNullElse(
+            file.get(Settings.CLUSTER).name(), Section.defaultOf(Settings.CLUSTER));
+    boolean oneNodeCluster = file.isSet(Settings.ONE_NODE_CLUSTER);
+    boolean routed = file.raw("bgp") != null || frrSockets != null;
+    KubernetesSection kubernetes =
+        byFile ? null : KubernetesReader.read(file, host.namespace(), routed, variables);
+    PeersReader peersReader = new PeersReader(new PeersReader.Self(node, bind, port));
     List<Peer> peers = byFile ? peersReader.read(file, oneNodeCluster) : List.of();
     Map<InetAddress, String> hosts = byFile ? hosts(bind, peers) : Map.of();
     SortedSet<String> nodes = byFile ? peersReader.knownNodes() : null;
-    BgpReader bgpReader = new BgpReader(faults, Speakers.of(node, bind, peers, nodes));
+    BgpReader bgpReader = new BgpReader(Speakers.of(node, bind, peers, nodes));
     BgpSection bgp = bgpReader.read(file, frrSockets);
-    ServicesReader servicesReader = new ServicesReader(faults, nodes, hosts, bgpReader);
-    List<ServiceSettings> services = byFile ? servicesReader.read(file) : List.of();
-    Preference defaults = new PreferenceReader(faults, nodes).defaults(file);
+    List<ServiceSettings> services =
+        byFile ? new ServicesReader(nodes, hosts, bgpReader).read(file) : List.of();
+    Preference defaults =
+        PreferenceReader.read(file.get(Settings.PREFER), file.get(Settings.FAILBACK), nodes, null);
     List<InetAddress> witness = witness(file, hosts, services);
-    boolean drain = flag(file, Settings.DRAIN);
-    Section detecting = subsection(file, "detection");
+    boolean drain = file.isSet(Settings.DRAIN);
+    Section detecting = file.subsection("detection");
     Detection detection = detection(detecting, byFile);
     checkUniqueObservers(detecting, services, peers.size(), detection.observers());
-    Section serving = subsection(file, "http");
-    Duration settle = duration(file, Settings.SETTLE);
-    Duration restartGrace =
-        new RestartGraceReader(faults, variables).read(file, Settings.RESTART_GRACE);
-    boolean realtime = flag(file, Settings.REALTIME);
-    var http =
-        new SpeakerSettings.Http(
-            http(serving), new Fields(serving, faults).hostNames(Settings.HTTP_HOSTS));
-    if (faults.count() > 0 || bind == null) {
+    Duration settle = file.duration(Settings.SETTLE);
+    Duration restartGrace = restartGrace(file);
+    boolean realtime = file.isSet(Settings.REALTIME);
+    SpeakerSettings.Http http = http(file.subsection("http"));
+    if (faults.count() > 0 || bind == null || keyFile == null) {
       return null;
     }
     return new SpeakerSettings(
@@ -114,61 +117,72 @@ final class ConfigReader {
         http);
   }
 
-  private Duration stallGrace(Section detecting) {
-    return RestartGraceReader.isOff(detecting.value(Settings.DETECTION_STALL_GRACE))
-        ? Duration.ZERO
-        : duration(detecting, Settings.DETECTION_STALL_GRACE);
+  private static Duration stallGrace(Section detecting) {
+    Setting setting = Settings.DETECTION_STALL_GRACE;
+    return isOff(detecting.get(setting)) ? Duration.ZERO : detecting.duration(setting);
+  }
+
+  private Duration restartGrace(Section file) {
+    Value value = file.get(Settings.RESTART_GRACE, variables, Variables.RESTART_GRACE);
+    Duration grace = isOff(value) ? null : value.duration("30s");
+    if (grace != null && grace.isPositive() && grace.compareTo(SHORTEST_GRACE) < 0) {
+      value.refuse(
+          "is shorter than any restart", "give at least 1s, such as 30s, or 0s to turn it off");
+    }
+    return Objects.requireNonNullElse(grace, Duration.ZERO);
+  }
+
+  private static boolean isOff(Value grace) {
+    return OFF.contains(grace.raw().toLowerCase(Locale.ROOT));
   }
 
   private String node(Section file) {
-    YamlNode value = file.value(Settings.NODE);
-    if (value != null) {
-      return name(file, Settings.NODE);
+    Value value = file.get(Settings.NODE);
+    if (value.isPresent()) {
+      return Objects.requireNonNullElse(value.name(), "");
     }
-    YamlNode given = new YamlNode.Scalar(1, 1, host.node(), false);
     Faults ofHost = new Faults();
-    String name = new Values(ofHost).name(given, "", Settings.NODE.max());
+    String name = Value.of(host.node(), Settings.NODE, ofHost).name();
     if (name == null) {
       String why = ofHost.inOrder().getFirst().problem();
       String problem = "is missing, and STARLING_NODE or the host name " + why;
-      faults.add(file.node(), file.pathOf(Settings.NODE), problem, "give a name");
+      value.fault(problem, "give a name");
     }
     return Objects.requireNonNullElse(name, "");
   }
 
   private @Nullable InetAddress bind(Section file, String node) {
-    YamlNode value = file.value(Settings.BIND);
-    String path = file.pathOf(Settings.BIND);
-    if (value != null) {
-      return addresses.ofSpeaker(value, path);
+    Value value = file.get(Settings.BIND);
+    if (value.isPresent()) {
+      return Addresses.ofSpeaker(value);
     }
     String text = host.bind();
     String remedy = "give the address that the others reach this node at";
     if (text == null) {
       InetAddress listed = PeersReader.addressOf(node, file);
       List<String> names = listed == null ? PeersReader.namesIn(file) : List.of();
-      if (!node.isEmpty() && !names.isEmpty() && file.section(Settings.KUBERNETES) == null) {
+      if (!node.isEmpty() && !names.isEmpty() && file.raw(Settings.KUBERNETES) == null) {
         // An own entry with a bad address has its own fault.
         if (!names.contains(node)) {
           notAmongPeers(file, node, names);
         }
       } else if (listed == null) {
         String entry = ", or an entry of peers with the name " + Faults.shown(node);
-        boolean hasPeers = !node.isEmpty() && file.value(Settings.PEERS) != null;
-        faults.add(file.node(), path, "is missing", hasPeers ? remedy + entry : remedy);
+        boolean hasPeers = !node.isEmpty() && file.has(Settings.PEERS);
+        value.fault("is missing", hasPeers ? remedy + entry : remedy);
       }
       return listed;
     }
-    YamlNode given = new YamlNode.Scalar(1, 1, text, false);
-    InetAddress bind = new Addresses(new Faults()).ofSpeaker(given, path);
+    Value given = Value.of(text, Settings.BIND, new Faults());
+    InetAddress bind = Addresses.ofSpeaker(given);
     if (bind == null) {
       String problem = "is missing, and STARLING_BIND " + given.what() + " cannot stand for it";
-      faults.add(file.node(), path, problem, remedy);
+      value.fault(problem, remedy);
     }
     return bind;
   }
 
-  private void notAmongPeers(Section file, String node, List<String> names) {
+  private static void notAmongPeers(Section file, String node, List<String> names) {
     String near =
         names.stream()
             .filter(name -> firstLabel(name).equalsIgnoreCase(firstLabel(node)))
@@ -187,39 +201,30 @@ final class ConfigReader {
                 : "if it is %s, rename that entry or set node: %s, else add an entry for it"
                     .formatted(Faults.shown(near), Faults.shown(near)))
             + "; a list of only the other hosts needs bind";
-    YamlNode at = Objects.requireNonNullElse(file.value(Settings.PEERS), file.node());
-    faults.add(at, file.pathOf(Settings.PEERS), problem, remedy);
+    file.get(Settings.PEERS).fault(problem, remedy);
   }
 
   private static String firstLabel(String name) {
     return name.split("\\.", 2)[0];
   }
 
-  private List<InetAddress> witness(
+  private static List<InetAddress> witness(
       Section file, Map<InetAddress, String> hosts, List<ServiceSettings> services) {
-    YamlNode value = file.value(Settings.WITNESS);
-    String path = file.pathOf(Settings.WITNESS);
-    List<YamlNode> items = value == null ? List.of() : values.items(value, path, Settings.WITNESS);
     Set<InetAddress> witness = new LinkedHashSet<>();
-    for (int i = 0; i < items.size(); i++) {
-      String at = path + "[" + i + "]";
-      var ip = addresses.onSegment(items.get(i), at);
+    for (Value item : file.get(Settings.WITNESS).items()) {
+      ServiceIp ip = Addresses.onSegment(item);
       if (ip != null && !witness.add(ip.address())) {
-        faults.add(items.get(i), at, ip + " is given twice", "keep one of them");
+        item.fault(ip + " is given twice", "keep one of them");
       } else if (ip != null) {
-        noneOfOurs(items.get(i), at, ip, hosts.get(ip.address()), services);
+        noneOfOurs(item, ip, hosts.get(ip.address()), services);
       }
     }
-    return new ArrayList<>(witness);
+    return List.copyOf(witness);
   }
 
   /* A witness is asked when the other speakers may be dead, and the service IPs without owner. */
-  private void noneOfOurs(
-      YamlNode item,
-      String path,
-      ServiceIp ip,
-      @Nullable String host,
-      List<ServiceSettings> services) {
+  private static void noneOfOurs(
+      Value item, ServiceIp ip, @Nullable String host, List<ServiceSettings> services) {
     String whose = host == null ? null : "the address of " + host;
     for (ServiceSettings service : services) {
       if (service.ips().contains(ip)) {
@@ -232,38 +237,36 @@ final class ConfigReader {
               + " is "
               + whose
               + ", which nobody else answers for when this node is alone";
-      faults.add(item, path, problem, "name another neighbour, or leave witness out");
+      item.fault(problem, "name another neighbour, or leave witness out");
     }
   }
 
   private Detection detection(Section section, boolean byFile) {
     int before = faults.count();
-    Duration interval = duration(section, Settings.DETECTION_INTERVAL);
-    Duration timeout = duration(section, Settings.DETECTION_TIMEOUT);
-    boolean unsaid = section.value(Settings.DETECTION_OBSERVERS) == null;
+    Duration interval = section.duration(Settings.DETECTION_INTERVAL);
+    Duration timeout = section.duration(Settings.DETECTION_TIMEOUT);
+    boolean unsaid = !section.has(Settings.DETECTION_OBSERVERS);
     int observers =
         unsaid && !byFile
             ? Settings.OBSERVERS_IN_KUBERNETES
-            : integer(section, Settings.DETECTION_OBSERVERS);
+            : section.integer(Settings.DETECTION_OBSERVERS);
     // A lease ends a tenth of the timeout early, and must outlive three lost or late probes.
     long leaseNanos = timeout.toNanos() - timeout.toNanos() / 10;
     if (faults.count() == before && leaseNanos < 3 * interval.toNanos()) {
-      YamlNode given = section.value(Settings.DETECTION_TIMEOUT);
-      YamlNode at = given == null ? section.node() : given;
       long least = (interval.toMillis() * 30 + 8) / 9;
       String problem =
           Durations.text(timeout.toMillis())
               + " is too short for an interval of "
               + Durations.text(interval.toMillis());
       String remedy = "give at least " + Durations.text(least) + ", or a shorter interval";
-      faults.add(at, section.pathOf(Settings.DETECTION_TIMEOUT), problem, remedy);
+      section.get(Settings.DETECTION_TIMEOUT).fault(problem, remedy);
     }
     return new Detection(
         interval,
         timeout,
         observers,
         unsaid && !byFile,
-        flag(section, Settings.DETECTION_HOST_PROBE),
+        section.isSet(Settings.DETECTION_HOST_PROBE),
         stallGrace(section));
   }
 
@@ -277,76 +280,34 @@ final class ConfigReader {
   }
 
   /* Either all peers observe an owner, or enough of them to relay its quorum lease in time. */
-  private void checkUniqueObservers(
+  private static void checkUniqueObservers(
       Section section, List<ServiceSettings> services, int peers, int observers) {
     int least = Math.min(peers, Observers.RELAYING_MIN);
     if (observers >= least || services.stream().noneMatch(it -> it.unique())) {
       return;
     }
-    YamlNode given = section.value(Settings.DETECTION_OBSERVERS);
-    faults.add(
-        given == null ? section.node() : given,
-        section.pathOf(Settings.DETECTION_OBSERVERS),
-        observers + " are too few for the policy unique",
-        "give at least " + least);
+    section
+        .get(Settings.DETECTION_OBSERVERS)
+        .fault(observers + " are too few for the policy unique", "give at least " + least);
   }
 
-  private InetSocketAddress http(Section section) {
-    YamlNode value = section.value(Settings.HTTP_ADDRESS);
+  private SpeakerSettings.Http http(Section section) {
     InetAddress address =
-        value == null
-            ? variables.read(
-                Variables.HTTP_ADDRESS,
-                section,
-                Settings.HTTP_ADDRESS,
-                faults,
-                (to, node) -> new Addresses(to).toListen(node, ""))
-            : addresses.toListen(value, section.pathOf(Settings.HTTP_ADDRESS));
+        Addresses.toListen(section.get(Settings.HTTP_ADDRESS, variables, Variables.HTTP_ADDRESS));
     if (address == null) {
-      address = InetAddress.ofLiteral(defaultOf(Settings.HTTP_ADDRESS));
+      address = InetAddress.ofLiteral(Section.defaultOf(Settings.HTTP_ADDRESS));
     }
-    return new InetSocketAddress(address, integer(section, Settings.HTTP_PORT));
-  }
-
-  private Section subsection(Section file, String key) {
-    return new Section(Section.orEmpty(file.section(key)), key + ".", key + ".", faults);
-  }
-
-  private String name(Section section, Setting setting) {
-    YamlNode value = section.value(setting);
-    String name = value == null ? null : values.name(value, section.pathOf(setting), setting.max());
-    return name == null ? Objects.requireNonNullElse(setting.defaultText(), "") : name;
-  }
-
-  private String text(Section section, Setting setting) {
-    YamlNode value = section.value(setting);
-    String text =
-        value == null ? null : values.text(value, section.pathOf(setting), "a path", setting.max());
-    return text == null ? "" : text;
-  }
-
-  private int integer(Section section, Setting setting) {
-    YamlNode value = section.value(setting);
-    Integer number = value == null ? null : values.integer(value, section.pathOf(setting), setting);
-    return number == null ? Integer.parseInt(defaultOf(setting)) : number;
-  }
-
-  private boolean flag(Section section, Setting setting) {
-    YamlNode value = section.value(setting);
-    Boolean flag = value == null ? null : values.flag(value, section.pathOf(setting));
-    return flag == null ? Boolean.parseBoolean(defaultOf(setting)) : flag;
-  }
-
-  private Duration duration(Section section, Setting setting) {
-    YamlNode value = section.value(setting);
-    Duration given =
-        value == null ? null : values.duration(value, section.pathOf(setting), setting);
-    return given == null
-        ? Objects.requireNonNull(Durations.parse(defaultOf(setting)), setting.key())
-        : given;
-  }
-
-  private static String defaultOf(Setting setting) {
-    return Objects.requireNonNull(setting.defaultText(), setting.key());
+    var socket = new InetSocketAddress(address, section.integer(Settings.HTTP_PORT));
+    List<String> names = new ArrayList<>();
+    for (Value item : section.get(Settings.HTTP_HOSTS).items()) {
+      String name = item.text("a host name", HOST_NAME_BYTES);
+      if (name != null && HOST_NAME.matcher(name).matches()) {
+        names.add(name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""));
+      } else if (name != null) {
+        String remedy = "give a name such as lb.example.org, without scheme, port or wildcard";
+        item.refuse("is not a host name", remedy);
+      }
+    }
+    return new SpeakerSettings.Http(socket, List.copyOf(names));
   }
 }

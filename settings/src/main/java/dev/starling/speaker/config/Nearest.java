@@ -30,6 +30,12 @@ public final class Nearest {
     return nearest;
   }
 
+  /** Returns a remedy: the word that was meant, or else {@code otherwise}. */
+  public static String remedy(String typed, Collection<String> known, String otherwise) {
+    String meant = to(typed, known);
+    return meant == null ? otherwise : "did you mean " + meant + "?";
+  }
+
   /** Levenshtein's distance, with a swap of two neighbours as one step. */
   static int distance(String a, String b) {
     int[][] steps = new int[a.length() + 1][b.length() + 1];

@@ -42,7 +42,7 @@ public final class RestartKeys {
   }
 
   private void compareKubernetes() {
-    compare(DeadNodeMode.SETTING.key(), SpeakerSettings::deadNodes);
+    compare(Settings.DEAD_NODES.key(), SpeakerSettings::deadNodes);
     // These two decide which objects are watched.
     if (was.kubernetes() != null && was.bgp().enabled() != next.bgp().enabled()) {
       keys.add("bgp");

@@ -8,10 +8,12 @@ import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.config.yaml.YamlNode.Entries;
 import dev.starling.speaker.config.yaml.YamlNode.Entry;
 import dev.starling.speaker.config.yaml.YamlNode.Scalar;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
@@ -20,25 +22,27 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class Section {
   private final YamlNode node;
+  private final String prefix;
   private final String path;
   private final Faults faults;
   private final Map<String, YamlNode> values = new TreeMap<>();
+  private final Map<String, Section> subsections = new TreeMap<>();
 
   /**
    * Reads the keys.
    *
    * @param prefix what the table's keys of this section start with, such as {@code peers[].}
-   * @param path where it stands, such as {@code peers[2].}; both are empty for the whole file
+   * @param path where it stands, such as {@code peers[2]}; both are empty for the whole file
    */
-  public Section(YamlNode node, String prefix, String path, Faults faults) {
+  Section(YamlNode node, String prefix, String path, Faults faults) {
     this.node = node;
+    this.prefix = prefix;
     this.path = path;
     this.faults = faults;
     if (!(node instanceof Entries entries)) {
-      String name = path.isEmpty() ? "" : path.substring(0, path.length() - 1);
       String keys = String.join(", ", known(prefix));
-      if (!isExplained(node, name)) {
-        faults.add(node, name, "is " + node.what(), "give a section with the keys " + keys);
+      if (!isExplained(node)) {
+        faults.add(node, path, "is " + node.what(), "give a section with the keys " + keys);
       }
       return;
     }
@@ -46,11 +50,11 @@ public final class Section {
     for (Entry entry : nested(entries, prefix)) {
       String key = entry.key().text();
       if (!known.contains(key)) {
-        unknown(entry.key(), prefix, known);
+        unknown(entry.key(), known);
       } else if (values.putIfAbsent(key, entry.value()) != null) {
         YamlNode first = values.get(key);
         String where = first == null ? "" : " (line " + first.line() + ")";
-        faults.add(entry.key(), path + key, "is given twice", "keep one of them" + where);
+        faults.add(entry.key(), pathOf(key), "is given twice", "keep one of them" + where);
       }
     }
   }
@@ -101,37 +105,136 @@ public final class Section {
   }
 
   /** A section from a value that may be missing or null, which both mean one without keys. */
-  public static YamlNode orEmpty(@Nullable YamlNode value) {
+  static YamlNode orEmpty(@Nullable YamlNode value) {
     if (value == null) {
       return new Entries(1, 1, List.of(), 1);
     }
     return value.isNothing() ? new Entries(value.line(), value.column(), List.of(), 1) : value;
   }
 
-  /** The node of the section. */
-  public YamlNode node() {
-    return node;
-  }
-
   /** Whether it has keys at all; if not, that has been told. */
-  public boolean readable() {
+  boolean readable() {
     return node instanceof Entries;
   }
 
-  /** Where the value of a setting stands. */
-  public String pathOf(Setting setting) {
-    return path + setting.name();
+  @Nullable Section ifReadable() {
+    return readable() ? this : null;
   }
 
-  /** The value of a setting, or null; a missing one that is required is told. */
-  public @Nullable YamlNode value(Setting setting) {
-    YamlNode value = values.get(setting.name());
+  public String path() {
+    return path;
+  }
+
+  private String pathOf(String key) {
+    return path.isEmpty() ? key : path + "." + key;
+  }
+
+  /** The number of faults in the whole file so far. */
+  public int faultCount() {
+    return faults.count();
+  }
+
+  /** The value of a setting. Each call notes a fault if a required one is missing. */
+  public Value get(Setting setting) {
+    YamlNode value = raw(setting.name());
     if (value == null && setting.required() && readable()) {
-      String form = setting.kind().words();
-      String remedy = "give it (" + form + "): " + firstSentence(setting.doc());
-      faults.add(node, pathOf(setting), "is missing", remedy);
+      String remedy = "give it (" + setting.kind().words() + "): " + firstSentence(setting.doc());
+      fault(setting, "is missing", remedy);
     }
-    return value == null || isUnset(value, setting) ? null : value;
+    YamlNode given = value == null || isUnset(value, setting) ? null : value;
+    var place = new Value.Place(given == null ? node : given, pathOf(setting.name()), "", faults);
+    return new Value(given, setting, place);
+  }
+
+  /** The value of a setting, or else that of a variable. An empty variable counts as unset. */
+  Value get(Setting setting, Variables variables, String variable) {
+    Value given = get(setting);
+    String text = variables.environment().getOrDefault(variable, "").strip();
+    if (given.isPresent() || text.isEmpty()) {
+      return given;
+    }
+    String origin = "comes from the variable " + variable + ", where ";
+    var place = new Value.Place(node, given.path(), origin, faults);
+    return new Value(new Scalar(1, 1, text, false), setting, place);
+  }
+
+  public boolean has(Setting setting) {
+    return get(setting).isPresent();
+  }
+
+  /** A flag, or else its default. */
+  public boolean isSet(Setting setting) {
+    Boolean given = get(setting).flag();
+    return given == null ? Boolean.parseBoolean(setting.defaultText()) : given;
+  }
+
+  /** A number, or else its default. */
+  public int integer(Setting setting) {
+    Integer given = get(setting).integer();
+    return given == null ? Integer.parseInt(defaultOf(setting)) : given;
+  }
+
+  /** A duration, or else its default. */
+  public Duration duration(Setting setting) {
+    Duration given = get(setting).duration();
+    return given == null ? Objects.requireNonNull(Durations.parse(defaultOf(setting))) : given;
+  }
+
+  static String defaultOf(Setting setting) {
+    return Objects.requireNonNull(setting.defaultText(), setting.key());
+  }
+
+  /** As {@link Value#refuse}, for a setting that is present. */
+  public void refuse(Setting setting, String problem, String remedy) {
+    get(setting).refuse(problem, remedy);
+  }
+
+  /** Notes a fault at the value of a setting, even a null, or else at the section. */
+  public void fault(Setting setting, String problem, String remedy) {
+    fault(setting.name(), problem, remedy);
+  }
+
+  /** The same for any key. */
+  public void fault(String key, String problem, String remedy) {
+    faults.add(values.getOrDefault(key, node), pathOf(key), problem, remedy);
+  }
+
+  /** Notes a fault of a setting at the start of the section. */
+  void faultAtStart(Setting setting, String problem, String remedy) {
+    faults.add(node, pathOf(setting.name()), problem, remedy);
+  }
+
+  /** Notes a fault for each of the settings that is present, since it needs {@code needed}. */
+  public void refuseWithout(String needed, Setting... settings) {
+    for (Setting setting : settings) {
+      if (has(setting)) {
+        fault(setting, "has no effect without " + needed, "remove it");
+      }
+    }
+  }
+
+  /** The section under a key; one without keys if the file has none. */
+  public Section subsection(String key) {
+    return subsections.computeIfAbsent(
+        key, _ -> new Section(orEmpty(raw(key)), prefix + key + ".", pathOf(key), faults));
+  }
+
+  /**
+   * As {@link #subsection}, but null after a fault. Text in its place is not shown, because a peer
+   * of kube-vip or a piece of frr.conf may hold a password.
+   */
+  public @Nullable Section confidential(String key, String example) {
+    return refusesText(raw(key), pathOf(key), example, faults)
+        ? null
+        : subsection(key).ifReadable();
+  }
+
+  static boolean refusesText(@Nullable YamlNode node, String path, String example, Faults faults) {
+    if (node instanceof Scalar && !node.isNothing()) {
+      faults.add(node, path, "is a single value", "give a section, such as " + example);
+      return true;
+    }
+    return false;
   }
 
   /**
@@ -148,28 +251,27 @@ public final class Section {
     };
   }
 
-  /** The value of a key that is a section of its own, or null. */
-  public @Nullable YamlNode section(String key) {
+  /** What stands at a key, unchecked; null if the key is absent. */
+  public @Nullable YamlNode raw(String key) {
     return values.get(key);
   }
 
   /** Notes a fault if text in the place of a key or a section shows a known mistake. */
-  private boolean isExplained(YamlNode found, String name) {
+  private boolean isExplained(YamlNode found) {
     Cause cause = found instanceof Scalar scalar ? Mistakes.inLine(scalar.text()) : null;
     if (cause != null) {
-      faults.add(found, name, found.what() + " has " + cause.what(), cause.remedy());
+      faults.add(found, path, found.what() + " has " + cause.what(), cause.remedy());
     }
     return cause != null;
   }
 
-  private void unknown(Scalar key, String prefix, List<String> known) {
-    String name = path.isEmpty() ? "" : path.substring(0, path.length() - 1);
-    ForeignKeys.Advice advice = ForeignKeys.advice(prefix, key.text());
+  private void unknown(Scalar key, List<String> known) {
+    Advice advice = ForeignKeys.advice(prefix, key.text());
     if (advice != null) {
-      faults.add(key, name, advice.problem(), advice.remedy());
+      faults.add(key, path, advice.problem(), advice.remedy());
       return;
     }
-    if (isExplained(key, name)) {
+    if (isExplained(key)) {
       return;
     }
     String shown = Faults.shown(key.text());
@@ -181,10 +283,10 @@ public final class Section {
               Settings.ALL.stream().map(Setting::key).filter(k -> !k.contains("[]")).toList());
     }
     String remedy =
-        meant != null ? "did you mean " + path + meant + "?" : elsewhere(key.text(), prefix);
+        meant != null ? "did you mean " + pathOf(meant) + "?" : elsewhere(key.text(), prefix);
     faults.add(
         key,
-        name,
+        path,
         "unknown key " + shown,
         remedy == null ? "known here: " + String.join(", ", known) : remedy);
   }

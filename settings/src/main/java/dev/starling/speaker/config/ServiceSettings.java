@@ -47,7 +47,7 @@ public record ServiceSettings(
     nodes = nodes == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
   }
 
-  /** Whether {@code nodes} lets a node serve it. */
+  /** Whether the node may own or announce its IPs. */
   public boolean allows(String node) {
     return nodes == null || nodes.contains(node);
   }

@@ -18,7 +18,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +31,11 @@ final class ServicesReader {
   /** Interfaces named by all services together; one more is that of the bind address. */
   private static final int LINKS_MAX = 63;
 
-  private static final List<String> POLICIES = List.of("available", "unique");
   private static final List<Setting> OWNER_SETTINGS =
       List.of(
-          PlacementSettings.SERVICE_TOGETHER,
-          PlacementSettings.SERVICE_PREFER,
-          PlacementSettings.SERVICE_FAILBACK,
+          Settings.SERVICE_TOGETHER,
+          Settings.SERVICE_PREFER,
+          Settings.SERVICE_FAILBACK,
           HealthSettings.ON_CLAIM,
           HealthSettings.ON_RELEASE);
 
@@ -45,16 +44,13 @@ final class ServicesReader {
       Map<ServiceIp, SortedSet<String>> interfaces,
       Map<ServiceIp, Integer> prefixes) {}
 
-  private final Faults faults;
-  private final Values values;
-  private final Addresses addresses;
   private final @Nullable SortedSet<String> knownNodes;
   private final Map<InetAddress, String> hosts;
   private final Map<String, Integer> lineByName = new HashMap<>();
   private final Map<ServiceIp, Integer> lineByIp = new HashMap<>();
   private final SortedSet<String> linkNames = new TreeSet<>();
 
-  private final ChecksReader checks;
+  private final ChecksReader checks = new ChecksReader();
   private final AnnounceReader announcements;
   private final RouteRules routes;
   private int ipCount;
@@ -67,46 +63,39 @@ final class ServicesReader {
    * @param hosts whose the speakers' own addresses are: an owner would answer in that host's name
    */
   ServicesReader(
-      Faults faults,
-      @Nullable SortedSet<String> knownNodes,
-      Map<InetAddress, String> hosts,
-      BgpReader bgp) {
-    this.announcements = new AnnounceReader(faults, AnnounceTable.SERVICES, bgp.peerNames());
+      @Nullable SortedSet<String> knownNodes, Map<InetAddress, String> hosts, BgpReader bgp) {
+    this.announcements = new AnnounceReader(AnnounceTable.SERVICES, bgp.peerNames());
     this.routes = bgp.routeRules();
     this.hosts = hosts;
-    this.faults = faults;
-    this.values = new Values(faults);
-    this.addresses = new Addresses(faults);
     this.knownNodes = knownNodes;
-    this.checks = new ChecksReader(faults);
   }
 
   /** The services; what is wrong with them is told. */
   List<ServiceSettings> read(Section file) {
-    YamlNode value = file.value(Settings.SERVICES);
-    String path = file.pathOf(Settings.SERVICES);
-    List<YamlNode> items = value == null ? List.of() : values.items(value, path, Settings.SERVICES);
-    List<ServiceSettings> services = new ArrayList<>();
-    for (int i = 0; i < items.size(); i++) {
-      services.add(service(items.get(i), path + "[" + i + "]."));
-    }
-    if (value != null && ipCount > Settings.MAX_IPS) {
-      String remedy = "at most " + Settings.MAX_IPS + " in all services together";
-      faults.add(value, path, ipCount + " IPs", remedy);
+    Value list = file.get(Settings.SERVICES);
+    List<ServiceSettings> services = list.each(item -> service(item.section()));
+    if (ipCount > Settings.MAX_IPS) {
+      list.fault(ipCount + " IPs", "at most " + Settings.MAX_IPS + " in all services together");
     }
     return services;
   }
 
-  private ServiceSettings service(YamlNode item, String path) {
-    Section section = new Section(item, "services[].", path, faults);
-    String name = Objects.requireNonNullElse(name(section), "");
-    Ips ips = ips(section);
-    SortedSet<String> interfaces = interfaces(section, Settings.SERVICE_INTERFACES);
-    SortedSet<String> nodes = new Fields(section, faults).nodes(Settings.SERVICE_NODES, knownNodes);
-    boolean unique = isUnique(section);
-    Announce given = announcements.read(section);
-    Announce announce = Objects.requireNonNullElse(given, Announce.L2);
-    AddressMode address = address(section, ips.all);
+  private ServiceSettings service(Section section) {
+    String name = name(section.get(Settings.SERVICE_NAME));
+    Ips ips = ips(section.get(Settings.SERVICE_IPS));
+    SortedSet<String> interfaces = interfaces(section.get(Settings.SERVICE_INTERFACES));
+    SortedSet<String> nodes = NodeNames.read(section.get(Settings.SERVICE_NODES), knownNodes);
+    boolean unique = isUnique(section.get(Settings.SERVICE_POLICY));
+    Announce announce = announcements.read(section);
+    if (announce == null) {
+      announce = Announce.L2;
+    } else {
+      routes.check(section, new RouteRules.Service(name, ips.all, nodes), announce);
+      checkAnnounce(section, announce, interfaces);
+    }
+    AddressMode address = address(section.get(Settings.SERVICE_ADDRESS), ips.all);
+    Value prefer = section.get(Settings.SERVICE_PREFER);
+    Value failback = section.get(Settings.SERVICE_FAILBACK);
     var service =
         new ServiceSettings(
             name,
@@ -114,22 +103,19 @@ final class ServicesReader {
             interfaces,
             nodes,
             unique,
-            new Fields(section, faults).isSet(PlacementSettings.SERVICE_TOGETHER),
-            new PreferenceReader(faults, knownNodes).ofService(section, nodes),
+            section.isSet(Settings.SERVICE_TOGETHER),
+            PreferenceReader.read(prefer, failback, knownNodes, nodes),
             address,
             checks.read(section, name, announce.hasOwner()),
-            new CommandReader(faults).hooks(section),
+            CommandReader.hooks(section),
             announce,
             ips.interfaces,
             address == AddressMode.LINK ? ips.prefixes : Map.of());
-    if (given != null) {
-      checkAnnounce(section, service);
-    }
-    checkCards(new Fields(section, faults), service);
+    checkCards(section, service);
     return service;
   }
 
-  private static void checkCards(Fields fields, ServiceSettings service) {
+  private static void checkCards(Section fields, ServiceSettings service) {
     Announce announce = service.announce();
     if (!service.ipInterfaces().isEmpty()) {
       if (!announce.l2()) {
@@ -147,19 +133,17 @@ final class ServicesReader {
     if (service.address() != AddressMode.LINK) {
       return;
     }
+    Value address = fields.get(Settings.SERVICE_ADDRESS);
     if (service.unique()) {
-      fields.refuse(
-          Settings.SERVICE_ADDRESS,
+      address.refuse(
           "cannot keep policy: unique, because the kernel answers after its speaker has died",
           "give address: owner, or policy: available");
     } else if (!announce.l2()) {
-      fields.refuse(
-          Settings.SERVICE_ADDRESS,
+      address.refuse(
           "needs a card, but the service is not announced on layer 2",
           "give address: owner, or add l2 to announce");
     } else if (announce.isRouted() && !announce.ownerOnly()) {
-      fields.refuse(
-          Settings.SERVICE_ADDRESS,
+      address.refuse(
           "would let the kernel of every node with a route answer for the IPs",
           "give address: healthy, or bgp: {ownerOnly: true}");
     } else if (service.cardPrefixes().containsValue(0)) {
@@ -168,47 +152,39 @@ final class ServicesReader {
     }
   }
 
-  private void checkAnnounce(Section section, ServiceSettings service) {
-    Announce announce = service.announce();
-    routes.check(section, service, announce);
-    Fields fields = new Fields(section, faults);
-    if (!announce.l2() && !service.interfaces().isEmpty()) {
-      fields.fault(
+  private static void checkAnnounce(Section section, Announce announce, Set<String> interfaces) {
+    if (!announce.l2() && !interfaces.isEmpty()) {
+      section.fault(
           Settings.SERVICE_INTERFACES,
           "has no effect, because the service is not announced on layer 2",
           "remove it, or add l2 to announce; bgp.peers of the service selects its routers");
     }
-    if (!announce.hasOwner()) {
-      OWNER_SETTINGS.stream()
-          .filter(setting -> asksForAnOwner(section.value(setting), setting))
-          .forEach(
-              setting ->
-                  fields.fault(
-                      setting,
-                      "needs an owner, but every healthy node announces this service",
-                      "remove it, or give the service bgp: {ownerOnly: true}"));
+    for (Setting setting : OWNER_SETTINGS) {
+      if (!announce.hasOwner() && asksForAnOwner(section.get(setting))) {
+        section.fault(
+            setting,
+            "needs an owner, but every healthy node announces this service",
+            "remove it, or give the service bgp: {ownerOnly: true}");
+      }
     }
   }
 
-  private static boolean asksForAnOwner(@Nullable YamlNode value, Setting setting) {
-    return value != null
-        && !value.isEmpty()
-        && (setting.kind() != Setting.Kind.FLAG
-            || Boolean.TRUE.equals(new Values(new Faults()).flag(value, "")));
+  private static boolean asksForAnOwner(Value value) {
+    return value.setting().kind() == Setting.Kind.FLAG
+        ? Boolean.TRUE.equals(value.quietly().flag())
+        : !value.isEmpty();
   }
 
-  private AddressMode address(Section section, List<ServiceIp> ips) {
-    YamlNode node = section.value(Settings.SERVICE_ADDRESS);
-    String path = section.pathOf(Settings.SERVICE_ADDRESS);
-    String wanted = Settings.SERVICE_ADDRESS.kind().words();
-    String word = node == null ? null : values.word(node, path, wanted);
-    if (node == null || word == null) {
+  private AddressMode address(Value value, List<ServiceIp> ips) {
+    String wanted = value.setting().kind().words();
+    String word = value.word(wanted);
+    if (word == null) {
       return AddressMode.NONE;
     }
     for (AddressMode mode : AddressMode.values()) {
       if (mode.word().equalsIgnoreCase(word)) {
         if (mode != AddressMode.NONE) {
-          checkManaged(node, path, ips, mode);
+          checkManaged(value, ips, mode);
         }
         return mode;
       }
@@ -216,60 +192,49 @@ final class ServicesReader {
     // A peer's "address" is an IP, so users will write one here too.
     boolean isIp = word.matches("[0-9a-fA-F]*[.:][0-9a-fA-F.:/]*");
     String remedy = "give " + wanted + (isIp ? "; the service's IPs belong under ips" : "");
-    faults.add(node, path, node.what() + " is unknown", remedy);
+    value.refuse("is unknown", remedy);
     return AddressMode.NONE;
   }
 
-  private void checkManaged(YamlNode node, String path, List<ServiceIp> ips, AddressMode mode) {
+  private void checkManaged(Value value, List<ServiceIp> ips, AddressMode mode) {
     for (ServiceIp ip : ips) {
       if (mode != AddressMode.LINK && ip.isIpv6() && ip.address().isLinkLocalAddress()) {
         String problem = Faults.shown(ip.text()) + " is link-local, and does not work on lo";
-        faults.add(
-            node,
-            path,
-            problem,
-            "give address: link, or move that IP to a service with address: none");
+        value.fault(problem, "give address: link, or move that IP to a service with address: none");
       }
     }
     if (managedCount <= MANAGED_MAX && managedCount + ips.size() > MANAGED_MAX) {
       String problem = "the speaker keeps at most " + MANAGED_MAX + " IPs on lo";
-      faults.add(node, path, problem, "give address: none, and add a local route for the range");
+      value.fault(problem, "give address: none, and add a local route for the range");
     }
     managedCount += ips.size();
   }
 
-  private @Nullable String name(Section section) {
-    YamlNode node = section.value(Settings.SERVICE_NAME);
-    String path = section.pathOf(Settings.SERVICE_NAME);
-    String name = node == null ? null : values.label(node, path, Settings.SERVICE_NAME.max());
-    if (node != null && name != null) {
-      Integer first = lineByName.putIfAbsent(name, node.line());
-      if (first != null) {
-        twice(node, path, first);
-      }
+  private String name(Value value) {
+    String name = value.label();
+    if (name == null) {
+      return "";
     }
+    value.addUnique(name, lineByName);
     return name;
   }
 
-  private Ips ips(Section section) {
-    List<YamlNode> items = new Fields(section, faults).items(Settings.SERVICE_IPS);
+  private Ips ips(Value list) {
     var ips = new Ips(new ArrayList<>(), new HashMap<>(), new HashMap<>());
-    for (int i = 0; i < items.size(); i++) {
-      String at = section.pathOf(Settings.SERVICE_IPS) + "[" + i + "]";
-      YamlNode node = items.get(i);
+    for (Value item : list.items()) {
+      Value address = item;
       SortedSet<String> links = Collections.emptySortedSet();
-      if (node instanceof YamlNode.Entries entries
+      if (item.node() instanceof YamlNode.Entries entries
           && entries.entries().stream().anyMatch(ServicesReader::hasValue)) {
-        var entry = new Section(node, "services[].ips[].", at + ".", faults);
-        node = entry.value(Settings.IP_ADDRESS);
-        at = entry.pathOf(Settings.IP_ADDRESS);
-        links = interfaces(entry, Settings.IP_INTERFACES);
+        Section entry = item.section();
+        address = entry.get(Settings.IP_ADDRESS);
+        links = interfaces(entry.get(Settings.IP_INTERFACES));
       }
       ipCount++;
-      ServiceIp ip = node == null ? null : ip(node, at);
-      if (node != null && ip != null) {
+      ServiceIp ip = ip(address);
+      if (ip != null) {
         ips.all.add(ip);
-        ips.prefixes.put(ip, addresses.prefixLength(node, ip));
+        ips.prefixes.put(ip, Addresses.prefixLength(address, ip));
         if (!links.isEmpty()) {
           ips.interfaces.put(ip, links);
         }
@@ -283,36 +248,28 @@ final class ServicesReader {
     return !entry.value().isNothing();
   }
 
-  private @Nullable ServiceIp ip(YamlNode node, String at) {
-    ServiceIp ip = addresses.onSegment(node, at);
-    if (ip == null) {
+  private @Nullable ServiceIp ip(Value value) {
+    ServiceIp ip = Addresses.onSegment(value);
+    if (ip == null || !value.addUnique(ip, lineByIp)) {
       return null;
     }
-    Integer first = lineByIp.putIfAbsent(ip, node.line());
     String host = hosts.get(ip.address());
-    if (first != null) {
-      twice(node, at, first);
-    } else if (host != null) {
-      String fault = Faults.shown(ip.text()) + " is the address of " + host;
-      faults.add(node, at, fault, "give one that no host has");
+    if (host != null) {
+      value.fault(
+          Faults.shown(ip.text()) + " is the address of " + host, "give one that no host has");
     }
-    return first == null && host == null ? ip : null;
+    return host == null ? ip : null;
   }
 
-  private SortedSet<String> interfaces(Section section, Setting setting) {
-    YamlNode node = section.value(setting);
-    String path = section.pathOf(setting);
-    List<YamlNode> items =
-        node == null || node.isEmpty() ? List.of() : values.items(node, path, setting);
+  private SortedSet<String> interfaces(Value list) {
+    List<Value> items = list.isEmpty() ? List.of() : list.items();
     SortedSet<String> names = new TreeSet<>();
-    for (int i = 0; i < items.size(); i++) {
-      String name = values.linkName(items.get(i), path + "[" + i + "]");
+    for (Value item : items) {
+      String name = item.linkName();
       if (name != null && !names.add(name)) {
-        twice(items.get(i), path + "[" + i + "]", items.getFirst().line());
+        item.refuseRepeat(items.getFirst().line());
       } else if (name != null && linkNames.add(name) && linkNames.size() == LINKS_MAX + 1) {
-        faults.add(
-            items.get(i),
-            path + "[" + i + "]",
+        item.fault(
             Faults.shown(name) + " is one interface too many",
             "name " + LINKS_MAX + " different ones at most in all services");
       }
@@ -320,16 +277,7 @@ final class ServicesReader {
     return names;
   }
 
-  private boolean isUnique(Section section) {
-    YamlNode node = section.value(Settings.SERVICE_POLICY);
-    String path = section.pathOf(Settings.SERVICE_POLICY);
-    String word = node == null ? null : values.choice(node, path, POLICIES);
-    String given = word == null ? Settings.SERVICE_POLICY.defaultText() : word;
-    return "unique".equals(given);
-  }
-
-  private void twice(YamlNode node, String path, int firstLine) {
-    String remedy = "keep one of them (line " + firstLine + ")";
-    faults.add(node, path, node.what() + " is given twice", remedy);
+  static boolean isUnique(Value policy) {
+    return "unique".equals(policy.choice("available", "unique"));
   }
 }

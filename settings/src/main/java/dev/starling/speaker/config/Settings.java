@@ -2,14 +2,12 @@ package dev.starling.speaker.config;
 
 import dev.starling.speaker.config.Setting.Kind;
 import dev.starling.speaker.config.assign.AssignTable;
-import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.config.bgp.AnnounceTable;
 import dev.starling.speaker.config.bgp.BgpTable;
 import dev.starling.speaker.config.bgp.ClusterTable;
 import dev.starling.speaker.config.health.HealthSettings;
+import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The table of settings: defaults, limits, the check for unknown keys and the table of {@code
@@ -22,266 +20,220 @@ public final class Settings {
   /** The most service IPs in all services together. */
   public static final int MAX_IPS = 20_000;
 
+  private static final long FAILBACK_MILLIS_MAX = Duration.ofDays(30).toMillis();
+  private static final int PREFER_MAX = 250;
+  private static final Table ROWS = new Table("");
+
   static final Setting NODE =
-      new Setting(
-          "node",
-          Kind.NAME,
-          null,
-          "`STARLING_NODE` of the environment, then the host name",
-          1,
-          253,
-          false,
-          "Name of this node. The election hashes it, so a renamed node owns other IPs.");
+      ROWS.row("node", Kind.NAME, 1, 253)
+          .otherwise("`STARLING_NODE` of the environment, then the host name")
+          .needsRestart()
+          .doc("Name of this node. The election hashes it, so a renamed node owns other IPs.");
   static final Setting BIND =
-      new Setting(
-          "bind",
-          Kind.ADDRESS,
-          null,
-          "`STARLING_BIND` of the environment, then the address of this node in `peers`",
-          0,
-          0,
-          false,
-          "This node's address for traffic between speakers.");
+      ROWS.row("bind", Kind.ADDRESS)
+          .otherwise("`STARLING_BIND` of the environment, then the address of this node in `peers`")
+          .needsRestart()
+          .doc("This node's address for traffic between speakers.");
   static final Setting PORT =
-      optional("port", Kind.INTEGER, "7946", 1, 65_535, false)
-          .saying("UDP port for traffic between speakers.");
+      ROWS.row("port", Kind.INTEGER, 1, 65_535)
+          .byDefault("7946")
+          .needsRestart()
+          .doc("UDP port for traffic between speakers.");
   static final Setting CLUSTER =
-      optional("cluster", Kind.NAME, "starling", 1, 64, false)
-          .saying("Name of the cluster. A speaker ignores other clusters.");
+      ROWS.row("cluster", Kind.NAME, 1, 64)
+          .byDefault("starling")
+          .needsRestart()
+          .doc("Name of the cluster. A speaker ignores other clusters.");
   static final Setting PEERS =
-      new Setting(
-          "peers",
-          Kind.SECTIONS,
-          null,
-          "required, or `oneNodeCluster: true`, or `kubernetes`",
-          1,
-          1_024,
-          true,
-          "The expected speakers, which define the quorum. A node skips its own entry, so"
-              + " one list serves all hosts.");
+      ROWS.row("peers", Kind.SECTIONS, 1, 1_024)
+          .otherwise("required, or `oneNodeCluster: true`, or `kubernetes`")
+          .doc(
+              "The expected speakers, which define the quorum. A node skips its own entry, so"
+                  + " one list serves all hosts.");
   static final Setting PEER_NAME =
-      required("peers[].name", Kind.NAME, 1, 253, true).saying("The peer's `node`.");
+      ROWS.row("peers[].name", Kind.NAME, 1, 253).required().doc("The peer's `node`.");
   static final Setting PEER_ADDRESS =
-      required("peers[].address", Kind.ADDRESS, 0, 0, true)
-          .saying("The peer's `bind`, of the same family as this node's.");
+      ROWS.row("peers[].address", Kind.ADDRESS)
+          .required()
+          .doc("The peer's `bind`, of the same family as this node's.");
   static final Setting PEER_PORT =
-      new Setting(
-          "peers[].port",
-          Kind.INTEGER,
-          null,
-          "`port` of this node",
-          1,
-          65_535,
-          true,
-          "The peer's `port`.");
+      ROWS.row("peers[].port", Kind.INTEGER, 1, 65_535)
+          .otherwise("`port` of this node")
+          .doc("The peer's `port`.");
   static final Setting ONE_NODE_CLUSTER =
-      optional("oneNodeCluster", Kind.FLAG, "false", 0, 0, false)
-          .saying("Allows an empty `peers` list.");
+      ROWS.flag("oneNodeCluster").needsRestart().doc("Allows an empty `peers` list.");
   static final Setting KEY_FILE =
-      required("keyFile", Kind.TEXT, 1, 4_096, true)
-          .saying(
+      ROWS.row("keyFile", Kind.TEXT, 1, 4_096)
+          .required()
+          .doc(
               "File with the cluster's key, as `starling keygen` prints it. A relative path starts"
                   + " at the folder of this file.");
   static final Setting SERVICES =
-      optional("services", Kind.SECTIONS, "[]", 0, 10_000, true)
-          .saying("The services. Use the same list on every node.");
+      ROWS.row("services", Kind.SECTIONS, 0, 10_000)
+          .byDefault("[]")
+          .doc("The services. Use the same list on every node.");
   static final Setting SERVICE_NAME =
-      required("services[].name", Kind.NAME, 1, 253, true)
-          .saying("Name of the service, for people. It may have spaces.");
+      ROWS.row("services[].name", Kind.NAME, 1, 253)
+          .required()
+          .doc("Name of the service, for people. It may have spaces.");
   static final Setting SERVICE_IPS =
-      required("services[].ips", Kind.ADDRESSES, 1, MAX_IPS, true)
-          .saying("Its IPs, of either family. At most 20000 in all services together.");
+      ROWS.row("services[].ips", Kind.ADDRESSES, 1, MAX_IPS)
+          .required()
+          .doc("Its IPs, of either family. At most 20000 in all services together.");
   static final Setting IP_ADDRESS =
-      required("services[].ips[].ip", Kind.ADDRESS, 0, 0, true)
-          .saying("The IP, if the element is a section.");
+      ROWS.row("services[].ips[].ip", Kind.ADDRESS)
+          .required()
+          .doc("The IP, if the element is a section.");
   static final Setting IP_INTERFACES =
-      new Setting(
-          "services[].ips[].interfaces",
-          Kind.NAMES,
-          null,
-          "those of the service",
-          1,
-          16,
-          true,
-          "[Links for this IP](../guides/gateways.md#cards-for-each-ip) of a `together` service.");
+      ROWS.row("services[].ips[].interfaces", Kind.NAMES, 1, 16)
+          .otherwise("those of the service")
+          .doc(
+              "[Links for this IP](../guides/gateways.md#cards-for-each-ip) of a `together` service.");
   static final Setting SERVICE_INTERFACES =
-      new Setting(
-          "services[].interfaces",
-          Kind.NAMES,
-          null,
-          "the link that has `bind`",
-          1,
-          16,
-          true,
-          "Links to answer on. A node where none of them is usable cannot own the IPs.");
+      ROWS.row("services[].interfaces", Kind.NAMES, 1, 16)
+          .otherwise("the link that has `bind`")
+          .doc("Links to answer on. A node where none of them is usable cannot own the IPs.");
   static final Setting SERVICE_NODES =
-      new Setting(
-          "services[].nodes",
-          Kind.NAMES,
-          null,
-          "any node",
-          1,
-          1_025,
-          true,
-          "Nodes that may own or announce the IPs.");
+      ROWS.row("services[].nodes", Kind.NAMES, 1, 1_025)
+          .otherwise("any node")
+          .doc("Nodes that may own or announce the IPs.");
   static final Setting SERVICE_POLICY =
-      optional("services[].policy", Kind.CHOICE, "available", 0, 0, true)
-          .saying(
+      ROWS.row("services[].policy", Kind.CHOICE)
+          .byDefault("available")
+          .doc(
               "In a partition, `available` lets each side serve its own clients, and `unique`"
                   + " only the side with a quorum.");
   static final Setting SERVICE_ADDRESS =
-      optional("services[].address", Kind.ADDRESS_MODE, "none", 0, 0, true)
-          .saying(
+      ROWS.row("services[].address", Kind.ADDRESS_MODE)
+          .byDefault("none")
+          .doc(
               "Where the speaker [adds the IPs to the host](../guides/addresses.md). All"
                   + " modes but `none` need CAP_NET_ADMIN.");
+  static final Setting SERVICE_TOGETHER =
+      ROWS.flag("services[].together").doc("Gives all IPs of the service one owner.");
+  static final Setting SERVICE_PREFER =
+      ROWS.row("services[].prefer", Kind.NAMES, 0, PREFER_MAX)
+          .otherwise("`prefer`")
+          .doc("Preferred owners, best first. The other nodes follow in hash order.");
+  static final Setting SERVICE_FAILBACK =
+      ROWS.row("services[].failback", Kind.DURATION, 0, FAILBACK_MILLIS_MAX)
+          .otherwise("`failback`")
+          .doc(
+              "How long a node that returns or recovers leaves the IPs with a healthy owner, or"
+                  + " `never`. If neither is set, a check with `when: owner` selects `never`.");
+
+  static {
+    ROWS.include(HealthSettings.ALL);
+    ROWS.include(AnnounceTable.SERVICES.all());
+    ROWS.include(BgpTable.ALL);
+    ROWS.include(ClusterTable.ALL);
+  }
+
+  static final Setting PREFER =
+      ROWS.row("prefer", Kind.NAMES, 0, PREFER_MAX)
+          .doc("The default of `services[].prefer`, also for Kubernetes Services.");
+  static final Setting FAILBACK =
+      ROWS.row("failback", Kind.DURATION, 0, FAILBACK_MILLIS_MAX)
+          .otherwise("`0s`")
+          .doc("The default of `services[].failback`, also for Kubernetes Services.");
   static final Setting WITNESS =
-      new Setting(
-          "witness",
-          Kind.ADDRESSES,
-          null,
-          "the default gateway of the link",
-          1,
-          16,
-          true,
-          "Neighbours that the speaker probes to [test its"
-              + " links](../explanation/link-checks.md). One reply is enough. A speaker or a"
-              + " service IP never counts as a witness.");
-  static final Setting DRAIN =
-      optional("drain", Kind.FLAG, "false", 0, 0, true)
-          .saying("[Drains](../guides/drain.md) this node.");
+      ROWS.row("witness", Kind.ADDRESSES, 1, 16)
+          .otherwise("the default gateway of the link")
+          .doc(
+              "Neighbours that the speaker probes to [test its"
+                  + " links](../explanation/link-checks.md). One reply is enough. A speaker or a"
+                  + " service IP never counts as a witness.");
+  static final Setting DRAIN = ROWS.flag("drain").doc("[Drains](../guides/drain.md) this node.");
   static final Setting DETECTION_INTERVAL =
-      optional("detection.interval", Kind.DURATION, "50ms", 5, 5_000, false)
-          .saying(
+      ROWS.row("detection.interval", Kind.DURATION, 5, 5_000)
+          .byDefault("50ms")
+          .needsRestart()
+          .doc(
               "Time between heartbeats. A shorter time tolerates more loss, and costs more"
                   + " datagrams.");
   static final Setting DETECTION_TIMEOUT =
-      optional("detection.timeout", Kind.DURATION, "200ms", 20, 60_000, false)
-          .saying(
+      ROWS.row("detection.timeout", Kind.DURATION, 20, 60_000)
+          .byDefault("200ms")
+          .needsRestart()
+          .doc(
               "Silence after which an observer suspects a member. A shorter time speeds up"
                   + " failover, and risks false ones. Use one value on all nodes, or a node that is"
                   + " cut off may answer until the longest has passed.");
   static final Setting DETECTION_OBSERVERS =
-      new Setting(
-          "detection.observers",
-          Kind.INTEGER,
-          "4",
-          "`4`; with Kubernetes `16` while an older speaker is a member",
-          1,
-          16,
-          false,
-          "How many peers monitor each member. Use one value on all nodes. The policy"
-              + " `unique` needs 3, or all peers.");
+      ROWS.row("detection.observers", Kind.INTEGER, 1, 16)
+          .byDefault("4", "`4`; with Kubernetes `16` while an older speaker is a member")
+          .needsRestart()
+          .doc(
+              "How many peers monitor each member. Use one value on all nodes. The policy"
+                  + " `unique` needs 3, or all peers.");
   static final Setting DETECTION_HOST_PROBE =
-      optional("detection.hostProbe", Kind.FLAG, "false", 0, 0, false)
-          .saying(
+      ROWS.flag("detection.hostProbe")
+          .needsRestart()
+          .doc(
               "Fails over before the timeout if [a late peer's kernel is"
                   + " silent](../guides/host-probe.md). A short network pause can then move IPs.");
   static final Setting DETECTION_STALL_GRACE =
-      optional(
-              "detection.stallGrace",
-              Kind.DURATION,
-              SpeakerSettings.STALL_GRACE.toSeconds() + "s",
-              0,
-              8_000,
-              true)
-          .saying(
+      ROWS.row("detection.stallGrace", Kind.DURATION, 0, 8_000)
+          .byDefault(SpeakerSettings.STALL_GRACE.toSeconds() + "s")
+          .doc(
               "How long a node [keeps its IPs](../explanation/stalls.md) while its speaker is"
                   + " silent and its kernel answers. A time within the timeout turns it off. The"
                   + " shortest value of all nodes applies.");
 
   static final Setting SETTLE =
-      optional("settle", Kind.DURATION, "1s", 100, 60_000, false)
-          .saying(
+      ROWS.row("settle", Kind.DURATION, 100, 60_000)
+          .byDefault("1s")
+          .needsRestart()
+          .doc(
               "How long a starting speaker waits for missing peers. A longer time lowers the"
                   + " risk that it takes an IP from a live owner.");
   static final Setting RESTART_GRACE =
-      new Setting(
-          "restartGrace",
-          Kind.DURATION,
-          "0s",
-          "`" + Variables.RESTART_GRACE + "`, then `0s`",
-          0,
-          240_000,
-          true,
-          "How long this node keeps its IPs while its speaker restarts or has crashed, such as"
-              + " `30s`; at least `1s`, or `0s` for never. No health check runs meanwhile.");
+      ROWS.row("restartGrace", Kind.DURATION, 0, 240_000)
+          .fromVariable(Variables.RESTART_GRACE, "0s")
+          .doc(
+              "How long this node keeps its IPs while its speaker restarts or has crashed, such as"
+                  + " `30s`; at least `1s`, or `0s` for never. No health check runs meanwhile.");
   static final Setting REALTIME =
-      optional("realtime", Kind.FLAG, "false", 0, 0, false)
-          .saying(
+      ROWS.flag("realtime")
+          .needsRestart()
+          .doc(
               "Requests real-time priority (SCHED_RR), so that a busy node delays the speaker"
                   + " less. It has no effect without CAP_SYS_NICE.");
   static final Setting HTTP_ADDRESS =
-      new Setting(
-          "http.address",
-          Kind.ADDRESS,
-          "127.0.0.1",
-          "`" + Variables.HTTP_ADDRESS + "`, then `127.0.0.1`",
-          0,
-          0,
-          false,
-          "Address of the unauthenticated [HTTP API](http-api.md).");
+      ROWS.row("http.address", Kind.ADDRESS)
+          .fromVariable(Variables.HTTP_ADDRESS, "127.0.0.1")
+          .needsRestart()
+          .doc("Address of the unauthenticated [HTTP API](http-api.md).");
   static final Setting HTTP_PORT =
-      optional("http.port", Kind.INTEGER, "7473", 1, 65_535, false)
-          .saying("TCP port of the HTTP API.");
+      ROWS.row("http.port", Kind.INTEGER, 1, 65_535)
+          .byDefault("7473")
+          .needsRestart()
+          .doc("TCP port of the HTTP API.");
   static final Setting HTTP_HOSTS =
-      optional("http.hosts", Kind.NAMES, "none", 0, 64, true)
-          .saying(
+      ROWS.row("http.hosts", Kind.NAMES, 0, 64)
+          .byDefault("none")
+          .doc(
               "More host names under which a browser may open the"
                   + " [status page](../guides/status-page.md#host-names)."
                   + " IP addresses, `localhost` and the node's name always work.");
 
+  static {
+    ROWS.include(KubernetesSettings.ALL);
+    ROWS.include(ClusterTable.OF_POOL);
+    ROWS.include(AssignTable.ALL);
+  }
+
+  static final Setting DEAD_NODES =
+      ROWS.row("kubernetes.deadNodes", Kind.DEAD_NODE_MODE)
+          .fromVariable(Variables.DEAD_NODES, "ignore")
+          .needsRestart()
+          .doc(
+              "With `mark`, the Pods on a [dead node](../guides/dead-nodes.md) are set to not"
+                  + " ready, for Services"
+                  + " that opt in. `log` only logs which Pods that would be.");
+
   /** Every setting, in the order of the page's table. */
-  public static final List<Setting> ALL =
-      Stream.of(
-              Stream.of(
-                  NODE,
-                  BIND,
-                  PORT,
-                  CLUSTER,
-                  PEERS,
-                  PEER_NAME,
-                  PEER_ADDRESS,
-                  PEER_PORT,
-                  ONE_NODE_CLUSTER,
-                  KEY_FILE,
-                  SERVICES,
-                  SERVICE_NAME,
-                  SERVICE_IPS,
-                  IP_ADDRESS,
-                  IP_INTERFACES,
-                  SERVICE_INTERFACES,
-                  SERVICE_NODES,
-                  SERVICE_POLICY,
-                  SERVICE_ADDRESS,
-                  PlacementSettings.SERVICE_TOGETHER,
-                  PlacementSettings.SERVICE_PREFER,
-                  PlacementSettings.SERVICE_FAILBACK),
-              HealthSettings.ALL.stream(),
-              AnnounceTable.SERVICES.all().stream(),
-              BgpTable.ALL.stream(),
-              ClusterTable.ALL.stream(),
-              Stream.of(
-                  PlacementSettings.PREFER,
-                  PlacementSettings.FAILBACK,
-                  WITNESS,
-                  DRAIN,
-                  DETECTION_INTERVAL,
-                  DETECTION_TIMEOUT,
-                  DETECTION_OBSERVERS,
-                  DETECTION_HOST_PROBE,
-                  DETECTION_STALL_GRACE,
-                  SETTLE,
-                  RESTART_GRACE,
-                  REALTIME,
-                  HTTP_ADDRESS,
-                  HTTP_PORT,
-                  HTTP_HOSTS),
-              KubernetesSettings.ALL.stream(),
-              ClusterTable.OF_POOL.stream(),
-              AssignTable.ALL.stream(),
-              Stream.of(DeadNodeMode.SETTING))
-          .flatMap(settings -> settings)
-          .toList();
+  public static final List<Setting> ALL = ROWS.all();
 
   /**
    * {@link #DETECTION_OBSERVERS} on Kubernetes while the view has a speaker without quorum leases,
@@ -293,18 +245,4 @@ public final class Settings {
   static final String KUBERNETES = "kubernetes";
 
   private Settings() {}
-
-  private static Draft required(String key, Kind kind, long min, long max, boolean live) {
-    return doc -> new Setting(key, kind, null, "required", min, max, live, doc);
-  }
-
-  private static Draft optional(
-      String key, Kind kind, @Nullable String defaultText, long min, long max, boolean live) {
-    return doc -> new Setting(key, kind, defaultText, "`" + defaultText + "`", min, max, live, doc);
-  }
-
-  /** A setting that lacks its description. */
-  private interface Draft {
-    Setting saying(String doc);
-  }
 }

@@ -56,7 +56,7 @@ public record Account(
   }
 
   /** Returns whether the speaker already runs as this user. */
-  public boolean isCurrent() throws IOException {
+  boolean isCurrent() throws IOException {
     return ownGroup && uid.equals(Integer.toUnsignedString(currentUid()));
   }
 }

@@ -73,9 +73,8 @@ public final class AddressAudit {
 
   /** Returns the managed or the unmanaged services that this node may own. */
   public static List<ServiceSettings> services(SpeakerSettings config, boolean managed) {
-    return config.services().stream()
+    return config.ownServices().stream()
         .filter(service -> (service.address() != AddressMode.NONE) == managed)
-        .filter(service -> service.nodes() == null || service.nodes().contains(config.node()))
         .toList();
   }
 

@@ -37,23 +37,23 @@ public final class AddressFindings {
           "The speaker cannot put ",
           " on lo, because IPv6 is disabled there.",
           "Enable IPv6, at least with net.ipv6.conf.lo.disable_ipv6=0.");
-  public static final Kind MISSING =
+  static final Kind MISSING =
       new Kind(
           "address_missing",
           "No link of this host has ",
           ", so the kernel drops its packets unless nftables or IPVS takes them.",
           "Set address: owner for the service, or put the IP on lo. Ignore this if the host"
               + " redirects the packets.");
-  public static final Kind MISSING_ROUTED =
+  static final Kind MISSING_ROUTED =
       new Kind(
           MISSING.cause,
           "Routers send the traffic for ",
           " to this host, which has no such address and drops it or sends it back.",
           "Set address: healthy for the service, or put the IP on lo. Ignore this if the host"
               + " redirects the packets.");
-  public static final Kind MISSING_ROUTED_TO_OWNER =
+  static final Kind MISSING_ROUTED_TO_OWNER =
       new Kind(MISSING.cause, MISSING_ROUTED.before, MISSING_ROUTED.after, MISSING.remedy);
-  public static final Kind GATEWAY =
+  static final Kind GATEWAY =
       new Kind(
           "address_is_gateway",
           "This host's default gateway is a service IP: ",
@@ -79,7 +79,7 @@ public final class AddressFindings {
         SYSCTLS);
   }
 
-  public static Kind permanent(String link) {
+  static Kind permanent(String link) {
     return new Kind(
         "address_permanent",
         "The host's own configuration has ",
@@ -87,7 +87,7 @@ public final class AddressFindings {
         "Remove the address from the host and its network configuration, or set address: none.");
   }
 
-  public static Kind onCard(String link) {
+  static Kind onCard(String link) {
     return new Kind(
         "address_on_card",
         link + " has ",
@@ -95,7 +95,7 @@ public final class AddressFindings {
         "Stop the program that adds it, such as keepalived, or remove it from " + link + ".");
   }
 
-  public static Kind onVrf(String vrf) {
+  static Kind onVrf(String vrf) {
     return new Kind(
         "address_on_vrf",
         "The VRF device " + vrf + " has ",
@@ -103,7 +103,7 @@ public final class AddressFindings {
         "Move the address to a dummy interface in that VRF.");
   }
 
-  public static Kind answered(String setting) {
+  static Kind answered(String setting) {
     return new Kind(
         "address_answered",
         "The kernel uses ARP for ",

@@ -52,7 +52,7 @@ public final class CommandLines {
   }
 
   /** Returns the executable file of an absolute path, or of a name on {@code PATH}. */
-  public static Path find(String name) throws IOException {
+  static Path find(String name) throws IOException {
     try {
       return name.startsWith("/") ? executable(Path.of(name)) : search(name);
     } catch (InvalidPathException e) {

@@ -61,19 +61,19 @@ public final class ProgramAudit {
   static Map<Program, String> programs(SpeakerSettings config) {
     Map<Program, String> programs = new LinkedHashMap<>();
     for (int i = 0; i < config.services().size(); i++) {
-      ServiceSettings options = config.services().get(i);
+      ServiceSettings service = config.services().get(i);
       String path = "services[" + i + "].";
-      List<Check> checks = options.checks();
+      List<Check> checks = service.checks();
       for (int k = 0; k < checks.size(); k++) {
         if (checks.get(k).test().probe() instanceof Probe.Exec(Program program)) {
           programs.putIfAbsent(program, path + "checks[" + k + "].exec");
         }
       }
-      Program onClaim = options.hooks().onClaim();
+      Program onClaim = service.hooks().onClaim();
       if (onClaim != null) {
         programs.putIfAbsent(onClaim, path + "onClaim");
       }
-      Program onRelease = options.hooks().onRelease();
+      Program onRelease = service.hooks().onRelease();
       if (onRelease != null) {
         programs.putIfAbsent(onRelease, path + "onRelease");
       }

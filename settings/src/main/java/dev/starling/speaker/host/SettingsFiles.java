@@ -4,7 +4,7 @@ import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.Encodings;
 import dev.starling.speaker.config.Settings;
 import dev.starling.speaker.config.Surroundings;
-import dev.starling.speaker.config.assign.Variables;
+import dev.starling.speaker.config.Variables;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import java.io.IOException;
 import java.io.InputStream;

@@ -55,12 +55,14 @@ public final class FilePlan {
     List<ServicePlan> services =
         config.services().stream()
             .filter(service -> service.announce().hasOwner())
-            .map(service -> service(service, config))
+            .map(FilePlan::service)
             .toList();
     Map<ServiceIp, SortedSet<String>> ipLinks = new HashMap<>();
     Map<ServiceIp, Integer> cardPrefixes = new HashMap<>();
     for (ServiceSettings service : config.services()) {
-      ipLinks.putAll(ipLinks(service, config));
+      if (!service.ipInterfaces().isEmpty()) {
+        service.ips().forEach(ip -> ipLinks.put(ip, links(service, ip)));
+      }
       cardPrefixes.putAll(service.cardPrefixes());
     }
     var policy =
@@ -93,15 +95,15 @@ public final class FilePlan {
         new PeerMerge(config.node(), config.bind()).merge(settings, List.of(), List.of(), before),
         config.services().stream()
             .filter(service -> service.announce().isRouted())
-            .map(service -> routed(service, service.announce(), config.node()))
+            .map(service -> routed(service, config.node()))
             .toList(),
         settings.fastWithdrawal(),
         settings.announceDelay());
   }
 
-  private static RoutedService routed(ServiceSettings service, Announce announce, String node) {
+  private static RoutedService routed(ServiceSettings service, String node) {
+    Announce announce = service.announce();
     Advertisement advertisement = announce.advertisement();
-    SortedSet<String> nodes = service.nodes();
     return new RoutedService(
         service.name(),
         new TreeSet<>(service.ips()),
@@ -109,7 +111,7 @@ public final class FilePlan {
         announce.staticRoutes(),
         announce.ownerOnly(),
         service.unique(),
-        nodes == null || nodes.contains(node) ? "" : "nodeNotListed");
+        service.allows(node) ? "" : "nodeNotListed");
   }
 
   private static Map<String, AddressMode> addresses(SpeakerSettings config) {
@@ -145,25 +147,15 @@ public final class FilePlan {
         .reduce(ServiceHealth.HEALTHY, ServiceHealth::worst);
   }
 
-  private static Map<ServiceIp, SortedSet<String>> ipLinks(
-      ServiceSettings service, SpeakerSettings config) {
-    Map<ServiceIp, SortedSet<String>> links = new HashMap<>();
-    if (!service.ipInterfaces().isEmpty()) {
-      service.ips().forEach(ip -> links.put(ip, links(service, ip, config)));
-    }
-    return links;
-  }
-
-  private static SortedSet<String> links(
-      ServiceSettings service, ServiceIp ip, SpeakerSettings config) {
+  private static SortedSet<String> links(ServiceSettings service, ServiceIp ip) {
     SortedSet<String> named = service.interfacesOf(ip);
     String link = service.announce().l2() ? ServicePlan.ANY_LINK : ServicePlan.ROUTED;
     return named.isEmpty() ? new TreeSet<>(List.of(link)) : named;
   }
 
-  private static ServicePlan service(ServiceSettings service, SpeakerSettings config) {
+  private static ServicePlan service(ServiceSettings service) {
     SortedSet<String> links = new TreeSet<>();
-    service.ips().forEach(ip -> links.addAll(links(service, ip, config)));
+    service.ips().forEach(ip -> links.addAll(links(service, ip)));
     return ServicePlan.alike(
         service.name(), new TreeSet<>(service.ips()), links, service.nodes(), service.unique());
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.config.assign.PoolOptions.ServiceAllocation;
-import dev.starling.speaker.config.assign.Variables;
 import dev.starling.speaker.kube.model.LabelSelector;
 import dev.starling.speaker.kube.model.LabelSelector.Requirement;
 import java.time.Duration;

@@ -27,7 +27,7 @@ final class AssignSummary {
                   kubernetes.pools().isEmpty()
                       ? "; this file has no pool"
                       : ", or if there are none from:"));
-      kubernetes.pools().forEach(pool -> lines.add(line(pool, pool.options())));
+      kubernetes.pools().forEach(pool -> lines.add(line(pool)));
     }
     if (kubernetes != null && kubernetes.generateKey()) {
       lines.add("key: generated if the Secret " + kubernetes.secret() + " has none");
@@ -40,7 +40,8 @@ final class AssignSummary {
     return lines;
   }
 
-  private static String line(KubernetesSection.Pool pool, PoolOptions options) {
+  private static String line(KubernetesSection.Pool pool) {
+    PoolOptions options = pool.options();
     List<String> parts = new ArrayList<>(List.of(String.join(", ", pool.addresses())));
     if (!options.autoAssign()) {
       parts.add("only on request");

@@ -90,9 +90,7 @@ public final class CheckCommand implements Command {
       throw new Failure(
           "cannot read " + name + ": " + SettingsFiles.reason(e) + "; give a YAML file");
     }
-    if (reading.config() == null) {
-      reading.faults().forEach(fault -> console.err().println(fault.text(name)));
-    }
+    reading.faults().forEach(fault -> console.err().println(fault.text(name)));
     List<String> warnings = new ArrayList<>();
     String keyFile = reading.keyFile();
     Path key = keyFile == null ? null : SettingsFiles.keyFile(Path.of(name), keyFile);

@@ -20,11 +20,11 @@ final class CheckWarnings {
     List<String> warnings = new ArrayList<>();
     List<ServiceSettings> services = config.services();
     for (int i = 0; i < services.size(); i++) {
-      ServiceSettings options = services.get(i);
-      for (int k = 0; k < options.checks().size(); k++) {
+      ServiceSettings service = services.get(i);
+      for (int k = 0; k < service.checks().size(); k++) {
         String path = "services[" + i + "].checks[" + k + "]: ";
-        Probe probe = options.checks().get(k).test().probe();
-        if (options.address() != AddressMode.NONE && aimsAt(probe, services.get(i))) {
+        Probe probe = service.checks().get(k).test().probe();
+        if (service.address() != AddressMode.NONE && aimsAt(probe, service)) {
           warnings.add(
               path
                   + "a node without the service IP on its own host checks the owner instead of"
@@ -41,10 +41,7 @@ final class CheckWarnings {
         }
       }
     }
-    boolean pair =
-        config.kubernetes() == null
-            && config.peers().stream().filter(peer -> !peer.name().equals(config.node())).count()
-                < 2;
+    boolean pair = config.kubernetes() == null && config.peers().size() < 2;
     if (config.detection().hostProbe() && (pair || config.detection().observers() < 2)) {
       warnings.add(
           "detection.hostProbe: it has no effect with fewer than three nodes or two observers");

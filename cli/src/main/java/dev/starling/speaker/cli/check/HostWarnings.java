@@ -2,7 +2,6 @@ package dev.starling.speaker.cli.check;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
@@ -51,7 +50,7 @@ public record HostWarnings(
   /** One line for each address or interface that the file names and this host lacks. */
   public List<String> about(SpeakerSettings config) {
     List<ServiceSettings> onLayer2 =
-        config.services().stream().filter(each -> each.announce().l2()).toList();
+        config.ownServices().stream().filter(each -> each.announce().l2()).toList();
     List<String> warnings = new ArrayList<>();
     InetAddress bind = config.bind();
     // Linux answers for all of 127.0.0.0/8.
@@ -72,6 +71,7 @@ public record HostWarnings(
         warnings.add("interfaces: lo cannot answer ARP; name the interface that faces the clients");
       }
     }
+    List<Subnet> all = subnets.values().stream().flatMap(List::stream).toList();
     if (addresses.contains(bind)) {
       List<String> misplaced =
           onLayer2.stream().flatMap(each -> misplaced(each, config).stream()).toList();
@@ -87,9 +87,7 @@ public record HostWarnings(
               ip ->
                   warnings.add(
                       "witness: " + ip + " is in no subnet of this host, so it may never answer"));
-    }
-    List<Subnet> all = subnets.values().stream().flatMap(List::stream).toList();
-    if (addresses.contains(bind)) {
+
       AssignReview.outsideSubnets(config, all).forEach(each -> warnings.add(each.toString()));
     }
     var routing = new RoutingHost(interfaces, addresses, all, HostWarnings::isProgram);
@@ -105,14 +103,12 @@ public record HostWarnings(
    * An IP in no subnet may be routed here; one in the subnet of an unused interface is a mistake.
    */
   private Optional<String> misplaced(ServiceSettings service, SpeakerSettings config) {
-    if (service.nodes() == null || service.nodes().contains(config.node())) {
-      for (ServiceIp ip : service.ips()) {
-        List<String> homes = homesOf(ip);
-        if (!homes.isEmpty() && Collections.disjoint(homes, usedBy(service, ip, config))) {
-          return Optional.of(
-              "services: %s (%s) is in a subnet of %s, which the service does not use; add 'interfaces: [%s]'"
-                  .formatted(ip, service.name(), homes.getFirst(), homes.getFirst()));
-        }
+    for (ServiceIp ip : service.ips()) {
+      List<String> homes = homesOf(ip);
+      if (!homes.isEmpty() && Collections.disjoint(homes, usedBy(service, ip, config))) {
+        return Optional.of(
+            "services: %s (%s) is in a subnet of %s, which the service does not use; add 'interfaces: [%s]'"
+                .formatted(ip, service.name(), homes.getFirst(), homes.getFirst()));
       }
     }
     return Optional.empty();
@@ -124,15 +120,13 @@ public record HostWarnings(
     Predicate<ServiceIp> isOutside = outside(config);
     for (ServiceSettings service : services) {
       // A missing interface and lo have their own warnings.
-      if (service.nodes() == null || service.nodes().contains(config.node())) {
-        service.ips().stream()
-            .filter(isOutside)
-            .filter(
-                ip ->
-                    usedBy(service, ip, config).stream()
-                        .anyMatch(name -> interfaces.contains(name) && !name.equals("lo")))
-            .forEach(ip -> outside.add(ip + " (" + service.name() + ")"));
-      }
+      service.ips().stream()
+          .filter(isOutside)
+          .filter(
+              ip ->
+                  usedBy(service, ip, config).stream()
+                      .anyMatch(name -> interfaces.contains(name) && !name.equals("lo")))
+          .forEach(ip -> outside.add(ip + " (" + service.name() + ")"));
     }
     if (outside.isEmpty()) {
       return Optional.empty();
@@ -154,7 +148,7 @@ public record HostWarnings(
   private Predicate<ServiceIp> outside(SpeakerSettings config) {
     List<Subnet> brought =
         config.services().stream()
-            .flatMap(options -> options.cardPrefixes().entrySet().stream())
+            .flatMap(service -> service.cardPrefixes().entrySet().stream())
             .filter(each -> each.getValue() < (each.getKey().isIpv6() ? 128 : 32))
             .map(each -> new Subnet(each.getKey(), each.getValue()))
             .distinct()
@@ -173,15 +167,10 @@ public record HostWarnings(
 
   private static SortedSet<String> named(SpeakerSettings config) {
     SortedSet<String> names = new TreeSet<>();
-    for (ServiceSettings service : config.services()) {
-      if (service.nodes() == null || service.nodes().contains(config.node())) {
-        service.ips().forEach(ip -> names.addAll(service.interfacesOf(ip)));
-      }
+    for (ServiceSettings service : config.ownServices()) {
+      service.ips().forEach(ip -> names.addAll(service.interfacesOf(ip)));
     }
-    KubernetesSection kubernetes = config.kubernetes();
-    if (kubernetes != null) {
-      kubernetes.pools().forEach(pool -> names.addAll(pool.interfaces()));
-    }
+    config.pools().forEach(pool -> names.addAll(pool.interfaces()));
     return names;
   }
 

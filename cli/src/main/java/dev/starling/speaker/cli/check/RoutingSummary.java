@@ -48,10 +48,6 @@ final class RoutingSummary {
     return config.services().stream().filter(service -> service.announce().isRouted()).toList();
   }
 
-  static boolean allows(ServiceSettings service, String node) {
-    return service.nodes() == null || service.nodes().contains(node);
-  }
-
   private static String head(SpeakerSettings config, Router router) {
     List<String> parts = new ArrayList<>();
     if (router.neighbors().isEmpty()) {
@@ -119,6 +115,6 @@ final class RoutingSummary {
             more > 0 ? " and " + more + " more" : "",
             String.join(" and ", announce.words()),
             announce.ownerOnly() ? "its owner" : "every healthy node",
-            allows(service, config.node()) ? "" : " (not this node)");
+            service.allows(config.node()) ? "" : " (not this node)");
   }
 }

@@ -147,8 +147,7 @@ final class RoutingWarnings {
           "no service has announce: [static], so no health check closes these sessions");
     }
     for (String node : nodes.keySet()) {
-      List<ServiceSettings> own =
-          gating.stream().filter(service -> RoutingSummary.allows(service, node)).toList();
+      List<ServiceSettings> own = gating.stream().filter(service -> service.allows(node)).toList();
       int elections =
           own.stream().mapToInt(service -> service.together() ? 1 : service.ips().size()).sum();
       if (elections > 1 && own.stream().anyMatch(service -> service.announce().ownerOnly())) {
@@ -184,9 +183,7 @@ final class RoutingWarnings {
 
   private void without(ServiceSettings service, String what, Predicate<String> hasIt) {
     List<String> lacking =
-        nodes.keySet().stream()
-            .filter(node -> RoutingSummary.allows(service, node) && !hasIt.test(node))
-            .toList();
+        nodes.keySet().stream().filter(node -> service.allows(node) && !hasIt.test(node)).toList();
     if (!lacking.isEmpty()) {
       String names =
           String.join(", ", lacking.stream().limit(NODES_MAX).toList())

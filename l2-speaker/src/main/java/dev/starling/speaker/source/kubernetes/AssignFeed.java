@@ -23,7 +23,6 @@ import dev.starling.speaker.kube.model.Snapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -159,7 +158,7 @@ final class AssignFeed implements AutoCloseable {
 
   static List<PoolSpec> pools(SpeakerSettings config) {
     List<PoolSpec> specs = new ArrayList<>();
-    for (KubernetesSection.Pool pool : Objects.requireNonNull(config.kubernetes()).pools()) {
+    for (KubernetesSection.Pool pool : config.pools()) {
       PoolOptions options = pool.options();
       PoolOptions.ServiceAllocation scope = options.serviceAllocation();
       specs.add(

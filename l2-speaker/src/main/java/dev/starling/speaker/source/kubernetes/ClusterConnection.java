@@ -76,7 +76,6 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   private @Nullable DeadNodes deadNodes;
   private SourceMonitor monitor = new SourceMonitor(_ -> {});
   private final Object life = new Object();
-  private boolean generatesKey;
   private boolean told;
   private boolean closed;
   private @Nullable Latest latest;
@@ -149,11 +148,6 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     annotations.addAll(BgpPlanner.annotations(settings));
     bgp = new BgpFeed(node, config, listener.andThen(_ -> monitor.changed()));
     routes = config.status() || config.events() ? new RouteRecorder(node, thread) : null;
-  }
-
-  /** Also fills the Secret whenever it is empty. Call it before {@link #start}. */
-  void enableKeyGeneration() {
-    generatesKey = true;
   }
 
   /** Returns why the Secret would give a new speaker no key. */
@@ -319,7 +313,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
   }
 
   private SecretWatch secretWatch(ApiConnection api) {
-    return generatesKey
+    return config.generateKey()
         ? SecretWatch.generating(
             api, config.namespace(), config.secret(), KubeTimes.DEFAULTS, listeners.secret)
         : new SecretWatch(

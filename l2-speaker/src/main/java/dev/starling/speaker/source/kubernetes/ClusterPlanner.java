@@ -427,8 +427,7 @@ final class ClusterPlanner {
     KubernetesSection.NodeStates states = kubernetes.nodeStates();
     List<OwnPool> pools = new ArrayList<>();
     for (KubernetesSection.Pool pool : kubernetes.pools()) {
-      boolean unique = pool.unique();
-      pools.add(new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), unique));
+      pools.add(new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique()));
     }
     return new Rules(
         kubernetes.loadBalancerClass(),

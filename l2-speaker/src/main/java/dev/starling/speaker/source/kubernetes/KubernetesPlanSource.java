@@ -10,7 +10,6 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
-import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.model.ObjectName;
@@ -51,8 +50,6 @@ public final class KubernetesPlanSource implements PlanSource {
   private static final long PLAN_LIMIT_MILLIS = 10_000;
 
   private final SpeakerSettings first;
-  private final @Nullable ClusterSettings bgp;
-  private final boolean generatesKey;
   private final Consumer<Throwable> fatalErrors;
   private final GuardedExecutor planning;
   private final ClusterPlanner planner;
@@ -65,8 +62,6 @@ public final class KubernetesPlanSource implements PlanSource {
   public KubernetesPlanSource(
       SpeakerSettings config, Targets targets, Runnable restart, Consumer<Throwable> fatalErrors) {
     first = config;
-    bgp = config.bgp().enabled() ? config.clusterBgp() : null;
-    generatesKey = config.generatesKey();
     this.fatalErrors = fatalErrors;
     assign = config.assigns() ? new AssignFeed(config, AssignFeed::hostGateways) : null;
     planning = new GuardedExecutor("kube-plan", fatalErrors);
@@ -100,11 +95,8 @@ public final class KubernetesPlanSource implements PlanSource {
     var opened =
         new ClusterConnection(
             first.node(), kubernetes, access, ClusterConnection.pod(System.getenv()), listeners);
-    if (bgp != null) {
-      opened.enableBgp(bgp, planner::acceptBgp);
-    }
-    if (generatesKey) {
-      opened.enableKeyGeneration();
+    if (first.bgp().enabled()) {
+      opened.enableBgp(first.clusterBgp(), planner::acceptBgp);
     }
     if (assign != null) {
       opened.enableAssign(assign);

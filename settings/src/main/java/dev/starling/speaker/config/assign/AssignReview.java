@@ -2,9 +2,10 @@ package dev.starling.speaker.config.assign;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
-import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.Advice;
 import dev.starling.speaker.config.KubernetesSection.Pool;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.config.Variables;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.kube.model.AddressRange;
@@ -36,8 +37,7 @@ public final class AssignReview {
 
   /** Returns at most 32 warnings. Each begins with the key of its setting. */
   public static List<Advice> warnings(SpeakerSettings config) {
-    KubernetesSection kubernetes = config.kubernetes();
-    return kubernetes == null ? List.of() : new AssignReview(config).review(kubernetes);
+    return new AssignReview(config).review();
   }
 
   /**
@@ -45,7 +45,6 @@ public final class AssignReview {
    * within the node's {@code subnets}. Without a known subnet there is no warning.
    */
   public static List<Advice> outsideSubnets(SpeakerSettings config, List<Subnet> subnets) {
-    KubernetesSection kubernetes = config.kubernetes();
     List<Subnet> segments =
         subnets.stream()
             .filter(each -> each.length() < (each.first().isIpv6() ? 128 : 32))
@@ -53,14 +52,11 @@ public final class AssignReview {
             .distinct()
             .sorted()
             .toList();
-    if (kubernetes == null
-        || !config.assigns()
-        || config.bind().isLoopbackAddress()
-        || segments.isEmpty()) {
+    if (!config.assigns() || config.bind().isLoopbackAddress() || segments.isEmpty()) {
       return List.of();
     }
     var review = new AssignReview(config);
-    for (Pool pool : kubernetes.pools()) {
+    for (Pool pool : config.pools()) {
       if (pool.options().autoAssign() && pool.routes() == null) {
         review.compare(pool, segments);
       }
@@ -87,15 +83,13 @@ public final class AssignReview {
     }
   }
 
-  private List<Advice> review(KubernetesSection kubernetes) {
+  private List<Advice> review() {
     List<Entry> entries = new ArrayList<>();
-    kubernetes.pools().forEach(pool -> addEntries(pool, entries));
+    config.pools().forEach(pool -> addEntries(pool, entries));
     overlaps(entries);
     if (config.assigns()) {
       entries.forEach(this::unusable);
-    } else if (!config.pools().stream()
-        .map(KubernetesSection.Pool::options)
-        .allMatch(PoolOptions.DEFAULT::equals)) {
+    } else if (!config.pools().stream().map(Pool::options).allMatch(PoolOptions.DEFAULT::equals)) {
       warn(
           "autoAssign, avoidBuggyIPs and serviceAllocation have no effect without assigning",
           "set kubernetes.assign: true, unless the Pods have " + Variables.ASSIGN + "=true");

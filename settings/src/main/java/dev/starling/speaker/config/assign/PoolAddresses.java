@@ -1,6 +1,7 @@
 package dev.starling.speaker.config.assign;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.Advice;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.kube.model.AddressRange;
 import dev.starling.speaker.kube.model.RangeText;

@@ -1,16 +1,14 @@
 package dev.starling.speaker.config.assign;
 
-import dev.starling.speaker.config.Fields;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.config.Section;
-import dev.starling.speaker.config.Values;
+import dev.starling.speaker.config.Value;
 import dev.starling.speaker.config.assign.AssignTable.SelectorRows;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.kube.model.LabelSelector;
 import dev.starling.speaker.kube.model.LabelSelector.Requirement;
 import dev.starling.speaker.kube.model.LabelSyntax;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,79 +19,53 @@ final class SelectorReader {
   private static final List<String> WITH_VALUES = List.of("In", "NotIn");
   private static final List<String> OPERATORS = List.of("In", "NotIn", "Exists", "DoesNotExist");
 
-  private final Faults faults;
-  private final Values values;
   private final SelectorRows rows;
 
-  SelectorReader(Faults faults, SelectorRows rows) {
-    this.faults = faults;
-    this.values = new Values(faults);
+  SelectorReader(SelectorRows rows) {
     this.rows = rows;
   }
 
-  List<LabelSelector> read(Fields allocation) {
-    List<LabelSelector> selectors = new ArrayList<>();
-    List<YamlNode> items = allocation.items(rows.list());
-    for (int i = 0; i < items.size(); i++) {
-      String at = allocation.path(rows.list()) + "[" + i + "]";
-      var section = new Section(items.get(i), rows.list().key() + "[].", at + ".", faults);
-      Fields fields = new Fields(section, faults);
-      var selector = new LabelSelector(labels(fields), expressions(fields));
-      long most = rows.labels().max();
-      if (selector.matchLabels().size() + selector.matchExpressions().size() > most) {
-        faults.add(items.get(i), at, "has too many labels and expressions", "at most " + most);
-      }
-      selectors.add(selector);
-    }
-    return selectors;
+  List<LabelSelector> read(Section allocation) {
+    return allocation.get(rows.list()).each(this::selector);
   }
 
-  private SortedMap<String, String> labels(Fields selector) {
+  private LabelSelector selector(Value item) {
+    Section fields = item.section();
+    var selector =
+        new LabelSelector(
+            labels(fields.get(rows.labels())),
+            fields.get(rows.expressions()).each(this::expression));
+    long most = rows.labels().max();
+    if (selector.matchLabels().size() + selector.matchExpressions().size() > most) {
+      item.fault("has too many labels and expressions", "at most " + most);
+    }
+    return selector;
+  }
+
+  private static SortedMap<String, String> labels(Value given) {
     SortedMap<String, String> labels = new TreeMap<>();
-    YamlNode node = selector.node(rows.labels());
-    String path = selector.path(rows.labels());
-    if (node instanceof YamlNode.Entries map) {
+    if (given.node() instanceof YamlNode.Entries map) {
       for (YamlNode.Entry entry : map.entries()) {
-        String key = key(entry.key(), path);
-        String value = key == null ? null : value(entry.value(), path + "." + key);
+        Value label = given.part(entry.key(), "");
+        String key = key(label);
+        String value = key == null ? null : value(given.part(entry.value(), "." + key));
         if (key != null && value != null && labels.put(key, value) != null) {
-          faults.add(entry.key(), path, Faults.shown(key) + " is given twice", "keep one of them");
+          label.fault(Faults.shown(key) + " is given twice", "keep one of them");
         }
       }
-    } else if (node != null && !node.isEmpty()) {
-      faults.add(node, path, "is " + node.what(), "give labels such as {team: web}");
+    } else if (!given.isEmpty()) {
+      given.fault("is " + given.what(), "give labels such as {team: web}");
     }
     return labels;
   }
 
-  private List<Requirement> expressions(Fields selector) {
-    List<Requirement> requirements = new ArrayList<>();
-    List<YamlNode> items = selector.items(rows.expressions());
-    for (int i = 0; i < items.size(); i++) {
-      String at = selector.path(rows.expressions()) + "[" + i + "].";
-      var section = new Section(items.get(i), rows.expressions().key() + "[].", at, faults);
-      Requirement requirement = expression(new Fields(section, faults));
-      if (requirement != null) {
-        requirements.add(requirement);
-      }
-    }
-    return requirements;
-  }
-
-  private @Nullable Requirement expression(Fields fields) {
-    int before = faults.count();
-    YamlNode keyNode = fields.node(rows.key());
-    String key = keyNode == null ? null : key(keyNode, fields.path(rows.key()));
-    String operator = operator(fields);
-    List<String> texts = new ArrayList<>();
-    List<YamlNode> items = fields.items(rows.values());
-    for (int i = 0; i < items.size(); i++) {
-      String value = value(items.get(i), fields.path(rows.values()) + "[" + i + "]");
-      if (value != null) {
-        texts.add(value);
-      }
-    }
-    if (key == null || operator == null || faults.count() > before) {
+  private @Nullable Requirement expression(Value item) {
+    Section fields = item.section();
+    int before = fields.faultCount();
+    String key = key(fields.get(rows.key()));
+    String operator = operator(fields.get(rows.operator()));
+    List<String> texts = fields.get(rows.values()).each(SelectorReader::value);
+    if (key == null || operator == null || fields.faultCount() > before) {
       return null;
     }
     if (WITH_VALUES.contains(operator) && texts.isEmpty()) {
@@ -104,10 +76,9 @@ final class SelectorReader {
     return new Requirement(key, operator, texts);
   }
 
-  private @Nullable String operator(Fields fields) {
-    YamlNode node = fields.node(rows.operator());
+  private static @Nullable String operator(Value given) {
     String wanted = "In, NotIn, Exists or DoesNotExist";
-    String word = node == null ? null : values.word(node, fields.path(rows.operator()), wanted);
+    String word = given.word(wanted);
     if (word == null) {
       return null;
     }
@@ -115,13 +86,12 @@ final class SelectorReader {
     if (word.equalsIgnoreCase(meant)) {
       return meant;
     }
-    String remedy = meant == null ? "give " + wanted : "did you mean " + meant + "?";
-    fields.refuse(rows.operator(), "is unknown", remedy);
+    given.refuse("is unknown", Nearest.remedy(word, OPERATORS, "give " + wanted));
     return null;
   }
 
-  private @Nullable String key(YamlNode node, String path) {
-    String key = values.word(node, path, "the key of a label");
+  private static @Nullable String key(Value given) {
+    String key = given.word("the key of a label");
     if (key == null || LabelSyntax.isKey(key)) {
       return key;
     }
@@ -129,17 +99,17 @@ final class SelectorReader {
         key.contains(":") || key.contains("=")
             ? "separate key and value with a colon and a space"
             : "give one such as team or example.com/team";
-    faults.add(node, path, node.what() + " is no label key", remedy);
+    given.refuse("is no label key", remedy);
     return null;
   }
 
-  private @Nullable String value(YamlNode node, String path) {
-    String value = values.word(node, path, "the value of a label, or \"\" for an empty one");
+  private static @Nullable String value(Value given) {
+    String value = given.word("the value of a label, or \"\" for an empty one");
     if (value == null || LabelSyntax.isValue(value)) {
       return value;
     }
     String remedy = "at most 63 letters, digits, -, _ and ., with a letter or digit at each end";
-    faults.add(node, path, node.what() + " is no label value", remedy);
+    given.refuse("is no label value", remedy);
     return null;
   }
 }

@@ -3,23 +3,20 @@ package dev.starling.speaker.config.bgp;
 import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Community;
 import dev.starling.frr.model.Export;
-import dev.starling.speaker.config.Fields;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.config.Section;
 import dev.starling.speaker.config.Setting;
-import dev.starling.speaker.config.Values;
-import dev.starling.speaker.config.yaml.Faults;
+import dev.starling.speaker.config.Value;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
+import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code announce} and {@code bgp} of a service or a pool. */
@@ -48,40 +45,53 @@ public final class AnnounceReader {
           "both",
           "[l2, bgp]");
 
-  private final Faults faults;
-  private final Values values;
   private final AnnounceTable table;
   private final @Nullable Set<String> peerNames;
 
   /** {@code peerNames} is null where the file does not name all BGP peers. */
-  public AnnounceReader(Faults faults, AnnounceTable table, @Nullable Set<String> peerNames) {
-    this.faults = faults;
-    this.values = new Values(faults);
+  public AnnounceReader(AnnounceTable table, @Nullable Set<String> peerNames) {
     this.table = table;
     this.peerNames = peerNames;
   }
 
+  /**
+   * Reads an element of {@code kubernetes.pools}; null if routers do not reach it.
+   *
+   * @param interfaces the setting that only layer 2 uses
+   */
+  public static ClusterSettings.@Nullable Pool ofPool(
+      Section pool, Setting interfaces, boolean bgpEnabled) {
+    Announce announce = new AnnounceReader(ClusterTable.POOLS, null).read(pool);
+    if (announce == null || !announce.isRouted()) {
+      return null;
+    }
+    if (!bgpEnabled) {
+      pool.fault(
+          ClusterTable.POOLS.announce(),
+          "needs BGP, which is off",
+          "add the section bgp, which may be empty: bgp: {}");
+    }
+    if (!announce.l2()) {
+      pool.refuseWithout("l2 in announce", interfaces);
+    }
+    var selector = LabelReader.selector(pool.subsection("bgp").get(ClusterTable.POOL_SELECTOR));
+    return new ClusterSettings.Pool(
+        announce.l2(), announce.advertisement(), announce.ownerOnly(), selector);
+  }
+
   /** Returns the settings; null after a fault. */
   public @Nullable Announce read(Section service) {
-    int before = faults.count();
-    Set<String> ways = ways(new Fields(service, faults));
-    boolean known = faults.count() == before;
-    YamlNode node = service.section("bgp");
+    int before = service.faultCount();
+    Set<String> ways = ways(service.get(table.announce()));
+    boolean known = service.faultCount() == before;
+    YamlNode node = service.raw("bgp");
     if (node == null && ways.equals(Set.of("l2"))) {
       return known ? Announce.L2 : null;
     }
-    String path = service.pathOf(table.announce()).replaceFirst("announce$", "bgp");
-    Section options =
-        new BgpValues(faults)
-            .section(
-                node,
-                table.prefix() + "bgp.",
-                path,
-                "{ownerOnly: true}; announce: [bgp] turns BGP on");
-    if (options == null) {
+    Section fields = service.confidential("bgp", "{ownerOnly: true}; announce: [bgp] turns BGP on");
+    if (fields == null) {
       return null;
     }
-    Fields fields = new Fields(options, faults);
     Advertisement advertisement = null;
     if (ways.contains("bgp") || !known) {
       advertisement = advertisement(fields);
@@ -94,9 +104,8 @@ public final class AnnounceReader {
           table.lengthV4(),
           table.lengthV6());
     } else if (node != null && !node.isNothing()) {
-      faults.add(
-          node,
-          path,
+      service.fault(
+          "bgp",
           "has no effect, because announce has only l2",
           "add announce: [bgp] or [l2, bgp], or remove it");
     }
@@ -106,57 +115,44 @@ public final class AnnounceReader {
             advertisement,
             ways.contains("static"),
             fields.isSet(table.ownerOnly()));
-    return faults.count() == before ? announce : null;
+    return service.faultCount() == before ? announce : null;
   }
 
-  private Set<String> ways(Fields fields) {
-    if (!fields.has(table.announce())) {
-      return Set.of("l2");
-    }
+  private static Set<String> ways(Value list) {
     Set<String> ways = new HashSet<>();
-    each(
-        fields,
-        table.announce(),
-        (item, at) -> {
-          String word = values.word(item, at, "l2, bgp or static");
-          String way = word == null ? null : word.toLowerCase(Locale.ROOT);
-          if (way != null && !WAYS.contains(way)) {
-            String meant = OTHER_WORDS.getOrDefault(way, Nearest.to(way, WAYS));
-            faults.add(
-                item,
-                at,
-                item.what() + " is unknown",
-                meant == null ? "give l2, bgp or static" : "did you mean " + meant + "?");
-          } else if (way != null && !ways.add(way)) {
-            faults.add(item, at, item.what() + " is given twice", "keep one of them");
-          }
-        });
-    return ways;
+    for (Value item : list.items()) {
+      String word = item.word("l2, bgp or static");
+      String way = word == null ? null : word.toLowerCase(Locale.ROOT);
+      if (way != null && !WAYS.contains(way)) {
+        String meant = OTHER_WORDS.getOrDefault(way, Nearest.to(way, WAYS));
+        item.refuse(
+            "is unknown", meant == null ? "give l2, bgp or static" : "did you mean " + meant + "?");
+      } else if (way != null && !ways.add(way)) {
+        item.refuseRepeat();
+      }
+    }
+    return list.isPresent() ? ways : Set.of("l2");
   }
 
-  private Advertisement advertisement(Fields fields) {
+  private Advertisement advertisement(Section options) {
     SortedSet<String> peers = new TreeSet<>();
-    each(fields, table.peers(), (item, at) -> addPeer(item, at, peers));
+    options.get(table.peers()).items().forEach(item -> addPeer(item, peers));
     SortedSet<Community> communities = new TreeSet<>();
-    each(fields, table.communities(), (item, at) -> addCommunity(item, at, communities));
+    options.get(table.communities()).items().forEach(item -> addCommunity(item, communities));
     return new Advertisement(
-        Objects.requireNonNullElse(
-            fields.integer(table.lengthV4()), Advertisement.PLAIN.lengthV4()),
-        Objects.requireNonNullElse(
-            fields.integer(table.lengthV6()), Advertisement.PLAIN.lengthV6()),
-        new Export(peers, communities, fields.number(table.localPref())));
+        options.integer(table.lengthV4()),
+        options.integer(table.lengthV6()),
+        new Export(peers, communities, options.get(table.localPref()).number()));
   }
 
-  private void addPeer(YamlNode item, String path, Set<String> peers) {
-    if (item instanceof YamlNode.Entries) {
-      faults.add(
-          item,
-          path,
+  private void addPeer(Value item, Set<String> peers) {
+    if (item.node() instanceof YamlNode.Entries) {
+      item.fault(
           "is a section with keys",
           "give the name of a peer; the routers belong under the top-level bgp.peers");
       return;
     }
-    String name = values.name(item, path, BgpTable.NAME.max());
+    String name = item.name(BgpTable.NAME.max());
     if (name == null) {
       return;
     }
@@ -164,21 +160,17 @@ public final class AnnounceReader {
     ServiceIp ip = peerNames != null && peerNames.contains(name) ? null : ServiceIp.parse(name);
     String canonical = ip == null ? name : ip.text();
     if (peerNames != null && !peerNames.contains(canonical)) {
-      String meant = ip == null ? Nearest.to(name, peerNames) : null;
-      faults.add(
-          item,
-          path,
-          item.what() + " is not the name of an entry of bgp.peers",
-          meant == null
-              ? "give a peer's name, or its address if it has no name"
-              : "did you mean " + meant + "?");
+      String remedy = "give a peer's name, or its address if it has no name";
+      item.refuse(
+          "is not the name of an entry of bgp.peers",
+          ip == null ? Nearest.remedy(name, peerNames, remedy) : remedy);
     } else if (!peers.add(canonical)) {
-      faults.add(item, path, item.what() + " is given twice", "keep one of them");
+      item.refuseRepeat();
     }
   }
 
-  private void addCommunity(YamlNode item, String path, Set<Community> communities) {
-    String word = values.word(item, path, "a community, such as 65000:1");
+  private static void addCommunity(Value item, Set<Community> communities) {
+    String word = item.word("a community, such as 65000:1");
     if (word == null) {
       return;
     }
@@ -191,21 +183,8 @@ public final class AnnounceReader {
     try {
       communities.add(Community.parse(text));
     } catch (IllegalArgumentException e) {
-      String meant = Nearest.to(name, Community.WELL_KNOWN.keySet());
-      faults.add(
-          item,
-          path,
-          item.what() + " is no community",
-          meant == null
-              ? "give two 16-bit numbers (65000:1), or three 32-bit ones (large:65000:1:2)"
-              : "did you mean " + meant + "?");
-    }
-  }
-
-  private static void each(Fields fields, Setting setting, BiConsumer<YamlNode, String> reader) {
-    List<YamlNode> items = fields.items(setting);
-    for (int i = 0; i < items.size(); i++) {
-      reader.accept(items.get(i), fields.path(setting) + "[" + i + "]");
+      String remedy = "give two 16-bit numbers (65000:1), or three 32-bit ones (large:65000:1:2)";
+      item.refuse("is no community", Nearest.remedy(name, Community.WELL_KNOWN.keySet(), remedy));
     }
   }
 }

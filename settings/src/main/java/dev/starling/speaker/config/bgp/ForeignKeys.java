@@ -1,5 +1,6 @@
 package dev.starling.speaker.config.bgp;
 
+import dev.starling.speaker.config.Advice;
 import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.config.yaml.Faults;
 import java.util.HashMap;
@@ -74,9 +75,6 @@ public final class ForeignKeys {
           table("announce = protocol mode advertise advertisement"),
           "options",
           table("localPref = localpreference", "communities = community largecommunities"));
-
-  /** The two parts of a fault. */
-  public record Advice(String problem, String remedy) {}
 
   private ForeignKeys() {}
 

@@ -1,5 +1,6 @@
 package dev.starling.speaker.config.bgp;
 
+import dev.starling.speaker.config.Advice;
 import dev.starling.speaker.config.Fault;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -34,7 +35,7 @@ public final class InlinePasswords {
       return fault;
     }
     int column = line.codePointCount(0, key.start()) + 1;
-    ForeignKeys.Advice advice = ForeignKeys.PASSWORD;
+    Advice advice = ForeignKeys.PASSWORD;
     return fault.column() < column
         ? fault
         : new Fault(fault.line(), column, "", advice.problem(), advice.remedy());

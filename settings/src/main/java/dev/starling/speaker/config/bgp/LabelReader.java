@@ -1,8 +1,6 @@
 package dev.starling.speaker.config.bgp;
 
-import dev.starling.speaker.config.Fields;
-import dev.starling.speaker.config.Setting;
-import dev.starling.speaker.config.Values;
+import dev.starling.speaker.config.Value;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings.LabelTerm;
@@ -19,52 +17,46 @@ final class LabelReader {
   private static final Pattern TERM =
       Pattern.compile("(!?)(%s)(?: *(==?|!=) *((?:%s)?))?".formatted(KEY, NAME));
 
-  private final Faults faults;
-  private final Values values;
+  private LabelReader() {}
 
-  LabelReader(Faults faults) {
-    this.faults = faults;
-    values = new Values(faults);
-  }
-
-  @Nullable String key(Fields fields, Setting setting) {
-    String key = fields.text(setting, "the key of a label or an annotation");
+  static @Nullable String key(Value given) {
+    String key = given.text("the key of a label or an annotation");
     if (key != null && !key.matches(KEY)) {
-      fields.refuse(setting, "is no key of Kubernetes", "give one such as example.com/peer-ip");
+      given.refuse("is no key of Kubernetes", "give one such as example.com/peer-ip");
       return null;
     }
     return key;
   }
 
   /** Returns the terms; none if the setting is absent. */
-  List<LabelTerm> selector(Fields fields, Setting setting) {
+  static List<LabelTerm> selector(Value given) {
     List<LabelTerm> terms = new ArrayList<>();
-    String path = fields.path(setting);
-    if (fields.node(setting) instanceof YamlNode.Entries map) {
-      if (map.entries().size() > setting.max()) {
-        fields.fault(setting, "has too many labels", "give at most " + setting.max());
+    if (given.node() instanceof YamlNode.Entries map) {
+      if (map.entries().size() > given.setting().max()) {
+        given.fault("has too many labels", "give at most " + given.setting().max());
       }
       for (YamlNode.Entry entry : map.entries()) {
-        String value = values.word(entry.value(), path, "the value of a label");
-        add(value == null ? null : entry.key().text() + "=" + value, entry.key(), path, terms);
+        String value = given.part(entry.value(), "").word("the value of a label");
+        add(
+            value == null ? null : entry.key().text() + "=" + value,
+            given.part(entry.key(), ""),
+            terms);
       }
     } else {
-      for (YamlNode item : fields.items(setting)) {
-        add(values.word(item, path, "a term such as rack=a"), item, path, terms);
+      for (Value item : given.unnumberedItems()) {
+        add(item.word("a term such as rack=a"), item, terms);
       }
     }
     return List.copyOf(terms);
   }
 
-  private void add(@Nullable String text, YamlNode node, String path, List<LabelTerm> terms) {
+  private static void add(@Nullable String text, Value item, List<LabelTerm> terms) {
     if (text == null) {
       return;
     }
     Matcher term = TERM.matcher(text);
     if (!term.matches() || (text.startsWith("!") && term.group(3) != null)) {
-      faults.add(
-          node,
-          path,
+      item.fault(
           Faults.shown(text) + " is no term of a selector",
           "give key=value, key!=value, key or \"!key\", without spaces");
       return;

@@ -6,9 +6,8 @@ import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.RemoteAs;
 import dev.starling.frr.model.Timers;
-import dev.starling.speaker.config.Fields;
+import dev.starling.speaker.config.NodeNames;
 import dev.starling.speaker.config.Section;
-import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.bgp.plan.PeerCandidate;
 import java.util.Map;
@@ -23,22 +22,13 @@ final class PeerReader {
   private static final String ORIGIN = "settings";
   static final int HOLD_MIN = 3;
 
-  private final Faults faults;
-  private final BgpValues values;
   private final Speakers speakers;
-  private final Fields bgp;
+  private final Section bgp;
   private final BgpSettings shared;
   private final Map<String, BfdProfile> profiles;
   private boolean toldOfLocalAs;
 
-  PeerReader(
-      Faults faults,
-      Speakers speakers,
-      Fields bgp,
-      BgpSettings shared,
-      Map<String, BfdProfile> profiles) {
-    this.faults = faults;
-    this.values = new BgpValues(faults);
+  PeerReader(Speakers speakers, Section bgp, BgpSettings shared, Map<String, BfdProfile> profiles) {
     this.speakers = speakers;
     this.bgp = bgp;
     this.shared = shared;
@@ -46,39 +36,38 @@ final class PeerReader {
   }
 
   /** Returns the peer; null after a fault. */
-  @Nullable PeerEntry read(Section section, String path) {
-    int before = faults.count();
-    Fields fields = new Fields(section, faults);
-    SortedSet<String> nodes = fields.nodes(BgpTable.NODES, speakers.names());
-    String passwordFile = fields.text(BgpTable.PASSWORD_FILE, "a path");
-    var selector = new LabelReader(faults).selector(fields, ClusterTable.PEER_SELECTOR);
+  @Nullable PeerEntry read(Section fields) {
+    int before = fields.faultCount();
+    SortedSet<String> nodes = NodeNames.read(fields.get(BgpTable.NODES), speakers.names());
+    String passwordFile = fields.get(BgpTable.PASSWORD_FILE).text("a path");
+    var selector = LabelReader.selector(fields.get(ClusterTable.PEER_SELECTOR));
     if (!speakers.onKubernetes()) {
       fields.refuseWithout("the section kubernetes", ClusterTable.PEER_SELECTOR);
     }
     ServiceIp routerId = routerId(fields);
     Neighbor neighbor = neighbor(fields);
-    if (neighbor == null || faults.count() > before) {
+    if (neighbor == null || fields.faultCount() > before) {
       return null;
     }
     var candidate =
-        new PeerCandidate(neighbor, neighbor.localAs(), routerId, ORIGIN, sources(section));
-    return new PeerEntry(path, candidate, nodes, selector, passwordFile);
+        new PeerCandidate(neighbor, neighbor.localAs(), routerId, ORIGIN, sources(fields));
+    return new PeerEntry(fields.path(), candidate, nodes, selector, passwordFile);
   }
 
-  private @Nullable Neighbor neighbor(Fields fields) {
+  private @Nullable Neighbor neighbor(Section fields) {
     PeerAddress address = address(fields);
-    String name = fields.name(BgpTable.NAME);
-    Integer port = fields.integer(BgpTable.PORT);
-    RemoteAs as = values.remoteAs(fields, BgpTable.AS);
+    String name = fields.get(BgpTable.NAME).name();
+    Integer port = fields.get(BgpTable.PORT).integer();
+    RemoteAs as = BgpValues.remoteAs(fields.get(BgpTable.AS));
     Long localAs = localAs(fields);
     ServiceIp router = address instanceof PeerAddress.Ip(ServiceIp ip) ? ip : null;
-    ServiceIp source = values.source(fields, BgpTable.SOURCE, router, speakers.bind());
+    ServiceIp source = BgpValues.source(fields.get(BgpTable.SOURCE), router, speakers.bind());
     Timers timers = timers(fields);
     boolean multihop = fields.isSet(BgpTable.MULTIHOP);
     boolean gracefulRestart = fields.isSet(BgpTable.GRACEFUL_RESTART);
     boolean dualStack = fields.isSet(BgpTable.DUAL_STACK);
-    BfdProfile bfd = values.bfd(fields, BgpTable.BFD, profiles);
-    BfdReader.refuseEcho(fields, BgpTable.BFD, bfd, multihop);
+    BfdProfile bfd = BgpValues.bfd(fields.get(BgpTable.BFD), profiles);
+    BfdReader.refuseEcho(fields.get(BgpTable.BFD), bfd, multihop);
     if (address instanceof PeerAddress.Link && (multihop || source != null)) {
       fields.fault(
           multihop ? BgpTable.MULTIHOP : BgpTable.SOURCE,
@@ -104,7 +93,7 @@ final class PeerReader {
         bfd);
   }
 
-  private @Nullable PeerAddress address(Fields fields) {
+  private @Nullable PeerAddress address(Section fields) {
     boolean numbered = fields.has(BgpTable.ADDRESS);
     if (numbered == fields.has(BgpTable.INTERFACE)) {
       if (numbered) {
@@ -121,10 +110,10 @@ final class PeerReader {
       return null;
     }
     if (numbered) {
-      ServiceIp ip = values.address(fields, BgpTable.ADDRESS);
+      ServiceIp ip = BgpValues.address(fields.get(BgpTable.ADDRESS));
       return ip == null ? null : new PeerAddress.Ip(ip);
     }
-    String link = fields.name(BgpTable.INTERFACE);
+    String link = fields.get(BgpTable.INTERFACE).name();
     try {
       return link == null ? null : new PeerAddress.Link(link);
     } catch (IllegalArgumentException e) {
@@ -134,9 +123,9 @@ final class PeerReader {
     }
   }
 
-  private @Nullable Long localAs(Fields fields) {
+  private @Nullable Long localAs(Section fields) {
     if (fields.has(BgpTable.PEER_LOCAL_AS)) {
-      return values.as(fields, BgpTable.PEER_LOCAL_AS);
+      return BgpValues.as(fields.get(BgpTable.PEER_LOCAL_AS));
     }
     if (!bgp.has(BgpTable.LOCAL_AS) && !toldOfLocalAs) {
       toldOfLocalAs = true;
@@ -145,8 +134,8 @@ final class PeerReader {
     return shared.localAs();
   }
 
-  private @Nullable ServiceIp routerId(Fields fields) {
-    ServiceIp own = values.routerId(fields, BgpTable.PEER_ROUTER_ID);
+  private @Nullable ServiceIp routerId(Section fields) {
+    ServiceIp own = BgpValues.routerId(fields.get(BgpTable.PEER_ROUTER_ID));
     ServiceIp common = shared.routerId();
     if (own != null && common != null && !own.equals(common)) {
       fields.refuse(
@@ -157,10 +146,10 @@ final class PeerReader {
     return own == null ? common : own;
   }
 
-  private Timers timers(Fields fields) {
-    Integer hold = values.seconds(fields, BgpTable.HOLD_TIME);
-    Integer keepalive = values.seconds(fields, BgpTable.KEEPALIVE_TIME);
-    Integer connect = values.seconds(fields, BgpTable.CONNECT_TIME);
+  private Timers timers(Section fields) {
+    Integer hold = BgpValues.seconds(fields.get(BgpTable.HOLD_TIME));
+    Integer keepalive = BgpValues.seconds(fields.get(BgpTable.KEEPALIVE_TIME));
+    Integer connect = BgpValues.seconds(fields.get(BgpTable.CONNECT_TIME));
     if (hold != null && hold > 0 && hold < HOLD_MIN) {
       fields.refuse(
           BgpTable.HOLD_TIME,
@@ -184,7 +173,7 @@ final class PeerReader {
         .forEach(setting -> sources.put(setting.name(), ORIGIN));
     BgpTable.ALL.stream()
         .filter(setting -> setting.key().startsWith("bgp.peers[]."))
-        .filter(setting -> section.value(setting) != null)
+        .filter(section::has)
         .forEach(setting -> sources.put(setting.name(), ORIGIN));
     return sources;
   }

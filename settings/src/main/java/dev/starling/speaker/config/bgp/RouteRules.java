@@ -4,12 +4,9 @@ import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.frr.model.Export;
 import dev.starling.frr.model.Neighbor;
-import dev.starling.speaker.config.Fields;
 import dev.starling.speaker.config.Section;
-import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.Setting;
 import dev.starling.speaker.config.yaml.Faults;
-import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,14 +24,15 @@ public final class RouteRules {
   private static final long LOCAL_PREF_DEFAULT = 100;
   private static final Setting ANNOUNCE = AnnounceTable.SERVICES.announce();
 
-  private final Faults faults;
   private final @Nullable BgpSection section;
   private final Set<String> routers = new HashSet<>();
   private final Map<Subnet, Map<Export, String>> aggregates = new HashMap<>();
 
+  /** What the rules need of a service. {@code nodes} is null for every node. */
+  public record Service(String name, List<ServiceIp> ips, @Nullable Set<String> nodes) {}
+
   /** {@code section} is null if it has faults. */
-  RouteRules(Faults faults, @Nullable BgpSection section) {
-    this.faults = faults;
+  RouteRules(@Nullable BgpSection section) {
     this.section = section;
     if (section != null) {
       section.peers().forEach(entry -> routers.add(entry.neighbor().address().text()));
@@ -43,21 +41,16 @@ public final class RouteRules {
   }
 
   /** Notes what is wrong with one service. */
-  public void check(Section keys, ServiceSettings service, Announce announce) {
-    Fields fields = new Fields(keys, faults);
-    YamlNode ips = Objects.requireNonNullElse(keys.section("ips"), keys.node());
-    String path = fields.path(ANNOUNCE).replaceFirst("announce$", "ips");
+  public void check(Section fields, Service service, Announce announce) {
     for (ServiceIp ip : service.ips()) {
       if (routers.contains(ip.text())) {
-        faults.add(
-            ips,
-            path,
+        fields.fault(
+            "ips",
             Faults.shown(ip.text()) + " is the address of a router in the section bgp",
             "give one that no host has");
       } else if (announce.isRouted() && ip.address().isLinkLocalAddress()) {
-        faults.add(
-            ips,
-            path,
+        fields.fault(
+            "ips",
             Faults.shown(ip.text()) + " is link-local, and routers do not forward to it",
             "move that IP to a service with announce: [l2]");
       }
@@ -81,11 +74,7 @@ public final class RouteRules {
   }
 
   private static void checkPeers(
-      Fields fields,
-      BgpSection section,
-      ServiceSettings service,
-      Announce announce,
-      Export export) {
+      Section fields, BgpSection section, Service service, Announce announce, Export export) {
     List<Neighbor> peers =
         section.peers().stream()
             .filter(entry -> overlap(entry.nodes(), service.nodes()))
@@ -125,8 +114,7 @@ public final class RouteRules {
   }
 
   /* A peer gets one route for a prefix, so it gets only one local preference. */
-  private void checkAggregates(
-      Fields fields, ServiceSettings service, Advertisement advertisement) {
+  private void checkAggregates(Section fields, Service service, Advertisement advertisement) {
     Export export = advertisement.export();
     for (Subnet prefix : service.ips().stream().map(advertisement::prefixOf).distinct().toList()) {
       Map<Export, String> earlier = aggregates.computeIfAbsent(prefix, _ -> new LinkedHashMap<>());

@@ -4,7 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;
-import dev.starling.speaker.config.Fields;
+import dev.starling.speaker.config.Section;
 import dev.starling.speaker.config.Setting;
 import dev.starling.speaker.config.yaml.Faults;
 import java.util.HashSet;
@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 /** Checks that the sessions of each node fit together, so that one file serves all nodes. */
 final class SessionRules {
   private final Speakers speakers;
-  private final IdentityHashMap<PeerEntry, Fields> peers = new IdentityHashMap<>();
-  private final IdentityHashMap<StaticEntry, Fields> statics = new IdentityHashMap<>();
-  private final Set<Fields> refused = new HashSet<>();
+  private final IdentityHashMap<PeerEntry, Section> peers = new IdentityHashMap<>();
+  private final IdentityHashMap<StaticEntry, Section> statics = new IdentityHashMap<>();
+  private final Set<Section> refused = new HashSet<>();
 
   SessionRules(Speakers speakers) {
     this.speakers = speakers;
   }
 
-  void add(PeerEntry entry, Fields fields) {
+  void add(PeerEntry entry, Section fields) {
     peers.put(entry, fields);
     if (entry.neighbor().address() instanceof PeerAddress.Ip(ServiceIp router)) {
       checkRouter(fields, BgpTable.ADDRESS, router, entry.nodes());
@@ -36,14 +36,14 @@ final class SessionRules {
     checkSource(fields, BgpTable.SOURCE, entry.neighbor().source(), entry.nodes());
   }
 
-  void add(StaticEntry entry, Fields fields) {
+  void add(StaticEntry entry, Section fields) {
     statics.put(entry, fields);
     checkRouter(fields, BgpTable.STATIC_ADDRESS, entry.peer().address().ip(), entry.nodes());
     checkSource(fields, BgpTable.STATIC_SOURCE, entry.peer().source(), entry.nodes());
   }
 
   private void checkRouter(
-      Fields fields, Setting setting, ServiceIp router, @Nullable Set<String> nodes) {
+      Section fields, Setting setting, ServiceIp router, @Nullable Set<String> nodes) {
     String node = speakers.at(router);
     if (node != null && (nodes == null || nodes.contains(node))) {
       refuse(
@@ -56,9 +56,9 @@ final class SessionRules {
 
   /* Without nodes the file may be this host's alone, so its own address is in order. */
   private void checkSource(
-      Fields fields, Setting setting, @Nullable ServiceIp source, @Nullable Set<String> nodes) {
+      Section fields, Setting setting, @Nullable ServiceIp source, @Nullable Set<String> nodes) {
     String node = source == null ? null : speakers.at(source);
-    if (node == null || BgpValues.isBind(fields, setting)) {
+    if (node == null || BgpValues.isBind(fields.get(setting))) {
       return;
     }
     if (!Set.of(node).equals(nodes == null ? Set.of(speakers.node()) : nodes)) {
@@ -102,7 +102,7 @@ final class SessionRules {
   }
 
   private void checkPair(PeerEntry earlier, PeerEntry entry, String node) {
-    Fields fields = Objects.requireNonNull(peers.get(entry));
+    Section fields = Objects.requireNonNull(peers.get(entry));
     Neighbor first = earlier.neighbor();
     Neighbor second = entry.neighbor();
     ServiceIp firstId = earlier.candidate().routerId();
@@ -152,7 +152,7 @@ final class SessionRules {
     Set<PeerAddress> seen = new HashSet<>();
     Setting setting = BgpTable.STATIC_ADDRESS;
     for (StaticEntry entry : own) {
-      Fields fields = Objects.requireNonNull(statics.get(entry));
+      Section fields = Objects.requireNonNull(statics.get(entry));
       if (!seen.add(entry.peer().address())) {
         refuse(
             fields,
@@ -172,7 +172,7 @@ final class SessionRules {
     }
   }
 
-  private void tooMany(Fields fields, Setting setting, String node) {
+  private void tooMany(Section fields, Setting setting, String node) {
     refuse(
         fields,
         setting,
@@ -187,7 +187,7 @@ final class SessionRules {
   }
 
   /* An entry for many nodes gets one fault. */
-  private void refuse(Fields fields, Setting setting, String problem, String remedy) {
+  private void refuse(Section fields, Setting setting, String problem, String remedy) {
     if (refused.add(fields)) {
       fields.fault(setting, problem, remedy);
     }

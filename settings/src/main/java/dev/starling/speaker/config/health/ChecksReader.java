@@ -2,10 +2,9 @@ package dev.starling.speaker.config.health;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.starling.speaker.config.Fields;
 import dev.starling.speaker.config.Section;
+import dev.starling.speaker.config.Value;
 import dev.starling.speaker.config.yaml.Faults;
-import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.time.Duration;
@@ -17,36 +16,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the health checks of all services of one file. */
 public final class ChecksReader {
-  private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration STARTUP = Duration.ofSeconds(30);
-  private static final Duration BACKOFF = Duration.ofSeconds(30);
 
-  private final Faults faults;
   private final Set<Check.Test> tests = new HashSet<>();
-
-  /** Creates a reader that notes its faults in {@code faults}. */
-  public ChecksReader(Faults faults) {
-    this.faults = faults;
-  }
 
   /** Returns the checks of a service. */
   public List<Check> read(Section service, String name, boolean hasOwner) {
-    List<YamlNode> items = new Fields(service, faults).items(HealthSettings.CHECKS);
     List<Check> checks = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    for (int i = 0; i < items.size(); i++) {
-      String path = service.pathOf(HealthSettings.CHECKS) + "[" + i + "]";
-      Check check = check(items.get(i), path, names, name);
+    for (Value item : service.get(HealthSettings.CHECKS).items()) {
+      Check check = check(service, item, names, name);
       if (check == null) {
         continue;
       }
       checks.add(check);
       if (!hasOwner && check.test().owner() != null) {
-        faults.add(
-            items.get(i),
-            path,
+        item.fault(
             "when: owner needs an owner, but every healthy node announces this service",
             "remove it, or give the service bgp: {ownerOnly: true}");
       }
@@ -55,32 +41,33 @@ public final class ChecksReader {
             "at most "
                 + HealthSettings.TESTS_MAX
                 + "; equal checks count once, unless they have when: owner";
-        faults.add(items.get(i), path, "the file has too many different checks", remedy);
+        item.fault("the file has too many different checks", remedy);
       }
     }
     return List.copyOf(checks);
   }
 
-  private @Nullable Check check(YamlNode item, String path, Set<String> names, String service) {
-    int before = faults.count();
-    Section section = new Section(item, HealthSettings.PREFIX, path + ".", faults);
-    Fields fields = new Fields(section, faults);
-    Probe probe = new ProbeReader(fields, faults).read();
-    if (probe == null && faults.count() == before) {
-      faults.add(item, path, "has nothing to check", "give tcp, http or exec, such as {tcp: 80}");
+  private static @Nullable Check check(
+      Section parent, Value item, Set<String> names, String service) {
+    int before = parent.faultCount();
+    Section fields = item.section();
+    Probe probe = new ProbeReader(fields).read();
+    if (probe == null && fields.faultCount() == before) {
+      item.fault("has nothing to check", "give tcp, http or exec, such as {tcp: 80}");
     }
-    Duration interval = fields.duration(HealthSettings.INTERVAL, INTERVAL);
+    Duration interval = fields.duration(HealthSettings.INTERVAL);
     Duration timeout =
-        fields.duration(
-            HealthSettings.TIMEOUT, probe instanceof Probe.Exec ? EXEC_TIMEOUT : TIMEOUT);
+        requireNonNullElse(
+            fields.get(HealthSettings.TIMEOUT).duration(),
+            probe instanceof Probe.Exec ? EXEC_TIMEOUT : TIMEOUT);
     Thresholds thresholds = thresholds(fields);
-    String action = fields.choice(HealthSettings.ON_FAILURE, "demote", "exclude");
-    Integer weight = fields.integer(HealthSettings.WEIGHT);
+    String action = fields.get(HealthSettings.ON_FAILURE).choice("demote", "exclude");
+    Integer weight = fields.get(HealthSettings.WEIGHT).integer();
     if (weight != null && "exclude".equals(action)) {
       fields.refuse(HealthSettings.WEIGHT, "has no effect with onFailure: exclude", "remove it");
     }
     Check.Owner owner = owner(fields, service);
-    String given = fields.label(HealthSettings.NAME);
+    String given = fields.get(HealthSettings.NAME).label();
     if (given != null && !names.add(given)) {
       fields.refuse(HealthSettings.NAME, "is given twice", "give each check its own name");
     }
@@ -94,21 +81,20 @@ public final class ChecksReader {
         requireNonNullElse(weight, ServiceHealth.FULL_WEIGHT));
   }
 
-  private static Check.@Nullable Owner owner(Fields fields, String service) {
-    String when = fields.choice(HealthSettings.WHEN, "always", "owner");
+  private static Check.@Nullable Owner owner(Section fields, String service) {
+    String when = fields.get(HealthSettings.WHEN).choice("always", "owner");
     if ("always".equals(when) || !fields.has(HealthSettings.WHEN)) {
       fields.refuseWithout("when: owner", HealthSettings.STARTUP, HealthSettings.BACKOFF);
       return null;
     }
     return new Check.Owner(
-        service,
-        fields.duration(HealthSettings.STARTUP, STARTUP),
-        fields.duration(HealthSettings.BACKOFF, BACKOFF));
+        service, fields.duration(HealthSettings.STARTUP), fields.duration(HealthSettings.BACKOFF));
   }
 
-  private static Thresholds thresholds(Fields fields) {
-    int rise = requireNonNullElse(fields.integer(HealthSettings.RISE), Thresholds.DEFAULT.rise());
-    Integer fall = fields.integer(HealthSettings.FALL);
+  private static Thresholds thresholds(Section fields) {
+    int rise =
+        requireNonNullElse(fields.get(HealthSettings.RISE).integer(), Thresholds.DEFAULT.rise());
+    Integer fall = fields.get(HealthSettings.FALL).integer();
     return fall == null
         ? new Thresholds(rise, Thresholds.DEFAULT.fall(), Thresholds.DEFAULT.fallWhenDown())
         : new Thresholds(rise, fall, fall);

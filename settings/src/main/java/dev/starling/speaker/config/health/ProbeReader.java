@@ -12,13 +12,11 @@ import static dev.starling.speaker.config.health.HealthSettings.USER;
 import static dev.starling.speaker.config.health.HealthSettings.VERIFY;
 
 import dev.starling.election.ServiceIp;
-import dev.starling.speaker.config.Fields;
+import dev.starling.speaker.config.Section;
 import dev.starling.speaker.config.Setting;
-import dev.starling.speaker.config.Values;
+import dev.starling.speaker.config.Value;
 import dev.starling.speaker.config.health.Probe.Endpoint;
 import dev.starling.speaker.config.health.Probe.StatusRange;
-import dev.starling.speaker.config.yaml.Faults;
-import dev.starling.speaker.config.yaml.YamlNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -40,12 +38,10 @@ final class ProbeReader {
       "a port, or host:port such as 127.0.0.1:80 or \"[::1]:80\"";
   private static final String URL_FORM = "a URL such as http://localhost:8080/healthz";
 
-  private final Fields fields;
-  private final Faults faults;
+  private final Section fields;
 
-  ProbeReader(Fields fields, Faults faults) {
+  ProbeReader(Section fields) {
     this.fields = fields;
-    this.faults = faults;
   }
 
   /** Returns null after a fault, and if the check has none of the three kinds. */
@@ -65,13 +61,13 @@ final class ProbeReader {
       fields.refuseWithout("exec", USER);
       return fields.has(TCP) ? tcp() : http();
     }
-    CommandReader commands = new CommandReader(faults);
-    Program program = commands.program(fields, EXEC, commands.user(fields, USER));
+
+    Program program = CommandReader.program(fields, EXEC, CommandReader.user(fields.get(USER)));
     return program == null ? null : new Probe.Exec(program);
   }
 
   private @Nullable Probe tcp() {
-    String given = fields.text(TCP, TCP_FORMS);
+    String given = fields.get(TCP).text(TCP_FORMS);
     if (given == null) {
       return null;
     }
@@ -81,7 +77,7 @@ final class ProbeReader {
   }
 
   private @Nullable Probe http() {
-    String text = fields.text(HTTP, URL_FORM);
+    String text = fields.get(HTTP).text(URL_FORM);
     if (text == null) {
       return null;
     }
@@ -92,9 +88,8 @@ final class ProbeReader {
     }
     if (url.group(2).contains("@")) {
       // The usual fault would print the password.
-      YamlNode node = Objects.requireNonNull(fields.node(HTTP));
       String remedy = "use a path that needs none, or let status accept 401";
-      faults.add(node, fields.path(HTTP), "has a user or a password", remedy);
+      fields.fault(HTTP, "has a user or a password", remedy);
       return null;
     }
     String target = url.group(3).startsWith("/") ? url.group(3) : "/" + url.group(3);
@@ -146,7 +141,7 @@ final class ProbeReader {
   }
 
   private @Nullable String hostHeader() {
-    String host = fields.text(HOST, "a host name");
+    String host = fields.get(HOST).text("a host name");
     if (host != null && !HOST_HEADER.matcher(host).matches()) {
       fields.refuse(HOST, "is no host name", "give one such as www.example.com");
       return null;
@@ -157,13 +152,13 @@ final class ProbeReader {
   private List<StatusRange> expected() {
     List<StatusRange> ranges = new ArrayList<>();
     String wanted = "a code such as 200, or a range such as 200-299";
-    for (YamlNode item : fields.items(STATUS)) {
-      String text = new Values(faults).word(item, fields.path(STATUS), wanted);
+    for (Value item : fields.get(STATUS).unnumberedItems()) {
+      String text = item.word(wanted);
       StatusRange range = text == null ? null : range(text);
       if (range != null) {
         ranges.add(range);
       } else if (text != null) {
-        faults.add(item, fields.path(STATUS), item.what() + " is no HTTP status", "give " + wanted);
+        item.refuse("is no HTTP status", "give " + wanted);
       }
     }
     return ranges.isEmpty() ? List.of(new StatusRange(200, 399)) : List.copyOf(ranges);
@@ -185,13 +180,13 @@ final class ProbeReader {
 
   private Probe.Tls tls() {
     String wanted = "the path of a PEM file";
-    String ca = fields.text(CA_FILE, wanted);
-    String certificate = fields.text(CERT_FILE, wanted);
-    String key = fields.text(KEY_FILE, wanted);
+    String ca = fields.get(CA_FILE).text(wanted);
+    String certificate = fields.get(CERT_FILE).text(wanted);
+    String key = fields.get(KEY_FILE).text(wanted);
     if (key != null && !fields.has(CERT_FILE)) {
       fields.refuse(KEY_FILE, "has no certificate", "give certFile too");
     }
-    boolean verify = Objects.requireNonNullElse(fields.flag(VERIFY), ca != null);
+    boolean verify = Objects.requireNonNullElse(fields.get(VERIFY).flag(), ca != null);
     return new Probe.Tls(verify, verify ? ca : null, certificate, key == null ? certificate : key);
   }
 }

@@ -1,0 +1,38 @@
+package dev.starling.speaker.config;
+
+import dev.starling.speaker.config.yaml.Faults;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+
+/** Reads lists of nodes. {@code known} is null where the file does not name the nodes. */
+@Internal
+public final class NodeNames {
+  private NodeNames() {}
+
+  /** Returns the names; null if the value is absent. */
+  public static @Nullable SortedSet<String> read(Value list, @Nullable Set<String> known) {
+    SortedSet<String> names = new TreeSet<>();
+    for (Value item : list.items()) {
+      String name = item.name(Settings.NODE.max());
+      if (name != null && !names.add(name)) {
+        item.refuseRepeat(list.line());
+      } else if (name != null) {
+        checkKnown(item, name, known);
+      }
+    }
+    return list.isPresent() ? names : null;
+  }
+
+  /** Returns false after it has noted that the node is unknown. */
+  static boolean checkKnown(Value item, String name, @Nullable Set<String> known) {
+    if (known == null || known.contains(name)) {
+      return true;
+    }
+    String remedy = Nearest.remedy(name, known, "add it to peers, or remove it here");
+    item.fault(Faults.shown(name) + " is neither a peer nor this node", remedy);
+    return false;
+  }
+}

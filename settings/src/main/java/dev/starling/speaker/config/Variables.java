@@ -1,0 +1,21 @@
+package dev.starling.speaker.config;
+
+import java.util.Map;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * Environment variables that are each the default of one setting. With them a kustomize component
+ * changes a setting without replacing the user's file.
+ */
+@Internal
+public record Variables(Map<String, String> environment) {
+  public static final String ASSIGN = "STARLING_ASSIGN";
+  public static final String GENERATE_KEY = "STARLING_GENERATE_KEY";
+  public static final String AUTO_ROTATE = "STARLING_AUTO_ROTATE";
+  public static final String HTTP_ADDRESS = "STARLING_HTTP_ADDRESS";
+
+  public static final String RESTART_GRACE = "STARLING_RESTART_GRACE";
+  public static final String DEAD_NODES = "STARLING_DEAD_NODES";
+
+  public static final Variables NONE = new Variables(Map.of());
+}
