@@ -245,7 +245,7 @@ final class RunningSpeaker {
   /**
    * Starts a speaker.
    *
-   * @param first what {@code source} has given
+   * @param keys from the key file, or else from the Secret
    * @param restart asks for the end of the process, where only a new one can go on
    */
   static RunningSpeaker start(
