@@ -97,6 +97,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "config.bgp.ForeignKeys", "ConfigFileFuzzTest"),
           Map.entry("dev.starling.frr.model.Community", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.health.ProbeReader", "ConfigFileFuzzTest"),
+          Map.entry(SPEAKER + "core.connections.HolderReport", "HolderReportFuzzTest"),
           Map.entry(SPEAKER + "core.stale.SourceReport", "SourceReportFuzzTest"),
           Map.entry(SPEAKER + "core.bgp.RouteReport", "RouteReportFuzzTest"),
           Map.entry(SPEAKER + "core.restart.RestartField", "RestartFieldFuzzTest"),

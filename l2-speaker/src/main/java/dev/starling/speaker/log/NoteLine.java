@@ -71,6 +71,8 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
       case Note.DrainFinished finished -> drainFinished(finished);
       case Note.StallBegan began -> stallBegan(began);
       case Note.StallEnded ended -> stallEnded(ended);
+      case Note.ConnectionDrainBegan began -> connectionDrainBegan(began);
+      case Note.ConnectionDrainEnded ended -> connectionDrainEnded(ended);
       case Note.GraceBegan began -> graceBegan(began);
       case Note.GraceEnded ended -> graceEnded(ended);
       case Note.GraceUnsupported(List<String> nodes) -> graceUnsupported(nodes);
@@ -228,6 +230,32 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
                 + " is silent, but its host answers; the node keeps its IPs for up to "
                 + began.graceMillis()
                 + " ms");
+  }
+
+  private static NoteLine connectionDrainBegan(Note.ConnectionDrainBegan began) {
+    return new Draft("connection-drain-began", Level.INFO)
+        .with("ip", began.ip())
+        .with("ips", began.ips())
+        .says("draining the open connections of " + firstOf(began.ip(), began.ips()));
+  }
+
+  private static NoteLine connectionDrainEnded(Note.ConnectionDrainEnded ended) {
+    return new Draft("connection-drain-ended", Level.INFO)
+        .with("ip", ended.ip())
+        .with("ips", ended.ips())
+        .with("connections", ended.connections())
+        .with("reason", ended.reason())
+        .says(
+            "the connection drain of "
+                + firstOf(ended.ip(), ended.ips())
+                + " has ended with "
+                + ended.connections()
+                + " open: "
+                + ended.reason());
+  }
+
+  private static String firstOf(String ip, int ips) {
+    return ips == 1 ? ip : ip + " and " + (ips - 1) + " more";
   }
 
   private static NoteLine stallEnded(Note.StallEnded ended) {

@@ -5,6 +5,7 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.PeerMessage;
+import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.restart.RestartState;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,6 +25,7 @@ public final class EffectExecutor {
   private final LongSupplier clock;
   private Consumer<Effect.HoldAddresses> holdAddresses = _ -> {};
   private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
+  private Consumer<KernelRequest> askKernel = _ -> {};
   private Runnable probeSource = () -> {};
   private Consumer<RestartState> restart;
   private boolean lastKnown;
@@ -73,6 +75,11 @@ public final class EffectExecutor {
     restart = handOver;
   }
 
+  /** Adds a receiver of the requests about connections. Call it before the loop starts. */
+  public void askKernelBy(Consumer<KernelRequest> handOver) {
+    askKernel = askKernel.andThen(handOver);
+  }
+
   /** Sets what {@link Effect.ProbeSource} runs. Call it before the loop starts. */
   public void probeSourceBy(Runnable handOver) {
     probeSource = handOver;
@@ -86,6 +93,7 @@ public final class EffectExecutor {
         case Effect.ConfigureLinks request -> configureLinks.accept(request);
         case Effect.HoldAddresses request -> holdAddresses.accept(request);
         case Effect.SetRoutes request -> setRoutes.accept(request);
+        case Effect.AskKernel(KernelRequest request) -> askKernel.accept(request);
         case Effect.Announce announce -> announce(announce);
         case Effect.Broadcast(PeerMessage message) ->
             membership.broadcast(PeerMessage.encode(message));

@@ -80,7 +80,8 @@ public final class EventQueue {
         later.fromFile(),
         later.placement(),
         later.addresses(),
-        later.bgp());
+        later.bgp(),
+        later.connections());
   }
 
   /** Adds an event that may be lost; says whether it was taken. */
@@ -135,6 +136,7 @@ public final class EventQueue {
       case Event.PlanChanged _ -> "PlanChanged";
       case Event.HealthChanged _ -> "HealthChanged";
       case Event.SessionsChanged _ -> "SessionsChanged";
+      case Event.KernelReported _ -> "KernelReported";
       case Event.LinksConfigured _ -> "LinksConfigured";
       case Event.AddressesReserved _ -> "AddressesReserved";
       case Event.AddressesHeld _ -> "AddressesHeld";

@@ -78,6 +78,7 @@ public final class SpeakerMetrics {
       case Note.UnknownMember unknown -> {}
       case Note.AnsweredElsewhere answered -> {}
       case Note.DrainFinished finished -> {}
+      case Note.ConnectionDrainBegan _, Note.ConnectionDrainEnded _ -> {}
       case Note.GraceEnded ended -> counters.add(RestartMetrics.ENDED, 1, word(ended.reason()));
       case Note.StallEnded ended -> StallMetrics.count(ended, counters);
       case Note.GraceBegan _, Note.StallBegan _, Note.GraceUnsupported _ -> {}

@@ -14,6 +14,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Diagnosis;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.connections.ConnectionStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
@@ -173,7 +174,9 @@ final class TroubledCluster implements AutoCloseable {
         .membership(
             MembershipReport.of(MEMBERSHIP, HostProbeStatus.off(), List.of(), StallStatus.NONE, 0))
         .problems(problems)
-        .diagnosis(new Diagnosis(links, List.of(), List.of(), graces, StallStatus.NONE))
+        .diagnosis(
+            new Diagnosis(
+                links, List.of(), List.of(), graces, StallStatus.NONE, ConnectionStatus.NONE))
         .warnings(List.of(new Problem("address", "", "It is odd.", "Look.")))
         .applications(kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing())
         .kubernetes(kubernetes ? KUBERNETES : null)

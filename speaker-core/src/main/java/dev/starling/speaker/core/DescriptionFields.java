@@ -1,6 +1,7 @@
 package dev.starling.speaker.core;
 
 import dev.starling.speaker.core.bgp.BgpAdvertiser;
+import dev.starling.speaker.core.connections.Connections;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.restart.RestartGrace;
@@ -20,8 +21,9 @@ record DescriptionFields(
     BgpAdvertiser bgp,
     RestartGrace restarts,
     StallGrace stalls,
-    StalePlans stale) {
-  /** Shortens the restart field if need be, and returns the bytes that remain for the standing. */
+    StalePlans stale,
+    Connections connections) {
+  /** Shortens the fields that list IPs, and returns the bytes that remain for the standing. */
   int fit() {
     int used =
         size(linkChecks.field())
@@ -29,7 +31,7 @@ record DescriptionFields(
             + size(bgp.field())
             + size(stale.field())
             + size(stalls.field());
-    return restarts.fit(ExtensionFields.BYTES_MAX - used);
+    return connections.fit(restarts.fit(ExtensionFields.BYTES_MAX - used));
   }
 
   private static int size(@Nullable List<Byte> field) {
@@ -45,6 +47,7 @@ record DescriptionFields(
     fields.compute(FieldCodec.RESTART, (_, _) -> restarts.field());
     fields.compute(FieldCodec.STALL, (_, _) -> stalls.field());
     fields.compute(FieldCodec.SOURCE, (_, _) -> stale.field());
+    fields.compute(FieldCodec.CONNECTIONS, (_, _) -> connections.field());
     return fields;
   }
 }

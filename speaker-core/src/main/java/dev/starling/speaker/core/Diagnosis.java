@@ -1,6 +1,7 @@
 package dev.starling.speaker.core;
 
 import dev.starling.membership.Problem;
+import dev.starling.speaker.core.connections.ConnectionStatus;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.stall.StallStatus;
@@ -25,11 +26,17 @@ public record Diagnosis(
     List<Problem> linkProblems,
     List<Supplier<Problem>> differences,
     List<Grace> graces,
-    StallStatus stalls) {
+    StallStatus stalls,
+    ConnectionStatus connections) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
       new Diagnosis(
-          Collections.emptySortedMap(), List.of(), List.of(), List.of(), StallStatus.NONE);
+          Collections.emptySortedMap(),
+          List.of(),
+          List.of(),
+          List.of(),
+          StallStatus.NONE,
+          ConnectionStatus.NONE);
 
   /** Returns all problems. The first call may take long. */
   public List<Problem> problems() {

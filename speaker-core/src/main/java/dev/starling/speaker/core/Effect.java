@@ -9,6 +9,7 @@ import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.StallPolicy;
 import dev.starling.speaker.core.address.CardAddress;
 import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.restart.RestartState;
 import java.net.InetAddress;
 import java.util.Collections;
@@ -99,6 +100,10 @@ public sealed interface Effect {
   /** See {@link dev.starling.membership.Membership#judgeStall}. */
   @Internal
   record JudgeStall(MemberId member, boolean serving) implements Effect {}
+
+  /** A request to the edges that keep connections. */
+  @Internal
+  record AskKernel(KernelRequest request) implements Effect {}
 
   /** Send to every other member. */
   record Broadcast(PeerMessage message) implements Effect {}

@@ -8,6 +8,8 @@ import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.connections.KernelReport;
 import dev.starling.speaker.core.linkcheck.ReplyPath;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
@@ -53,8 +55,21 @@ public sealed interface Event {
       boolean fromFile,
       PlacementRules placement,
       Map<String, AddressMode> addresses,
-      BgpPlan bgp)
+      BgpPlan bgp,
+      Map<ServiceIp, ConnectionRule> connections)
       implements Event {
+    /** A plan that keeps no connections. */
+    public PlanChanged(
+        Plan plan,
+        LinkPolicy linkPolicy,
+        boolean asked,
+        boolean fromFile,
+        PlacementRules placement,
+        Map<String, AddressMode> addresses,
+        BgpPlan bgp) {
+      this(plan, linkPolicy, asked, fromFile, placement, addresses, bgp, Map.of());
+    }
+
     /** A plan without BGP. */
     public PlanChanged(
         Plan plan,
@@ -154,6 +169,10 @@ public sealed interface Event {
    */
   @Internal
   record SourceSeen(boolean connected, long heardNanos, long changedNanos) implements Event {}
+
+  /** A report of the edges that keep connections. */
+  @Internal
+  record KernelReported(KernelReport report) implements Event {}
 
   /** A view is in force. */
   record ViewInstalled(View view) implements Event {}

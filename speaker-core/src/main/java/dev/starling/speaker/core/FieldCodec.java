@@ -35,6 +35,9 @@ public final class FieldCodec {
   /** The field with a member's loss of the plan source, and the peers that it finds stale. */
   public static final int SOURCE = 8;
 
+  /** The field with the IPs whose connections a member may have. */
+  public static final int CONNECTIONS = 9;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

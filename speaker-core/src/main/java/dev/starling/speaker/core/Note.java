@@ -83,6 +83,16 @@ public sealed interface Note {
   @Internal
   record StallEnded(String node, String outcome, long millis) implements Note {}
 
+  /**
+   * This node has lost {@code ips} IPs, of which {@code ip} is one, and keeps their connections.
+   */
+  @Internal
+  record ConnectionDrainBegan(String ip, int ips) implements Note {}
+
+  /** The drain of {@code ips} IPs is over, with so many {@code connections} still open. */
+  @Internal
+  record ConnectionDrainEnded(String ip, int ips, int connections, String reason) implements Note {}
+
   /** This speaker drains instead of a restart, because older speakers run on {@code nodes}. */
   @Internal
   record GraceUnsupported(List<String> nodes) implements Note {}

@@ -20,6 +20,7 @@ import dev.starling.speaker.core.cluster.QuorumStatus;
 import dev.starling.speaker.core.cluster.QuorumTracker;
 import dev.starling.speaker.core.cluster.Settling;
 import dev.starling.speaker.core.cluster.UniqueGuard;
+import dev.starling.speaker.core.connections.Connections;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.l2.LinkTable;
@@ -90,6 +91,7 @@ public final class Speaker {
   private final RestartGrace restarts;
   private final StallGrace stalls;
   private final StalePlans stale;
+  private final Connections connections;
   private final StateClock clock;
   private final DescriptionFields fields;
   private final MembershipChanges membership;
@@ -145,10 +147,12 @@ public final class Speaker {
     ownership = new OwnershipReconciler(node, patience.leaseNanos(), table, advertisers);
     serviceLists = new ServiceLists(node, memberTable, ownership.table());
     stale = new StalePlans(node, memberTable, exchange, ownership);
+    connections = new Connections(node, memberTable, table, placement.health());
     quorums = new QuorumTracker(memberTable, own, isolation, holdDown, patience.leaseNanos());
     clock = new StateClock(nowNanos);
     fields =
-        new DescriptionFields(linkChecks, serviceLists, placement, bgp, restarts, stalls, stale);
+        new DescriptionFields(
+            linkChecks, serviceLists, placement, bgp, restarts, stalls, stale, connections);
     membership =
         new MembershipChanges(
             memberTable,
@@ -181,6 +185,8 @@ public final class Speaker {
         Part.UNTIMED.handles(this::handle),
         Part.due(placement::deadlineNanos).handles((event, now, _) -> placement.handle(event, now)),
         Part.due(addresses::deadlineNanos).handles((event, now, _) -> addresses.handle(event, now)),
+        Part.due(connections::deadlineNanos)
+            .handles((event, now, _) -> connections.handle(event, now)),
         Part.due(() -> listening.when(linkChecks.deadlineNanos()))
             .handles((event, now, _) -> recordLinks(event, now))
             .advances(this::checkLinks),
@@ -207,7 +213,8 @@ public final class Speaker {
     } else if (!drainState.hasLeft()) {
       leaveIfAsked(nowNanos, out);
     }
-    return guard.finish(addresses.finish(out.all(), nowNanos), ownership.ownsUnique());
+    List<Effect> effects = connections.finish(out.all(), nowNanos);
+    return guard.finish(addresses.finish(effects, nowNanos), ownership.ownsUnique());
   }
 
   /** The last steps and their effects took so long, in which no answer could be taken in. */
@@ -311,14 +318,20 @@ public final class Speaker {
   @Internal
   public Diagnosis diagnosis() {
     List<Problem> problems = new ArrayList<>(linkChecks.problems());
-    Stream.of(placement.problems(), bgp.problems(), guard.problems(), stale.problems())
+    Stream.of(
+            placement.problems(),
+            bgp.problems(),
+            guard.problems(),
+            stale.problems(),
+            connections.problems())
         .forEach(problems::addAll);
     return new Diagnosis(
         linkChecks.evidence(),
         problems,
         serviceLists.problems(),
         restarts.graces(),
-        stalls.stalls());
+        stalls.stalls(),
+        connections.status());
   }
 
   /** Returns, for each capability of this build, the members that lack it. */
@@ -524,7 +537,10 @@ public final class Speaker {
     ownership.resume(restarts.isResuming());
     ownership.guard(guard.verdict(), guard.isSparse());
     Assignment assignment = ownership.reconcile(group, nowNanos, out);
-    l2.withhold(addresses.elected(assignment));
+    var unforwarded = connections.elected(assignment, facts, drainState.isLeaving(), nowNanos, out);
+    bgp.withhold(connections.unjoined());
+    addresses.keep(connections.status().draining().keySet());
+    l2.withhold(addresses.elected(assignment), unforwarded);
     for (Advertiser advertiser : advertisers) {
       advertiser.reconcile(assignment, nowNanos, out);
     }

@@ -99,6 +99,7 @@ final class Cluster {
 
   final Configuration configuration = new Configuration(this);
   final SimApi api = new SimApi(this);
+  final SimConnections connections = new SimConnections(this);
 
   private final int size;
   private final SplittableRandom random;
@@ -330,6 +331,7 @@ final class Cluster {
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.HoldAddresses request -> addresses.hold(node, request);
+        case Effect.AskKernel(var request) -> connections.ask(node, request);
         case Effect.SetRoutes request -> router.set(node, request);
         case Effect.Announce announce -> {
           SortedSet<ServiceIp> answered =

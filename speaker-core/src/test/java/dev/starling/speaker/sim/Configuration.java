@@ -7,6 +7,7 @@ import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.placement.PlacementRules;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -37,6 +38,8 @@ final class Configuration {
 
   /** Whether the last IP has the policy {@code unique}, which makes every lease strict. */
   boolean unique = true;
+
+  Map<ServiceIp, ConnectionRule> connections = Map.of();
 
   /** Changes the services that have an owner. */
   UnaryOperator<List<ServicePlan>> elected = services -> services;
@@ -93,7 +96,8 @@ final class Configuration {
         cluster.fromFiles,
         placement.apply(node),
         addresses,
-        bgp.apply(node));
+        bgp.apply(node),
+        connections);
   }
 
   private Plan plan(SimNode node, boolean drain) {

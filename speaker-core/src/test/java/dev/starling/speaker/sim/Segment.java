@@ -70,6 +70,9 @@ final class Segment {
     if (!node.hasPermit(cluster.nowNanos())) {
       return;
     }
+    if (cluster.faults.hearsClient(node.index)) {
+      ips.forEach(ip -> cluster.connections.neighbours.put(ip, node.index));
+    }
     for (SimNode other : cluster.nodes) {
       for (ServiceIp ip : ips) {
         frame(node, other, () -> radar(other, ip, node));

@@ -21,6 +21,7 @@ final class SimAddresses {
   private final Map<SimNode, Effect.HoldAddresses> latest = new HashMap<>();
   private final Map<SimNode, Set<ServiceIp>> added = new HashMap<>();
 
+  private final Set<SimNode> stopped = new HashSet<>();
   private final Set<ServiceIp> onCards = new HashSet<>();
 
   /** The nodes whose netlink hangs. */
@@ -49,7 +50,7 @@ final class SimAddresses {
 
   private void apply(SimNode node) {
     Effect.HoldAddresses request = latest.remove(node);
-    if (request == null || hanging.contains(node.index)) {
+    if (request == null || stopped.contains(node) || hanging.contains(node.index)) {
       return;
     }
     Map<ServiceIp, Long> held = expiryNanos.computeIfAbsent(node.index, _ -> new HashMap<>());
@@ -67,6 +68,14 @@ final class SimAddresses {
         node,
         new Event.AddressesRefused(
             request.services().values().stream().filter(_ -> !able).collect(Collectors.toSet())));
+  }
+
+  /** A stopping speaker leaves the address behind. */
+  void keep(SimNode node, ServiceIp ip, int seconds) {
+    stopped.add(node);
+    expiryNanos
+        .computeIfAbsent(node.index, _ -> new HashMap<>())
+        .put(ip, cluster.nowNanos() + seconds * 1_000_000_000L);
   }
 
   void clear(int node) {

@@ -46,6 +46,7 @@ final class DrainSwitch {
         change.fromFile(),
         change.placement(),
         change.addresses(),
-        change.bgp());
+        change.bgp(),
+        change.connections());
   }
 }

@@ -16,6 +16,7 @@ import dev.starling.speaker.announce.bgp.observe.BgpSamples;
 import dev.starling.speaker.apps.hooks.ApplicationSamples;
 import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Diagnosis;
+import dev.starling.speaker.core.connections.ConnectionStatus;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
 import dev.starling.speaker.core.stall.StallStatus;
@@ -89,8 +90,8 @@ public final class NodeSamples {
               3_000_000_000L,
               "",
               List.of(
-                  new StallStatus.Entry(
-                      "n2", Stall.Phase.RESUMED, -12_400_000_000L, 640_000_000))));
+                  new StallStatus.Entry("n2", Stall.Phase.RESUMED, -12_400_000_000L, 640_000_000))),
+          ConnectionStatus.NONE);
   private static final List<Problem> PROBLEMS =
       List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
   private static final AddressReport ADDRESSES =

@@ -8,6 +8,7 @@ import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.ownership.ClaimGate;
 import dev.starling.speaker.core.placement.LocalHealth;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.time.Instants;
@@ -58,6 +59,7 @@ public final class HostAddresses {
   private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
   private List<BgpStatus.Route> routes = List.of();
   private Effect.@Nullable HoldAddresses last;
+  private Set<ServiceIp> draining = Set.of();
   private boolean permitHeld = true;
   private boolean stale;
   private Map<ServiceIp, CardAddress> cards = Map.of();
@@ -159,6 +161,12 @@ public final class HostAddresses {
     return dropped;
   }
 
+  /** Keeps the addresses of these IPs, whose connections this node drains. */
+  public void keep(Set<ServiceIp> ips) {
+    stale |= !ips.equals(draining);
+    draining = ips;
+  }
+
   /** Records an election, and returns the owned IPs that must wait for their addresses. */
   public Set<ServiceIp> elected(Assignment next) {
     if (next.election() != assignment.election()) {
@@ -207,6 +215,7 @@ public final class HostAddresses {
             .map(BgpStatus.Route::ip)
             .collect(Collectors.toSet());
     served.addAll(routed);
+    draining.stream().filter(managed::containsKey).forEach(served::add);
     grace.update(served, managed.keySet(), nowNanos);
     overlap.owned(ownedOnCards(), nowNanos);
     managed.keySet().removeIf(ip -> !grace.covers(ip) && retired.remove(ip));
@@ -217,6 +226,7 @@ public final class HostAddresses {
         (ip, each) -> {
           if ((served.contains(ip) && permitHeld)
               || routed.contains(ip)
+              || draining.contains(ip)
               || isWantedByHealth(each)) {
             wanted.add(ip);
           } else if (grace.covers(ip) && !blocksSuccessor(ip)) {

@@ -68,6 +68,7 @@ public final class BgpAdvertiser implements Advertiser {
   private long quorumEndNanos = Instants.NEVER;
   private long connectEndNanos = Instants.NEVER;
   private boolean connecting = true;
+  private Set<ServiceIp> joining = Set.of();
   private boolean graceful;
   private boolean used;
   private boolean fromFile;
@@ -107,6 +108,12 @@ public final class BgpAdvertiser implements Advertiser {
       case Event.PermitChanged(boolean held) -> permitHeld = held;
       default -> {}
     }
+  }
+
+  /** Announces no new route for these IPs, because this node is not in their rings yet. */
+  public void withhold(Set<ServiceIp> ips) {
+    key = ips.equals(joining) ? key : null;
+    joining = ips;
   }
 
   /** Whether a router can learn a route of this node. Static BFD is down on a standby by design. */
@@ -197,7 +204,8 @@ public final class BgpAdvertiser implements Advertiser {
     }
     if (!currentKey().equals(key) || Instants.hasCome(selection.deadlineNanos(), nowNanos)) {
       selection.select(
-          new RouteSelection.Inputs(plan, fromFile, facts, next.owned().keySet(), reserved),
+          new RouteSelection.Inputs(
+              plan, fromFile, facts, next.owned().keySet(), reserved, joining),
           nowNanos);
       key = currentKey();
     }

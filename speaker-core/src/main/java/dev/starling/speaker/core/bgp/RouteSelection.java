@@ -50,9 +50,15 @@ final class RouteSelection {
    * The rest of what a selection depends on.
    *
    * @param checked whether a peer may have health checks; only a settings file has them
+   * @param joining the IPs whose open connections this node could not pass on yet
    */
   record Inputs(
-      BgpPlan plan, boolean checked, Facts facts, Set<ServiceIp> owned, Set<ServiceIp> reserved) {}
+      BgpPlan plan,
+      boolean checked,
+      Facts facts,
+      Set<ServiceIp> owned,
+      Set<ServiceIp> reserved,
+      Set<ServiceIp> joining) {}
 
   private final LocalHealth health;
   private final PeerReports peers;
@@ -131,6 +137,9 @@ final class RouteSelection {
     }
     if (service.unique() && !in.facts.quorum) {
       return "noQuorum";
+    }
+    if (in.joining.contains(ip) && !announced.contains(ip)) {
+      return "joining";
     }
     dependsOnPeers |= stale;
     if (stale && peers.isAnnounced(ip)) {

@@ -21,6 +21,7 @@ import dev.starling.speaker.core.ownership.ClaimRequest;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -94,8 +95,13 @@ public final class L2Advertiser implements Advertiser {
     return probe.held();
   }
 
-  /** Neither answers for nor announces these owned IPs, which wait for their addresses. */
-  public void withhold(Set<ServiceIp> ips) {
+  /** Neither answers for nor announces these owned IPs, which wait for the kernel. */
+  public void withhold(Set<ServiceIp> forAddresses, Set<ServiceIp> forRules) {
+    Set<ServiceIp> ips = forAddresses;
+    if (!forRules.isEmpty()) {
+      ips = new HashSet<>(forRules);
+      ips.addAll(forAddresses);
+    }
     answersAreStale |= !ips.equals(withheld);
     withheld = ips;
   }
@@ -104,7 +110,7 @@ public final class L2Advertiser implements Advertiser {
   public void handle(Event event, long nowNanos, StepEffects out) {
     switch (event) {
       case Event.Configured(Plan next, _) -> replacePlan(next);
-      case Event.PlanChanged(Plan next, LinkPolicy policy, _, _, _, _, _) -> {
+      case Event.PlanChanged(Plan next, LinkPolicy policy, _, _, _, _, _, _) -> {
         replacePlan(next);
         deference.plan(next, policy);
         links.ipLinks(policy.ipLinks());

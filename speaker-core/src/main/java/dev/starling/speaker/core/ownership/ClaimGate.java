@@ -1,4 +1,4 @@
-package dev.starling.speaker.core.address;
+package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Holds back a claim until the kernel has the address, which would otherwise drop the first
- * packets. Messages wait with the claim, because a draining owner takes an acknowledgement to mean
- * that its successor answers.
+ * Holds back a claim until the kernel has the address or the forwarding rule for the first packets.
+ * Messages wait with the claim, because a draining owner takes an acknowledgement to mean that its
+ * successor answers.
  */
-final class ClaimGate {
+public final class ClaimGate {
   /** Netlink takes under a millisecond, unless another process holds the kernel's lock. */
   private static final long WAIT_NANOS = 50_000_000L;
 
@@ -31,24 +31,24 @@ final class ClaimGate {
   private long untilNanos = Instants.NEVER;
 
   /** Returns an immutable set, which is the same object until it changes. */
-  Set<ServiceIp> waiting() {
+  public Set<ServiceIp> waiting() {
     return waiting;
   }
 
-  void claim(Set<ServiceIp> ips) {
+  public void claim(Set<ServiceIp> ips) {
     Set<ServiceIp> next = new HashSet<>(waiting);
     next.addAll(ips);
     waitFor(next);
   }
 
-  void retain(Set<ServiceIp> owned) {
+  public void retain(Set<ServiceIp> owned) {
     Set<ServiceIp> next = new HashSet<>(waiting);
     next.retainAll(owned);
     waitFor(next);
   }
 
   /** Records a request for these addresses, and returns its number. */
-  long request(Set<ServiceIp> wanted) {
+  public long request(Set<ServiceIp> wanted) {
     requests++;
     wantedSince.keySet().retainAll(wanted);
     wanted.forEach(ip -> wantedSince.putIfAbsent(ip, requests));
@@ -56,18 +56,18 @@ final class ClaimGate {
   }
 
   /** Starts the deadline. Without a permit no address is requested, and nothing is announced. */
-  void startWaiting(long nowNanos) {
+  public void startWaiting(long nowNanos) {
     if (untilNanos == Instants.NEVER && waiting.stream().anyMatch(wantedSince::containsKey)) {
       untilNanos = nowNanos + WAIT_NANOS;
     }
   }
 
-  void confirmed(long request) {
+  public void confirmed(long request) {
     confirmed = Math.max(confirmed, request);
     waitFor(new HashSet<>(waiting));
   }
 
-  void expire(long nowNanos) {
+  public void expire(long nowNanos) {
     if (Instants.hasCome(untilNanos, nowNanos)) {
       Set<ServiceIp> next = new HashSet<>(waiting);
       next.removeAll(wantedSince.keySet());
@@ -83,7 +83,7 @@ final class ClaimGate {
   }
 
   /** Removes the messages while a claim waits, and returns them in their order afterwards. */
-  List<Effect> filter(List<Effect> effects) {
+  public List<Effect> filter(List<Effect> effects) {
     if (untilNanos == Instants.NEVER && delayed.isEmpty()) {
       return effects;
     }
@@ -104,7 +104,7 @@ final class ClaimGate {
     return now;
   }
 
-  long deadlineNanos() {
+  public long deadlineNanos() {
     return untilNanos;
   }
 }

@@ -1,0 +1,65 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.NodeFacts;
+import dev.starling.membership.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+
+/** Says why a move would break connections although this host can forward packets. */
+final class ConnectionProblems {
+  private ConnectionProblems() {}
+
+  static List<Problem> of(
+      String node,
+      SortedMap<String, NodeFacts> facts,
+      PeerHolders peers,
+      Rings rings,
+      HolderReport own,
+      int keysMax) {
+    List<Problem> problems = new ArrayList<>();
+    facts.forEach(
+        (peer, known) -> {
+          HolderReport theirs = peers.live().get(peer);
+          if (!peer.equals(node) && known.settled() && (theirs == null || !theirs.forwards())) {
+            problems.add(
+                new Problem(
+                    "connections_peer_unable",
+                    peer,
+                    "connections break when an IP moves to or from "
+                        + peer
+                        + (theirs == null
+                            ? ", which runs an older release or lacks the setting"
+                            : ", which does not forward packets"),
+                    "upgrade "
+                        + peer
+                        + ", set connections.drain there, and run 'starling doctor' on it"));
+          }
+        });
+    for (String peer : rings.unreachable) {
+      problems.add(
+          new Problem(
+              "connections_no_segment",
+              peer,
+              "this node cannot pass connections on to " + peer + ": they share no subnet",
+              "give both nodes addresses of the service IP's family on one segment"));
+    }
+    if (rings.tooLarge) {
+      problems.add(
+          new Problem(
+              "connections_ring_too_large",
+              "",
+              "more than " + Hop.SIZE_MAX + " nodes hold one IP, so a move breaks some connections",
+              "announce the IP from fewer nodes"));
+    }
+    if (own.serving().size() + own.draining().size() > keysMax) {
+      problems.add(
+          new Problem(
+              "connections_too_many_ips",
+              "",
+              "this node holds more IPs with connections.drain than it can tell its peers of",
+              "set connections.drain only on the services that need it"));
+    }
+    return problems;
+  }
+}

@@ -1,0 +1,439 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.ownership.Assignment;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.placement.LocalHealth;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The speaker's part that keeps connections. It follows the election, and never changes it. */
+public final class Connections {
+  /** What no announcement depends on waits for a later step. */
+  private static final long AFTERWARDS_NANOS = 20_000_000L;
+
+  /** The inputs that come from other parts. */
+  private record Input(
+      long election, long members, long health, boolean settled, boolean stopping) {}
+
+  private final String node;
+  private final MemberTable members;
+  private final LocalHealth health;
+  private final PeerHolders peers;
+  private final Replicas replicas;
+  private final LocalDrains drains = new LocalDrains();
+  private final HostSilence silence = new HostSilence();
+  private final Forwarding forwarding = new Forwarding();
+  private final Map<ServiceIp, KeptIp> ips = new LinkedHashMap<>();
+  private KernelReport.Support support = KernelReport.Support.NONE;
+  private Assignment assignment = Assignment.NONE;
+  private SortedMap<String, NodeFacts> facts = Collections.emptySortedMap();
+  private List<BgpStatus.Route> routes = List.of();
+  private Set<ServiceIp> drained = Set.of();
+  private Set<ServiceIp> serving = Set.of();
+  private KernelRequest.Watch watch = new KernelRequest.Watch(Set.of(), Set.of());
+  private KernelRequest.Replicate replication = new KernelRequest.Replicate(Map.of());
+  private ConnectionStatus status = ConnectionStatus.NONE;
+  private List<Problem> problems = List.of();
+  private @Nullable Input input;
+  private @Nullable Rings rings;
+  private @Nullable HolderReport report;
+  private @Nullable List<Byte> field;
+  private int keysMax;
+  private boolean used;
+  private boolean ready;
+  private boolean restarting;
+  private long viewNanos;
+  private boolean permitHeld = true;
+  private long updateNanos = Instants.NEVER;
+  private long afterwardsNanos = Instants.NEVER;
+
+  public Connections(String node, MemberTable members, OwnerTable table, LocalHealth health) {
+    this.node = node;
+    this.members = members;
+    this.health = health;
+    peers = new PeerHolders(node, members);
+    replicas = new Replicas(node, members, table, peers);
+  }
+
+  /** Records an event, before the election of its step. */
+  public void handle(Event event, long nowNanos) {
+    forwarding.handle(event, nowNanos);
+    switch (event) {
+      case Event.PlanChanged changed -> plan(changed);
+      case Event.ViewInstalled _ -> viewNanos = nowNanos;
+      case Event.RestartRequested _ -> restarting = true;
+      case Event.PermitChanged(boolean held) -> permitHeld = held;
+      case Event.KernelReported(KernelReport.Support next) -> support = next;
+      case Event.KernelReported(KernelReport.Counted(var connections)) ->
+          drains.counted(connections, nowNanos);
+      case Event.KernelReported(KernelReport.Probed(var answered)) -> {
+        if (!silence.probed(answered, nowNanos)) {
+          return;
+        }
+      }
+      default -> {
+        return;
+      }
+    }
+    input = null;
+  }
+
+  private void plan(Event.PlanChanged changed) {
+    ips.clear();
+    new TreeMap<>(changed.connections())
+        .forEach(
+            (ip, rule) ->
+                ips.put(
+                    ip,
+                    new KeptIp(
+                        ip,
+                        HolderReport.key(ip),
+                        rule,
+                        changed.addresses().containsKey(rule.service()))));
+    used |= !ips.isEmpty();
+    drained =
+        ips.values().stream()
+            .filter(it -> it.rule().drains())
+            .map(KeptIp::ip)
+            .collect(Collectors.toSet());
+  }
+
+  /** Follows an election, and returns the owned IPs that must wait for their rules. */
+  public Set<ServiceIp> elected(
+      Assignment next,
+      SortedMap<String, NodeFacts> known,
+      boolean stopping,
+      long nowNanos,
+      StepEffects out) {
+    if (!used) {
+      return Set.of();
+    }
+    NodeFacts self = known.get(node);
+    var now =
+        new Input(
+            next.election(),
+            members.revision(),
+            health.revision(),
+            self != null && self.settled(),
+            stopping);
+    if (!now.equals(input) || Instants.hasCome(updateNanos, nowNanos)) {
+      input = now;
+      assignment = next;
+      facts = known;
+      update(now, nowNanos, out);
+    }
+    forwarding.sendIfDue(nowNanos, out);
+    if (Instants.hasCome(afterwardsNanos, nowNanos)) {
+      afterwardsNanos = Instants.NEVER;
+      watchHosts(nowNanos, out);
+      prepareResets(out);
+      summarize();
+    }
+    return forwarding.gate.waiting();
+  }
+
+  private void update(Input now, long nowNanos, StepEffects out) {
+    peers.read(ips.values(), !ready, forwarding.lifetimeNanos(), nowNanos);
+    updateNanos = peers.expire(silence, nowNanos);
+    Set<ServiceIp> before = serving;
+    serving = served();
+    beginDrains(before, nowNanos, out);
+    Set<ServiceIp> joining = new HashSet<>(serving);
+    joining.removeAll(before);
+    if (!ready && now.settled) {
+      ready = true;
+      joining.addAll(drains.all().keySet());
+    }
+    drains.review(ips, ip -> obstacle(ip, nowNanos), nowNanos, out);
+    Set<ServiceIp> woken = drains.expire(nowNanos);
+    woken.removeAll(serving);
+    if (!woken.isEmpty() && support.resets()) {
+      out.send(new Effect.AskKernel(new KernelRequest.Wake(woken)));
+    }
+    if (!drains.all().equals(status.draining())) {
+      status =
+          new ConnectionStatus(
+              Collections.unmodifiableSortedMap(new TreeMap<>(drains.all())),
+              status.peers(),
+              status.absent());
+    }
+    // Until it is ready, a speaker leaves its predecessor's rules alone, and peers treat it as
+    // absent.
+
+    if (ready) {
+      forward(joining, nowNanos);
+    }
+    HolderReport next =
+        ips.isEmpty()
+            ? null
+            : new HolderReport(
+                support.forwards(),
+                support.resets(),
+                ready,
+                restarting || now.stopping,
+                now.stopping,
+                List.copyOf(support.cards().values()),
+                keys(drains.all().keySet()),
+                keys(serving),
+                ready ? peers.absences(viewNanos) : List.of());
+    field = Objects.equals(next, report) ? field : null;
+    report = next;
+    updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
+    afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
+  }
+
+  private Set<ServiceIp> served() {
+    Set<ServiceIp> served = new HashSet<>(assignment.owned().keySet());
+    routes.stream().filter(BgpStatus.Route::isAnnounced).forEach(route -> served.add(route.ip()));
+    served.retainAll(ips.keySet());
+    return served;
+  }
+
+  private boolean isForwarded(KeptIp ip) {
+    return support.forwards() && ip.rule().drains();
+  }
+
+  private Set<Integer> keys(Set<ServiceIp> held) {
+    Set<Integer> keys = new HashSet<>();
+    for (ServiceIp each : held) {
+      KeptIp ip = ips.get(each);
+      if (ready && ip != null && isForwarded(ip)) {
+        keys.add(ip.key());
+      }
+    }
+    return keys;
+  }
+
+  private void beginDrains(Set<ServiceIp> before, long nowNanos, StepEffects out) {
+
+    List<KeptIp> lost = new ArrayList<>();
+    for (KeptIp ip : ips.values()) {
+      boolean held =
+          before.contains(ip.ip())
+              || (!ready && peers.wasHeldHere(ip) && !drains.passesOn(ip.ip()));
+      if (held && isForwarded(ip) && !serving.contains(ip.ip())) {
+        if (isSick(ip)) {
+          drains.linger(ip.ip(), nowNanos);
+        } else {
+          lost.add(ip);
+        }
+      }
+    }
+    drains.begin(lost, !ready, nowNanos, out);
+  }
+
+  /* A speaker has its first check results before it is ready. */
+  private boolean isSick(KeptIp ip) {
+    return ready
+        && (!ip.rule().hasBackend() || health.of(ip.rule().service()) != ServiceHealth.HEALTHY);
+  }
+
+  private LocalDrains.@Nullable End obstacle(KeptIp ip, long nowNanos) {
+    if (serving.contains(ip.ip())) {
+      return LocalDrains.End.RETURNED;
+    }
+    if (!support.forwards()) {
+      return LocalDrains.End.DISABLED;
+    }
+    if (isSick(ip)) {
+      return LocalDrains.End.UNHEALTHY;
+    }
+    return drains.isCutOff(ip.ip(), ready && isUnreachable(ip), nowNanos)
+        ? LocalDrains.End.UNREACHABLE
+        : null;
+  }
+
+  /** Whether the owner passes nothing on, or this node's replies would not reach the clients. */
+  private boolean isUnreachable(KeptIp ip) {
+    NodeFacts self = facts.get(node);
+    String owner = assignment.owners().get(ip.ip());
+    HolderReport theirs = owner == null ? null : peers.live().get(owner);
+    NodeFacts member = owner == null || owner.equals(node) ? null : facts.get(owner);
+    return self == null
+        || self.lostSubnets().stream().anyMatch(it -> it.contains(ip.ip()))
+        || (member != null && member.settled() && (theirs == null || !theirs.holds(ip.key())));
+  }
+
+  private void forward(Set<ServiceIp> joining, long nowNanos) {
+    var next = new Rings(node, support.cards(), peers, silence);
+
+    for (KeptIp ip : ips.values()) {
+      boolean own = serving.contains(ip.ip()) || drains.all().containsKey(ip.ip());
+      if (isForwarded(ip) && (own || drains.passesOn(ip.ip()))) {
+        next.add(ip, own);
+      }
+    }
+    rings = next;
+
+    forwarding.set(next.rules, joining, nowNanos);
+  }
+
+  private void watchHosts(long nowNanos, StepEffects out) {
+    Set<String> nodes = new TreeSet<>();
+    peers.absent().forEach(each -> nodes.add(each.node));
+    HolderReport own = report;
+    peers
+        .live()
+        .forEach(
+            (peer, theirs) -> {
+              if (own != null && theirs.draining().stream().anyMatch(own::holds)) {
+                nodes.add(peer);
+              }
+            });
+    Set<Neighbour> hosts = new HashSet<>();
+    for (String peer : nodes) {
+      support
+          .cards()
+          .forEach(
+              (link, card) ->
+                  peers.reportOf(peer).addressesBeside(card).stream()
+                      .min(Comparator.comparing(ServiceIp::isIpv6))
+                      .ifPresent(address -> hosts.add(new Neighbour(peer, link, address))));
+    }
+    silence.watch(hosts, nowNanos);
+    var next = new KernelRequest.Watch(status.draining().keySet(), hosts);
+    if (!next.equals(watch)) {
+      watch = next;
+      out.send(new Effect.AskKernel(next));
+    }
+  }
+
+  private void prepareResets(StepEffects out) {
+    List<KeptIp> held =
+        ips.values().stream()
+            .filter(it -> support.resets() && it.rule().reset())
+            .filter(it -> serving.contains(it.ip()) || drains.all().containsKey(it.ip()))
+            .toList();
+    var next = new KernelRequest.Replicate(replicas.of(held, facts));
+    if (!next.equals(replication)) {
+      replication = next;
+      out.send(new Effect.AskKernel(next));
+    }
+    for (PeerHolders.Absent each : peers.absent()) {
+      if (each.dead && permitHeld && !facts.containsKey(each.node)) {
+        Set<ServiceIp> due =
+            held.stream()
+                .map(KeptIp::ip)
+                .filter(ip -> serving.contains(ip) && !each.reset.contains(ip))
+                .collect(Collectors.toSet());
+        if (each.reset.addAll(due)) {
+          out.send(new Effect.AskKernel(new KernelRequest.Reset(each.node, due)));
+        }
+      }
+    }
+  }
+
+  private void summarize() {
+    Map<Integer, ServiceIp> byKey = new HashMap<>();
+    ips.values().stream()
+        .filter(it -> it.rule().drains())
+        .forEach(it -> byKey.put(it.key(), it.ip()));
+    Map<ServiceIp, List<String>> draining = new HashMap<>();
+    Map<ServiceIp, List<String>> absent = new HashMap<>();
+    peers.live().forEach((peer, theirs) -> list(peer, theirs.draining(), byKey, draining));
+    peers.absent().forEach(each -> list(each.node, each.held.keySet(), byKey, absent));
+    status = new ConnectionStatus(status.draining(), draining, absent);
+    problems =
+        report == null || rings == null || byKey.isEmpty() || !support.forwards()
+            ? List.of()
+            : ConnectionProblems.of(node, facts, peers, rings, report, keysMax);
+  }
+
+  private static void list(
+      String peer,
+      Set<Integer> keys,
+      Map<Integer, ServiceIp> byKey,
+      Map<ServiceIp, List<String>> into) {
+    keys.stream()
+        .map(byKey::get)
+        .filter(Objects::nonNull)
+        .forEach(ip -> into.computeIfAbsent(ip, _ -> new ArrayList<>()).add(peer));
+  }
+
+  /** Completes the effects of a step: delays messages behind a claim, and provides for a stop. */
+  public List<Effect> finish(List<Effect> effects, long nowNanos) {
+    List<Effect> all = effects;
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.SetRoutes request) {
+        routes = request.status().routes();
+        updateNanos = used ? nowNanos : updateNanos;
+      } else if (effect instanceof Effect.Leave && used) {
+        all = Stream.concat(beforeStop().stream(), effects.stream()).toList();
+      }
+    }
+    return forwarding.gate.filter(all);
+  }
+
+  /** The host serves on without its speaker, and leads to the hosts that stopped before it. */
+  private List<Effect> beforeStop() {
+    Map<ServiceIp, Integer> seconds = new HashMap<>();
+    long longestNanos = 0;
+    for (KeptIp ip : ips.values()) {
+      if (drains.all().containsKey(ip.ip())) {
+        longestNanos = Math.max(longestNanos, ip.afterStopNanos());
+        if (ip.managed()) {
+          seconds.put(ip.ip(), (int) Math.ceilDiv(ip.afterStopNanos(), 1_000_000_000L));
+        }
+      }
+    }
+    Effect keep = new Effect.AskKernel(new KernelRequest.KeepAddresses(seconds));
+    return forwarding.hasTail() ? List.of(keep, forwarding.request(longestNanos)) : List.of(keep);
+  }
+
+  /** Returns the IPs whose other holders this speaker does not know yet. */
+  public Set<ServiceIp> unjoined() {
+    return ready ? Set.of() : drained;
+  }
+
+  /** Fits the field into half of {@code room} bytes, and returns the room that remains. */
+  public int fit(int room) {
+    int max = (room / 2 - HolderReport.HEAD_BYTES) / 4;
+    if (field == null || max != keysMax) {
+      keysMax = max;
+      field = report == null || max < 0 ? null : report.encode(max);
+    }
+    return room - (field == null ? 0 : field.size());
+  }
+
+  /** Returns this speaker's field of a description, or null. */
+  public @Nullable List<Byte> field() {
+    return field;
+  }
+
+  public ConnectionStatus status() {
+    return status;
+  }
+
+  public List<Problem> problems() {
+    return problems;
+  }
+
+  public long deadlineNanos() {
+    return Instants.earlier(
+        Instants.earlier(updateNanos, afterwardsNanos), forwarding.deadlineNanos());
+  }
+}

@@ -1,0 +1,80 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.ownership.ClaimGate;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the forwarding rules to the kernel, renews them, and holds a claim until they apply. */
+final class Forwarding {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+  private static final int LIFETIME_SECONDS = 5;
+
+  final ClaimGate gate = new ClaimGate();
+  private @Nullable Map<Hop, Set<ServiceIp>> rules;
+  private Set<ServiceIp> forwarded = Set.of();
+  private long renewNanos = Instants.NEVER;
+  private long restartNanos;
+  private long stallNanos;
+
+  void handle(Event event, long nowNanos) {
+    switch (event) {
+      case Event.RestartConfigured(long graceNanos, _) -> restartNanos = graceNanos;
+      case Event.StallConfigured(long graceNanos) -> stallNanos = graceNanos;
+      case Event.KernelReported(KernelReport.Applied(long number)) -> gate.confirmed(number);
+      default -> {}
+    }
+    gate.expire(nowNanos);
+  }
+
+  /**
+   * Returns how long a rule lasts without renewal: through a stall and a restart of the speaker.
+   */
+  long lifetimeNanos() {
+    return LIFETIME_SECONDS * SECOND_NANOS + stallNanos + restartNanos;
+  }
+
+  /** Replaces the rules. The newly {@code claimed} IPs wait for theirs. */
+  void set(Map<Hop, Set<ServiceIp>> next, Set<ServiceIp> claimed, long nowNanos) {
+    if (!next.equals(rules)) {
+      rules = next;
+      forwarded = new HashSet<>();
+      next.values().forEach(forwarded::addAll);
+      renewNanos = nowNanos;
+    }
+    gate.retain(forwarded);
+    gate.claim(claimed.stream().filter(forwarded::contains).collect(Collectors.toSet()));
+  }
+
+  void sendIfDue(long nowNanos, StepEffects out) {
+    if (Instants.hasCome(renewNanos, nowNanos)) {
+      out.frame(request(0));
+      renewNanos = forwarded.isEmpty() ? Instants.NEVER : nowNanos + SECOND_NANOS;
+    }
+    gate.startWaiting(nowNanos);
+  }
+
+  /** Returns a request for the present rules, which then last for {@code nanos} or more. */
+  Effect request(long nanos) {
+    int seconds = (int) Math.ceilDiv(Math.max(nanos, lifetimeNanos()), SECOND_NANOS);
+    return new Effect.AskKernel(
+        new KernelRequest.Forward(
+            gate.request(forwarded), Objects.requireNonNullElse(rules, Map.of()), seconds));
+  }
+
+  boolean hasTail() {
+    return rules != null && rules.keySet().stream().anyMatch(hop -> hop.tail() != null);
+  }
+
+  long deadlineNanos() {
+    return Instants.earlier(renewNanos, gate.deadlineNanos());
+  }
+}

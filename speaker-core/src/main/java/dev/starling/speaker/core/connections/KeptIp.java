@@ -1,0 +1,23 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.ServiceIp;
+
+/**
+ * An IP with the setting {@code connections}.
+ *
+ * @param key its name in a {@link HolderReport}
+ * @param managed whether the speaker puts the address on the host, so that it expires without one
+ */
+record KeptIp(ServiceIp ip, int key, ConnectionRule rule, boolean managed) {
+  /** A speaker recognises its addresses by a lifetime of at most this. */
+  private static final long ADDRESS_NANOS_MAX = 300_000_000_000L;
+
+  long drainNanos() {
+    return rule.drain().toNanos();
+  }
+
+  /** Returns how long a host serves its connections after its speaker has stopped. */
+  long afterStopNanos() {
+    return managed ? Math.min(drainNanos(), ADDRESS_NANOS_MAX) : drainNanos();
+  }
+}

@@ -1,0 +1,30 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.LinkAddress;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/** What the edges that keep connections tell the core. The collections must not be modified. */
+public sealed interface KernelReport {
+  /**
+   * What this host can do; reported once the settings ask for it, and on each change.
+   *
+   * @param cards the host's own addresses on each link where clients' packets may arrive
+   */
+  record Support(boolean forwards, boolean resets, SortedMap<String, List<LinkAddress>> cards)
+      implements KernelReport {
+    public static final Support NONE = new Support(false, false, Collections.emptySortedMap());
+  }
+
+  /** The kernel has taken or refused the {@link KernelRequest.Forward} with this number. */
+  record Applied(long number) implements KernelReport {}
+
+  /** The open connections of each counted IP, also where there is none. */
+  record Counted(Map<ServiceIp, Integer> connections) implements KernelReport {}
+
+  /** Whether each host has answered its last probe. A silent host is probed every 100 ms. */
+  record Probed(Map<Neighbour, Boolean> answered) implements KernelReport {}
+}

@@ -1,0 +1,32 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import java.util.Map;
+import java.util.Set;
+
+/** What the core asks of the edges that keep connections. The collections must not be modified. */
+public sealed interface KernelRequest {
+  /**
+   * Replace all forwarding rules, then report {@link KernelReport.Applied}. The core repeats the
+   * request each second while there are rules. The rules of an earlier speaker stay until the first
+   * request.
+   */
+  record Forward(long number, Map<Hop, Set<ServiceIp>> rules, int lifetimeSeconds)
+      implements KernelRequest {}
+
+  /** Keep counting these IPs' connections and probing these hosts. Replaces the last request. */
+  record Watch(Set<ServiceIp> counted, Set<Neighbour> probed) implements KernelRequest {}
+
+  /** Keep sending each member the connections of these IPs. Replaces the last request. */
+  record Replicate(Map<MemberId, Set<ServiceIp>> replicas) implements KernelRequest {}
+
+  /** Reset the connections that a dead host had to these IPs, which this node serves. */
+  record Reset(String node, Set<ServiceIp> ips) implements KernelRequest {}
+
+  /** The drain time has passed: prompt this node's remaining clients to send a packet. */
+  record Wake(Set<ServiceIp> ips) implements KernelRequest {}
+
+  /** The speaker stops. Each managed address with connections stays for so many seconds. */
+  record KeepAddresses(Map<ServiceIp, Integer> seconds) implements KernelRequest {}
+}

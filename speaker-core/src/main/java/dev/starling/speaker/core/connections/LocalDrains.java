@@ -1,0 +1,176 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.connections.ConnectionStatus.Drain;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which IPs this node drains after it has lost them, and when each drain ends. */
+final class LocalDrains {
+  /** Clients may open connections here until the successor's last gratuitous ARP, at 3.3 s. */
+  private static final long SHORTEST_NANOS = 3_500_000_000L;
+
+  /** The peers take this node out of their rings within this time. */
+  private static final long LINGER_NANOS = 1_500_000_000L;
+
+  /** Why a drain has ended, with the word for the log. */
+  enum End {
+    CLOSED("closed"),
+    EXPIRED("expired"),
+    RETURNED("returned"),
+    UNHEALTHY("unhealthy"),
+    UNREACHABLE("unreachable"),
+    DISABLED("disabled");
+
+    final String word;
+
+    End(String word) {
+      this.word = word;
+    }
+  }
+
+  private record Ended(long untilNanos, boolean wakes) {}
+
+  private final SortedMap<ServiceIp, Drain> draining = new TreeMap<>();
+  private final Map<ServiceIp, Ended> lingering = new HashMap<>();
+  private final Map<ServiceIp, Long> cutOffNanos = new HashMap<>();
+  private final Set<ServiceIp> unlogged = new HashSet<>();
+  private final Set<ServiceIp> empty = new HashSet<>();
+
+  SortedMap<ServiceIp, Drain> all() {
+    return draining;
+  }
+
+  /** Whether peers may send this node packets for the IP, although it does not serve it. */
+  boolean passesOn(ServiceIp ip) {
+    return draining.containsKey(ip) || lingering.containsKey(ip);
+  }
+
+  /** Begins drains. The {@code inherited} ones are no news, and most end when the IP returns. */
+  void begin(List<KeptIp> ips, boolean inherited, long nowNanos, StepEffects out) {
+    for (KeptIp ip : ips) {
+      lingering.remove(ip.ip());
+      draining.put(
+          ip.ip(), new Drain(ip.rule().service(), null, nowNanos, nowNanos + ip.drainNanos()));
+    }
+    if (inherited) {
+      ips.forEach(ip -> unlogged.add(ip.ip()));
+    } else if (!ips.isEmpty()) {
+      out.note(new Note.ConnectionDrainBegan(ips.getFirst().ip().text(), ips.size()));
+    }
+  }
+
+  /** Keeps passing packets on for a moment, without a drain. */
+  void linger(ServiceIp ip, long nowNanos) {
+    lingering.put(ip, new Ended(nowNanos + LINGER_NANOS, false));
+  }
+
+  void counted(Map<ServiceIp, Integer> connections, long nowNanos) {
+    connections.forEach(
+        (ip, count) -> {
+          Drain drain = draining.get(ip);
+          if (drain != null) {
+            draining.put(
+                ip, new Drain(drain.service(), count, drain.sinceNanos(), drain.untilNanos()));
+            if (count == 0 && nowNanos - drain.sinceNanos() >= SHORTEST_NANOS) {
+              empty.add(ip);
+            }
+          }
+        });
+  }
+
+  /** Whether a drain has been {@code unreachable} for longer than a move of the IP explains. */
+  boolean isCutOff(ServiceIp ip, boolean unreachable, long nowNanos) {
+    if (!unreachable) {
+      cutOffNanos.remove(ip);
+      return false;
+    }
+    return Instants.hasCome(
+        cutOffNanos.computeIfAbsent(ip, _ -> nowNanos + SHORTEST_NANOS), nowNanos);
+  }
+
+  /** Ends the drains that are over, or for which {@code obstacle} has a cause. */
+  void review(
+      Map<ServiceIp, KeptIp> ips,
+      Function<KeptIp, @Nullable End> obstacle,
+      long nowNanos,
+      StepEffects out) {
+    Map<End, List<ServiceIp>> ended = new TreeMap<>();
+    for (var each : draining.entrySet()) {
+      KeptIp ip = ips.get(each.getKey());
+      End end = End.DISABLED;
+      if (ip != null && ip.rule().drains()) {
+        Drain was = each.getValue();
+        each.setValue(
+            new Drain(
+                was.service(),
+                was.connections(),
+                was.sinceNanos(),
+                was.sinceNanos() + ip.drainNanos()));
+        end = obstacle.apply(ip);
+      }
+      if (end == null && empty.contains(each.getKey())) {
+        end = End.CLOSED;
+      } else if (end == null && Instants.hasCome(each.getValue().untilNanos(), nowNanos)) {
+        end = End.EXPIRED;
+      }
+      if (end != null) {
+        ended.computeIfAbsent(end, _ -> new ArrayList<>()).add(each.getKey());
+        lingering.put(
+            each.getKey(),
+            new Ended(
+                nowNanos + LINGER_NANOS, end == End.EXPIRED && ip != null && ip.rule().reset()));
+      }
+    }
+    empty.clear();
+    ended.forEach(
+        (end, over) -> {
+          int left =
+              over.stream()
+                  .map(draining::remove)
+                  .mapToInt(it -> Objects.requireNonNullElse(it.connections(), 0))
+                  .sum();
+          if (end != End.RETURNED || !unlogged.containsAll(over)) {
+            out.note(
+                new Note.ConnectionDrainEnded(over.getFirst().text(), over.size(), left, end.word));
+          }
+        });
+    unlogged.retainAll(draining.keySet());
+    cutOffNanos.keySet().retainAll(draining.keySet());
+  }
+
+  /** Ends the lingering that is over, and returns the IPs whose clients are to be woken. */
+  Set<ServiceIp> expire(long nowNanos) {
+    Set<ServiceIp> woken = new HashSet<>();
+    lingering.forEach(
+        (ip, it) -> {
+          if (it.wakes && Instants.hasCome(it.untilNanos, nowNanos)) {
+            woken.add(ip);
+          }
+        });
+    lingering.values().removeIf(it -> Instants.hasCome(it.untilNanos, nowNanos));
+    return woken;
+  }
+
+  long deadlineNanos() {
+    return Stream.concat(
+            draining.values().stream().map(Drain::untilNanos),
+            lingering.values().stream().map(Ended::untilNanos))
+        .reduce(
+            cutOffNanos.values().stream().reduce(Instants.NEVER, Instants::earlier),
+            Instants::earlier);
+  }
+}

@@ -1,0 +1,52 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.Election;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Chooses the member that would wake an IP's clients if this node died. */
+record Replicas(String node, MemberTable members, OwnerTable table, PeerHolders peers) {
+  Map<MemberId, Set<ServiceIp>> of(List<KeptIp> held, SortedMap<String, NodeFacts> facts) {
+    SortedMap<String, NodeFacts> others = new TreeMap<>(facts);
+    others.remove(node);
+    Map<String, MemberId> able = new HashMap<>();
+    for (MemberId member : members.others()) {
+      HolderReport report = peers.live().get(members.nameOf(member));
+      if (report != null && report.resets()) {
+        able.put(members.nameOf(member), member);
+      }
+    }
+    Map<MemberId, Set<ServiceIp>> replicas = new TreeMap<>();
+    for (KeptIp ip : held) {
+      heirs(ip, others)
+          .map(able::get)
+          .filter(Objects::nonNull)
+          .limit(Hop.SIZE_MAX)
+          .forEach(member -> replicas.computeIfAbsent(member, _ -> new HashSet<>()).add(ip.ip()));
+    }
+    return replicas;
+  }
+
+  /* Without an owner, the router may send a client's reply to any node. */
+  private Stream<String> heirs(KeptIp ip, SortedMap<String, NodeFacts> others) {
+    OwnerTable.Wanted want = table.wanted().get(ip.ip());
+    if (want != null) {
+      return Stream.ofNullable(Election.owner(want.demand(), want.order(), others));
+    }
+    return peers.live().entrySet().stream()
+        .filter(it -> !ip.rule().drains() || it.getValue().holds(ip.key()))
+        .map(Map.Entry::getKey);
+  }
+}

@@ -1,0 +1,300 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.connections.KernelReport;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.sim.SimConnections.Connection;
+import dev.starling.speaker.sim.SimConnections.Fate;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** The setting {@code connections}, with placement, addresses, restarts, stalls and BGP. */
+class ConnectionsSimTest {
+  private static final Duration DRAIN = Duration.ofMinutes(5);
+
+  @Test
+  void noPlannedMoveBreaksAConnection() {
+    simulate(
+        DRAIN,
+        run -> {
+          for (int round = 0; round < 8; round++) {
+            run.change(run.placed.random.nextInt(run.placed.size));
+            run.talk(run.placed.random.nextLong(2_500, 5_000));
+            run.expectDelivered();
+          }
+          run.cluster.nodes.stream()
+              .filter(node -> !node.alive)
+              .toList()
+              .forEach(node -> run.start(node.index));
+          run.talk(12_000);
+          run.tcp.open.clear();
+          run.cluster.runMillis(8_000);
+          assertThat(run.tcp.anyForwards()).isFalse();
+        });
+  }
+
+  @Test
+  void aPortThatPassesNothingForAMomentBreaksNoConnection() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.cluster.faults.cut(run.owner);
+          run.talk(run.placed.random.nextLong(300, 1_900));
+          run.cluster.faults.heal();
+          run.talk(12_000);
+          run.expectDelivered();
+        });
+  }
+
+  @Test
+  void theClientsOfADeadHostAreWokenAfterTwoSecondsAndNoOthers() {
+    simulate(
+        DRAIN,
+        run -> {
+          if (run.placed.random.nextBoolean()) {
+            run.drainOwner();
+          }
+          List<Connection> lost =
+              run.tcp.open.stream().filter(it -> it.host() == run.owner).toList();
+          run.cluster.faults.cut(run.owner);
+          run.cluster.kill(run.owner);
+          run.talk(2_000);
+          run.cluster.runMillis(700);
+          assertThat(run.tcp.woken).isNotEmpty().hasSameElementsAs(lost);
+          run.expectDelivered();
+        });
+  }
+
+  @Test
+  void aDrainEndsAtItsTimeAndWakesTheClients() {
+    simulate(
+        Duration.ofSeconds(6),
+        run -> {
+          run.drainOwner();
+          run.talk(4_500);
+          run.cluster.runMillis(4_000);
+          assertThat(run.tcp.woken).contains(run.first);
+          assertThat(run.tcp.anyForwards()).isFalse();
+          assertThat(run.cluster.addresses.has(run.owner, run.first.ip())).isFalse();
+        });
+  }
+
+  @Test
+  void aNodeWhoseCheckFailsIsNotDrainedTo() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.drainOwner();
+          run.placed.setHealth(run.owner, ServiceHealth.DEMOTED);
+          run.cluster.runMillis(50);
+          assertThat(run.send(run.first))
+              .isEqualTo(run.cluster.fromFiles ? Fate.RESET : Fate.DELIVERED);
+        });
+  }
+
+  @Test
+  void aDrainEndsEarlyIfTheNextOwnerCannotForward() {
+    simulate(
+        DRAIN,
+        run -> {
+          SimNode owner = run.cluster.nodes.get(run.owner);
+          run.cluster.nodes.stream()
+              .filter(node -> node.index != run.owner)
+              .forEach(
+                  node ->
+                      run.cluster.step(node, new Event.KernelReported(KernelReport.Support.NONE)));
+          run.cluster.drain(run.owner, true);
+          run.cluster.runMillis(4_000);
+          run.placed.agreedOwners();
+          assertThat(owner.speaker.diagnosis().connections().draining()).isEmpty();
+          assertThat(owner.speaker.diagnosis().problems())
+              .extracting(Problem::cause)
+              .contains("connections_peer_unable");
+        });
+  }
+
+  @Test
+  void theRulesOfDeadSpeakersExpire() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.drainOwner();
+          run.cluster.nodes.forEach(node -> run.cluster.kill(node.index));
+          assertThat(run.tcp.anyForwards()).isTrue();
+          run.cluster.runMillis(18_100);
+          assertThat(run.tcp.anyForwards()).isFalse();
+        });
+  }
+
+  @Test
+  void everyNextHopOfARouterReachesEveryConnection() {
+    RoutedCluster.simulate(
+        100,
+        3,
+        5,
+        routed -> {
+          Cluster cluster = routed.cluster;
+          ServiceIp ip = RoutedCluster.WEB;
+          cluster.configuration.connections =
+              Map.of(ip, new ConnectionRule("web-bgp", DRAIN, true, true));
+          routed.startAll();
+          cluster.nodes.forEach(cluster.connections::start);
+          cluster.runMillis(100);
+          routed.all().forEach(host -> cluster.connections.open.add(new Connection(ip, host)));
+          cluster.afterStep =
+              (_, _) ->
+                  cluster.connections.open.forEach(
+                      it ->
+                          cluster
+                              .router
+                              .nextHops(ip)
+                              .forEach(
+                                  hop ->
+                                      assertThat(cluster.connections.send(it, hop))
+                                          .as("%s by %d", it, hop)
+                                          .isEqualTo(Fate.DELIVERED)));
+          for (int round = 0; round < 6; round++) {
+            SimNode node = cluster.nodes.get(routed.random.nextInt(1, routed.size));
+            if (!node.alive) {
+              routed.start(node.index);
+              cluster.connections.start(cluster.nodes.get(node.index));
+            } else if (mayStop(cluster) && routed.random.nextBoolean()) {
+              cluster.terminate(node.index);
+            } else {
+              cluster.drain(node.index, !node.draining);
+            }
+            cluster.runMillis(4_000);
+            assertThat(routed.all()).allMatch(host -> cluster.addresses.has(host, ip));
+          }
+        });
+  }
+
+  /** The rule that a stopped speaker leaves cannot change, so it leads to one other host only. */
+  private static boolean mayStop(Cluster cluster) {
+    return cluster.nodes.stream().filter(node -> !node.alive).count() < 2;
+  }
+
+  private static void simulate(Duration drain, Consumer<Run> history) {
+    assertThat(
+            Histories.firstFailure(
+                Math.max(2, Histories.COUNT / 100),
+                seed -> PlacedCluster.run(seed, 2, it -> history.accept(new Run(it, drain)))))
+        .isEmpty();
+  }
+
+  /** A settled cluster, whose clients connect to each host that announces an IP. */
+  private static final class Run {
+    final PlacedCluster placed;
+    final Cluster cluster;
+    final SimConnections tcp;
+    final List<ServiceIp> ips;
+    final int owner;
+    final Connection first;
+
+    Run(PlacedCluster placed, Duration drain) {
+      this.placed = placed;
+      cluster = placed.cluster;
+      tcp = cluster.connections;
+      ips = cluster.ips.subList(0, 3);
+      cluster.stallNanos = 3_000_000_000L;
+      cluster.graceNanos = placed.random.nextInt(2) * 10_000_000_000L;
+      cluster.configuration.unique = placed.random.nextBoolean();
+      cluster.configuration.addresses =
+          placed.random.nextBoolean() ? Map.of("web", AddressMode.OWNER) : Map.of();
+      cluster.configuration.connections =
+          ips.stream()
+              .collect(
+                  Collectors.toMap(ip -> ip, _ -> new ConnectionRule("web", drain, true, true)));
+      for (int i = 0; i < placed.size; i++) {
+        start(i);
+      }
+      cluster.runMillis(12_000);
+      talk(1);
+      first = tcp.open.iterator().next();
+      owner = first.host();
+    }
+
+    void start(int index) {
+      placed.start(index);
+      tcp.start(cluster.nodes.get(index));
+    }
+
+    void drainOwner() {
+      cluster.drain(owner, true);
+      talk(1_000);
+    }
+
+    void change(int index) {
+      SimNode node = cluster.nodes.get(index);
+      boolean last =
+          cluster.nodes.stream()
+              .noneMatch(
+                  it -> it.index != index && it.alive && !it.draining && it.speaker.isSettled());
+      if (!node.alive) {
+        start(index);
+        return;
+      }
+      switch (placed.random.nextInt(last ? 2 : mayStop(cluster) ? 5 : 3)) {
+        case 0 -> cluster.pause(index, 1_500);
+        case 1 -> {
+          Collections.fill(placed.prefer, placed.someNodes());
+          cluster.nodes.forEach(each -> placed.reload(each.index));
+        }
+        case 2 -> cluster.drain(index, !node.draining);
+        case 3 -> cluster.terminate(index);
+        default -> {
+          cluster.say("restart " + node.name);
+          node.drainUntilNanos = cluster.nowNanos() + 1_050_000_000L;
+          cluster.step(node, new Event.RestartRequested());
+          talk(1_500);
+          start(index);
+        }
+      }
+    }
+
+    Fate send(Connection connection) {
+      return tcp.send(connection, Objects.requireNonNull(tcp.neighbours.get(connection.ip())));
+    }
+
+    /** Every connection sends a packet after each step of any speaker. */
+    void talk(long millis) {
+      cluster.afterStep = (_, _) -> exchange();
+      cluster.runMillis(millis);
+      exchange();
+      cluster.afterStep = (_, _) -> {};
+      assertThat(tcp.woken).isEmpty();
+    }
+
+    private void exchange() {
+      ips.forEach(
+          ip -> tcp.open.add(new Connection(ip, Objects.requireNonNull(tcp.neighbours.get(ip)))));
+      for (Connection each : tcp.open) {
+        if (send(each) == Fate.RESET) {
+          throw new AssertionError(each + " is reset");
+        }
+      }
+    }
+
+    void expectDelivered() {
+      assertThat(tcp.open)
+          .allMatch(it -> send(it) == Fate.DELIVERED, "delivered")
+          .allMatch(
+              it ->
+                  cluster.configuration.addresses.isEmpty()
+                      || cluster.addresses.has(it.host(), it.ip()),
+              "has the address");
+    }
+  }
+}

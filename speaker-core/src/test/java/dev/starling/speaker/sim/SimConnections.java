@@ -1,0 +1,202 @@
+package dev.starling.speaker.sim;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.connections.Hop;
+import dev.starling.speaker.core.connections.KernelReport;
+import dev.starling.speaker.core.connections.KernelRequest;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Clients' TCP connections, each host's forwarding rules, and the threads that set them. */
+final class SimConnections {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+
+  /** An open connection, which one host knows. */
+  record Connection(ServiceIp ip, int host) {}
+
+  /** What becomes of a client's packet. */
+  enum Fate {
+    DELIVERED,
+    DROPPED,
+    RESET
+  }
+
+  private record Rules(Map<Hop, Set<ServiceIp>> hops, long untilNanos) {}
+
+  final Set<Connection> open = new LinkedHashSet<>();
+
+  /** The connections that a speaker has reset or woken. */
+  final Set<Connection> woken = new HashSet<>();
+
+  /** The nodes without nf_tables. */
+  final Set<Integer> unable = new HashSet<>();
+
+  /** The host that announced each IP last, which is where clients send to. */
+  final Map<ServiceIp, Integer> neighbours = new HashMap<>();
+
+  private final Cluster cluster;
+  private final SplittableRandom random = new SplittableRandom(37);
+  private final Map<Integer, Rules> rules = new HashMap<>();
+  private final Map<SimNode, KernelRequest.Forward> pending = new HashMap<>();
+  private final Map<SimNode, KernelRequest.Watch> watches = new HashMap<>();
+  private final Map<Integer, KernelRequest.Replicate> replicas = new HashMap<>();
+
+  SimConnections(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Starts the threads of a speaker whose settings keep connections. */
+  void start(SimNode node) {
+    List<LinkAddress> card =
+        List.of(
+            new LinkAddress(ServiceIp.of("198.51.100." + (node.index + 1)), 24),
+            new LinkAddress(ServiceIp.of("fe80::" + Integer.toHexString(node.index + 1)), 64));
+    boolean able = !unable.contains(node.index);
+    report(node, new KernelReport.Support(able, able, new TreeMap<>(Map.of(SimNode.LINK, card))));
+    poll(node, 0);
+  }
+
+  private static int hostOf(ServiceIp address) {
+    byte[] bytes = address.address().getAddress();
+    return bytes[bytes.length - 1] - 1;
+  }
+
+  private void report(SimNode node, KernelReport report) {
+    cluster.step(node, new Event.KernelReported(report));
+  }
+
+  private void poll(SimNode node, int round) {
+    KernelRequest.Watch watch = watches.get(node);
+    if (watch != null && !watch.probed().isEmpty()) {
+      report(
+          node,
+          new KernelReport.Probed(
+              watch.probed().stream()
+                  .collect(
+                      Collectors.toMap(
+                          it -> it,
+                          it ->
+                              passes(node.index, hostOf(it.address()))
+                                  && passes(hostOf(it.address()), node.index)))));
+    }
+    if (watch != null && !watch.counted().isEmpty() && round % 10 == 0) {
+      report(
+          node,
+          new KernelReport.Counted(
+              watch.counted().stream()
+                  .collect(
+                      Collectors.toMap(
+                          ip -> ip, ip -> open.contains(new Connection(ip, node.index)) ? 1 : 0))));
+    }
+    cluster.timeline.in(
+        SECOND_NANOS / 10, () -> cluster.whenAwake(node, () -> poll(node, round + 1)));
+  }
+
+  private boolean passes(int from, int to) {
+    return cluster.faults.reaches(from, to) && cluster.network.passes(from, to);
+  }
+
+  void ask(SimNode node, KernelRequest request) {
+    switch (request) {
+      case KernelRequest.Forward forward -> {
+        pending.put(node, forward);
+        cluster.timeline.in(1 + random.nextLong(3_000_000), () -> apply(node));
+      }
+      case KernelRequest.Watch watch -> watches.put(node, watch);
+      case KernelRequest.Replicate replicate -> {
+        if (cluster.faults.hearsClient(node.index)) {
+          replicas.put(node.index, replicate);
+        }
+      }
+      case KernelRequest.Reset(String dead, var ips) ->
+          reset(node, Integer.parseInt(dead.substring(1)) - 1, ips);
+      case KernelRequest.Wake(var ips) -> ips.forEach(ip -> wake(new Connection(ip, node.index)));
+      case KernelRequest.KeepAddresses(var seconds) ->
+          seconds.forEach(
+              (ip, time) -> {
+                if (open.contains(new Connection(ip, node.index))) {
+                  cluster.addresses.keep(node, ip, time);
+                }
+              });
+    }
+  }
+
+  private void apply(SimNode node) {
+    KernelRequest.Forward request = pending.remove(node);
+    if (request != null) {
+      Rules before =
+          rules.put(
+              node.index,
+              new Rules(
+                  request.rules(), cluster.nowNanos() + request.lifetimeSeconds() * SECOND_NANOS));
+      if (before == null || !before.hops.equals(request.rules())) {
+        cluster.say(node.name + " forwards " + request.rules());
+      }
+      cluster.whenAwake(node, () -> report(node, new KernelReport.Applied(request.number())));
+    }
+  }
+
+  private void reset(SimNode node, int dead, Set<ServiceIp> ips) {
+    KernelRequest.Replicate sent = replicas.get(dead);
+    if (sent != null && cluster.faults.hearsClient(node.index)) {
+      sent.replicas().getOrDefault(node.id, Set.of()).stream()
+          .filter(ips::contains)
+          .forEach(ip -> wake(new Connection(ip, dead)));
+    }
+  }
+
+  private void wake(Connection connection) {
+    if (open.remove(connection)) {
+      cluster.say("wake " + connection);
+      woken.add(connection);
+    }
+  }
+
+  /** Whether any host has a rule in force. */
+  boolean anyForwards() {
+    return rules.values().stream()
+        .anyMatch(it -> !it.hops.isEmpty() && it.untilNanos - cluster.nowNanos() > 0);
+  }
+
+  /** Follows a packet of {@code connection} from the host {@code first}, as {@link Hop} says. */
+  Fate send(Connection connection, int first) {
+    int ttl = 64;
+    int host = first;
+    boolean arrives = cluster.faults.hearsClient(first);
+    while (arrives && host != connection.host) {
+      Hop hop = hopOf(host, connection.ip);
+      if (hop == null) {
+        return Fate.RESET;
+      }
+      ttl = ttl > Hop.TTL_MAX ? Hop.TTL_BASE + hop.size() : ttl;
+      ServiceIp to = ttl > Hop.TTL_BASE && hop.next() != null ? hop.next() : hop.tail();
+      if (to == null || --ttl == 0) {
+        return Fate.RESET;
+      }
+      arrives = passes(host, hostOf(to));
+      host = hostOf(to);
+    }
+    return arrives ? Fate.DELIVERED : Fate.DROPPED;
+  }
+
+  private @Nullable Hop hopOf(int host, ServiceIp ip) {
+    Rules set = rules.get(host);
+    return set == null || set.untilNanos - cluster.nowNanos() <= 0
+        ? null
+        : set.hops.entrySet().stream()
+            .filter(it -> it.getValue().contains(ip))
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .orElse(null);
+  }
+}
