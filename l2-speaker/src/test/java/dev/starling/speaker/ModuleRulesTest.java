@@ -426,8 +426,7 @@ final class ModuleRulesTest {
   private static final class PackageFamilies implements SliceAssignment {
     private static final Pattern PART =
         Pattern.compile(
-            "(?<=speaker\\.cli|speaker\\.config|speaker\\.core|kube\\.model|kube\\.writes"
-                + "|membership\\.jgroups)\\..*");
+            "(?<=speaker\\.cli|speaker\\.config|speaker\\.core|membership\\.jgroups)\\..*");
 
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {

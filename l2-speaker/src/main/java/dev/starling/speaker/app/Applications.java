@@ -19,24 +19,27 @@ final class Applications {
   private boolean stopping;
 
   /**
-   * Connects running checks to the core, which must have the plan.
+   * Takes over running checks.
    *
    * @param permit returns until when the speaker may answer
    */
   Applications(
       SpeakerSettings config,
       HealthMonitor health,
-      Consumer<Event.HealthChanged> core,
       LongSupplier permit,
       LongSupplier stallGraceNanos) {
     this.health = health;
-    health.postTo(core);
     hooks =
         new HookRunner(
             config.node(), () -> permit.getAsLong() - System.nanoTime() > 0, health::isHealthy);
     hooks.tolerate(stallGraceNanos);
     health.follow(hooks::tenure);
     this.config = config;
+  }
+
+  /** Connects the checks to the core, which must have the plan. */
+  void postTo(Consumer<Event.HealthChanged> core) {
+    health.postTo(core);
   }
 
   /** Enables the commands, once the speaker has its port and a view. */

@@ -91,6 +91,7 @@ final class RunningSpeaker {
   private static final long LOOP_STALL_NANOS = 2_000_000_000L;
 
   private final CountDownLatch left = new CountDownLatch(1);
+  private final CompletableFuture<Boolean> joined = new CompletableFuture<>();
   private final PeerExchange peers = new PeerExchange();
   private final ServiceWarnings warnings = new ServiceWarnings();
   private final FatalErrorHandler fatalErrors;
@@ -131,7 +132,7 @@ final class RunningSpeaker {
    */
   record Identity(String version, Instant executed) {}
 
-  /** Joins the group and opens the links, in the background. */
+  /** Connects the parts. No thread calls back into this object before {@link #join}. */
   private RunningSpeaker(
       SpeakerSettings config,
       HealthMonitor health,
@@ -144,10 +145,10 @@ final class RunningSpeaker {
     inForce = config;
     bgp = new BgpWorker(this::startDaemons, queue::post, fatalErrors);
     echo = new EchoProbers(config.bind());
-    var joined = new CompletableFuture<Boolean>();
+
     deadNodes = new DeadNodeWiring(config, peers);
     membership =
-        MembershipWiring.create(config, keys, echo, deadNodes.listenTo(membershipEvents(joined)));
+        MembershipWiring.create(config, keys, echo, deadNodes.listenTo(membershipEvents()));
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     fatalErrors.silencedBy(ports::silence);
@@ -158,29 +159,21 @@ final class RunningSpeaker {
             membership::expect,
             control::post,
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
-    configureRestart(config);
-    control.restore(queue::post);
     plans =
         config.kubernetes() == null
             ? new FilePlanSource(config, targets)
             : new KubernetesPlanSource(config, targets, restart, fatalErrors);
-    plans.start();
-    applications = new Applications(config, health, queue::post, permit, this::stallGraceNanos);
+    applications = new Applications(config, health, permit, this::stallGraceNanos);
     groups = new MulticastGroups(fatalErrors);
     Ports.Host host = Ports.Host.real(groups, queue);
     links = new LinkWorker(thread -> new Ports(ports, queue, host, permit, thread), fatalErrors);
     addresses = new AddressWorker(config, queue::post, this::isSettled);
-    // Without its port this may be a second speaker, and the host belongs to the first.
-    var _ = joined.thenRun(addresses::begin);
-    var _ = joined.thenRun(applications::begin);
     reporter = new NoteReporter(identity.executed(), this::warmUp);
     reporter.forwardTo(((Consumer<Note>) plans::onNote).andThen(peers::onNote));
     notifications = new NotificationDispatcher(reporter);
     loop = loop(config);
     heap = new HeapKeeper(loop::isCalm, membership::announcePause, config.detection().timeout());
-    loop.start();
     watchdog = new Watchdog(loop::turnNanos, fatalErrors);
-    watchdog.start();
     deadline =
         new ProgressDeadline(
             membership::activity, loop::transientState, config.settle(), System::nanoTime);
@@ -193,8 +186,21 @@ final class RunningSpeaker {
             new SystemdNotifier.Sources(bgpMonitor::isReady, loop::turnNanos, this::statusLine));
   }
 
-  private MembershipEvents membershipEvents(CompletableFuture<Boolean> joined) {
-    return new MembershipEvents(queue, view -> onView(view, joined)).divertingTo(peers::accept);
+  /** Joins the group and opens the links, in the background. */
+  private void join() {
+    configureRestart(inForce);
+    control.restore(queue::post);
+    plans.start();
+    applications.postTo(queue::post);
+    // Without its port this may be a second speaker, and the host belongs to the first.
+    var _ = joined.thenRun(addresses::begin);
+    var _ = joined.thenRun(applications::begin);
+    loop.start();
+    watchdog.start();
+  }
+
+  private MembershipEvents membershipEvents() {
+    return new MembershipEvents(queue, this::onView).divertingTo(peers::accept);
   }
 
   private Daemons startDaemons() {
@@ -212,8 +218,7 @@ final class RunningSpeaker {
   }
 
   private long stallGraceNanos() {
-    Loop made = loop;
-    return made == null ? 0 : made.diagnosis().stalls().graceNanos();
+    return loop.diagnosis().stalls().graceNanos();
   }
 
   private String statusLine() {
@@ -264,6 +269,7 @@ final class RunningSpeaker {
     RunningSpeaker speaker =
         new RunningSpeaker(
             source.inForce(), health, stretching.ring(keys), identity, fatalErrors, restart);
+    speaker.join();
     if (config.realtime()) {
       speaker.realTime = RealTime.begin();
     }
@@ -336,9 +342,7 @@ final class RunningSpeaker {
   }
 
   private boolean isSettled() {
-    // The threads that ask may start before the constructor has made the loop.
-    Loop made = loop;
-    return made != null && made.isSettled();
+    return loop.isSettled();
   }
 
   private void onRestart(RestartState state) {
@@ -346,7 +350,7 @@ final class RunningSpeaker {
     left.countDown();
   }
 
-  private void onView(View view, CompletableFuture<Boolean> joined) {
+  private void onView(View view) {
     joined.complete(true);
     plans.viewInstalled(view);
     peers.onView(view);

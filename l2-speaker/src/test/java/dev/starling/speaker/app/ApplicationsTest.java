@@ -39,7 +39,7 @@ class ApplicationsTest {
             """
                 .formatted(folder.resolve(mark)));
     HealthMonitor health = HealthMonitor.start(config, folder);
-    var applications = new Applications(config, health, _ -> {}, System::nanoTime, () -> 0);
+    var applications = new Applications(config, health, System::nanoTime, () -> 0);
     applications.reconfigure(config);
     return applications;
   }

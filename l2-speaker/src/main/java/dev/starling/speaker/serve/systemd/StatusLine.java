@@ -15,11 +15,6 @@ public final class StatusLine {
 
   private StatusLine() {}
 
-  /** Returns one line without control characters. */
-  public static String of(SpeakerStatus status, List<Problem> problems) {
-    return of(status, "", problems);
-  }
-
   /** Returns the line with a summary of BGP, which is empty for a speaker without it. */
   public static String of(SpeakerStatus status, String bgp, List<Problem> problems) {
     var line = new StringBuilder(status.state().name().toLowerCase(Locale.ROOT).replace('_', ' '));

@@ -77,11 +77,6 @@ public final class LinkTable {
                 .anyMatch(link -> works.test(link) && !demotion.deadLinks().contains(link.name())));
   }
 
-  /** The links that any service names, on any node. */
-  public SortedSet<String> named() {
-    return named;
-  }
-
   /** Whether any service names this link, on any node. */
   public boolean isNamed(String link) {
     return named.contains(link);
