@@ -19,6 +19,7 @@
   <modules>
     <module>election</module>
     <module>arp-ndp</module>
+    <module>netfilter</module>
     <module>membership</module>
     <module>frr</module>
     <module>ipam</module>
@@ -68,6 +69,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>arp-ndp</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>netfilter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,9 +1,11 @@
 package dev.starling.arpndp.link;
 
 import java.io.IOException;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** A netlink request has failed, or its reply is malformed. */
-final class NetlinkException extends IOException {
+@Internal
+public final class NetlinkException extends IOException {
   /** The error of a change without CAP_NET_ADMIN. */
   static final int EPERM = 1;
 

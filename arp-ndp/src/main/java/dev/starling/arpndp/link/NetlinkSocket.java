@@ -5,12 +5,15 @@ import com.sun.jna.NativeLong;
 import com.sun.jna.Platform;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
-/** A non-blocking rtnetlink socket in the network namespace of the thread that opens it. */
-final class NetlinkSocket implements AutoCloseable {
+/** A non-blocking netlink socket in the network namespace of the thread that opens it. */
+@Internal
+public final class NetlinkSocket implements AutoCloseable {
   private static final int AF_NETLINK = 16;
   private static final int SOCK_RAW_NONBLOCK_CLOEXEC = 3 | 0x800 | 0x80000;
   private static final int NETLINK_ROUTE = 0;
+  private static final int NETLINK_NETFILTER = 12;
   private static final int SOCKADDR_NL_BYTES = 12;
   private static final int MSG_TRUNC = 0x20;
   private static final int EAGAIN = 11;
@@ -39,10 +42,16 @@ final class NetlinkSocket implements AutoCloseable {
     static native String strerror(int errno);
   }
 
-  /** Opens a socket that also receives the notifications of {@code groups}, a bit mask. */
+  /**
+   * Opens an rtnetlink socket that also receives the notifications of {@code groups}, a bit mask.
+   */
   NetlinkSocket(int groups) throws NetlinkException {
+    this(NETLINK_ROUTE, groups);
+  }
+
+  private NetlinkSocket(int protocol, int groups) throws NetlinkException {
     try {
-      socket = Libc.socket(AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, NETLINK_ROUTE);
+      socket = Libc.socket(AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, protocol);
     } catch (LinkageError e) {
       throw new NetlinkException("JNA cannot be loaded: " + e);
     }
@@ -58,11 +67,16 @@ final class NetlinkSocket implements AutoCloseable {
     }
   }
 
-  static NetlinkException failure(int errno) {
+  /** Opens a socket to conntrack and nf_tables. */
+  public static NetlinkSocket netfilter() throws NetlinkException {
+    return new NetlinkSocket(NETLINK_NETFILTER, 0);
+  }
+
+  public static NetlinkException failure(int errno) {
     return new NetlinkException(Libc.strerror(errno));
   }
 
-  void send(byte[] message) throws NetlinkException {
+  public void send(byte[] message) throws NetlinkException {
     if (Libc.send(socket, message, new NativeLong(message.length), 0).longValue() < 0) {
       throw failure(Native.getLastError());
     }
@@ -72,7 +86,7 @@ final class NetlinkSocket implements AutoCloseable {
    * Reads one datagram into a direct buffer. Returns its full length, which may exceed the buffer,
    * or -1 if none waits.
    */
-  int receive(ByteBuffer buffer) throws NetlinkException {
+  public int receive(ByteBuffer buffer) throws NetlinkException {
     buffer.clear();
     int length = Libc.recv(socket, buffer, new NativeLong(buffer.capacity()), MSG_TRUNC).intValue();
     if (length < 0 && Native.getLastError() != EAGAIN) {

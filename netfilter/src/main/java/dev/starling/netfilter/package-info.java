@@ -1,0 +1,7 @@
+/** Conntrack and nf_tables through netlink, in the calling thread's network namespace. */
+@Internal
+@NullMarked
+package dev.starling.netfilter;
+
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.NullMarked;
