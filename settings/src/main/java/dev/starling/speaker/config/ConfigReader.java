@@ -80,12 +80,13 @@ final class ConfigReader {
     SortedSet<String> nodes = byFile ? peersReader.knownNodes() : null;
     BgpReader bgpReader = new BgpReader(Speakers.of(node, bind, peers, nodes));
     BgpSection bgp = bgpReader.read(file, frrSockets);
+    ConnectionSettings connections = ConnectionsReader.ofFile(file);
     List<ServiceSettings> services =
-        byFile ? new ServicesReader(nodes, hosts, bgpReader).read(file) : List.of();
+        byFile ? new ServicesReader(nodes, hosts, bgpReader, connections).read(file) : List.of();
     Preference defaults =
         PreferenceReader.read(file.get(Settings.PREFER), file.get(Settings.FAILBACK), nodes, null);
     List<InetAddress> witness = witness(file, hosts, services);
-    boolean drain = file.isSet(Settings.DRAIN);
+    boolean drain = isDrained(file);
     Section detecting = file.subsection("detection");
     Detection detection = detection(detecting, byFile);
     checkUniqueObservers(detecting, services, peers.size(), detection.observers());
@@ -107,6 +108,7 @@ final class ConfigReader {
         kubernetes,
         services,
         defaults,
+        connections,
         bgp,
         witness,
         drain,
@@ -117,14 +119,23 @@ final class ConfigReader {
         http);
   }
 
+  private static boolean isDrained(Section file) {
+    Value value = file.get(Settings.DRAIN);
+    if (Durations.parse(value.raw()) == null) {
+      return file.isSet(Settings.DRAIN);
+    }
+    value.refuse("is no boolean", "give true or false, or indent a drain time under connections");
+    return false;
+  }
+
   private static Duration stallGrace(Section detecting) {
     Setting setting = Settings.DETECTION_STALL_GRACE;
-    return isOff(detecting.get(setting)) ? Duration.ZERO : detecting.duration(setting);
+    return isOff(detecting.get(setting).raw()) ? Duration.ZERO : detecting.duration(setting);
   }
 
   private Duration restartGrace(Section file) {
     Value value = file.get(Settings.RESTART_GRACE, variables, Variables.RESTART_GRACE);
-    Duration grace = isOff(value) ? null : value.duration("30s");
+    Duration grace = isOff(value.raw()) ? null : value.duration("30s");
     if (grace != null && grace.isPositive() && grace.compareTo(SHORTEST_GRACE) < 0) {
       value.refuse(
           "is shorter than any restart", "give at least 1s, such as 30s, or 0s to turn it off");
@@ -132,8 +143,8 @@ final class ConfigReader {
     return Objects.requireNonNullElse(grace, Duration.ZERO);
   }
 
-  private static boolean isOff(Value grace) {
-    return OFF.contains(grace.raw().toLowerCase(Locale.ROOT));
+  static boolean isOff(String word) {
+    return OFF.contains(word.strip().toLowerCase(Locale.ROOT));
   }
 
   private String node(Section file) {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param together whether all of its IPs have one owner
  * @param ipInterfaces the interfaces of the IPs that name their own
  * @param cardPrefixes with {@code address: link}, the prefix length of each IP
+ * @param connections what applies to it, with the inherited keys
  */
 @Internal
 public record ServiceSettings(
@@ -39,7 +40,8 @@ public record ServiceSettings(
     Hooks hooks,
     Announce announce,
     Map<ServiceIp, SortedSet<String>> ipInterfaces,
-    Map<ServiceIp, Integer> cardPrefixes) {
+    Map<ServiceIp, Integer> cardPrefixes,
+    ConnectionSettings connections) {
   /** Copies the collections. */
   public ServiceSettings {
     ips = List.copyOf(ips);

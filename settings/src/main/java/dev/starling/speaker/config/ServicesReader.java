@@ -9,6 +9,7 @@ import dev.starling.speaker.config.bgp.RouteRules;
 import dev.starling.speaker.config.health.ChecksReader;
 import dev.starling.speaker.config.health.CommandReader;
 import dev.starling.speaker.config.health.HealthSettings;
+import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.address.AddressMode;
@@ -53,6 +54,7 @@ final class ServicesReader {
   private final ChecksReader checks = new ChecksReader();
   private final AnnounceReader announcements;
   private final RouteRules routes;
+  private final ConnectionSettings connections;
   private int ipCount;
   private int managedCount;
 
@@ -63,7 +65,11 @@ final class ServicesReader {
    * @param hosts whose the speakers' own addresses are: an owner would answer in that host's name
    */
   ServicesReader(
-      @Nullable SortedSet<String> knownNodes, Map<InetAddress, String> hosts, BgpReader bgp) {
+      @Nullable SortedSet<String> knownNodes,
+      Map<InetAddress, String> hosts,
+      BgpReader bgp,
+      ConnectionSettings connections) {
+    this.connections = connections;
     this.announcements = new AnnounceReader(AnnounceTable.SERVICES, bgp.peerNames());
     this.routes = bgp.routeRules();
     this.hosts = hosts;
@@ -96,6 +102,7 @@ final class ServicesReader {
     AddressMode address = address(section.get(Settings.SERVICE_ADDRESS), ips.all);
     Value prefer = section.get(Settings.SERVICE_PREFER);
     Value failback = section.get(Settings.SERVICE_FAILBACK);
+    Hooks hooks = CommandReader.hooks(section);
     var service =
         new ServiceSettings(
             name,
@@ -107,10 +114,11 @@ final class ServicesReader {
             PreferenceReader.read(prefer, failback, knownNodes, nodes),
             address,
             checks.read(section, name, announce.hasOwner()),
-            CommandReader.hooks(section),
+            hooks,
             announce,
             ips.interfaces,
-            address == AddressMode.LINK ? ips.prefixes : Map.of());
+            address == AddressMode.LINK ? ips.prefixes : Map.of(),
+            ConnectionsReader.read(section, connections, DrainObstacle.of(unique, address, hooks)));
     checkCards(section, service);
     return service;
   }

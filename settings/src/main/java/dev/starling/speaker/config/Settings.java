@@ -21,6 +21,7 @@ public final class Settings {
   public static final int MAX_IPS = 20_000;
 
   private static final long FAILBACK_MILLIS_MAX = Duration.ofDays(30).toMillis();
+  private static final long DRAIN_MILLIS_MAX = ConnectionSettings.DRAIN_MAX.toMillis();
   private static final int PREFER_MAX = 250;
   private static final Table ROWS = new Table("");
 
@@ -123,6 +124,12 @@ public final class Settings {
                   + " `never`. If neither is set, a check with `when: owner` selects `never`.");
 
   static {
+    ROWS.row("services[].connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
+        .otherwise("`connections.drain`; `0s` with `onClaim` or `onRelease`")
+        .doc("The service's drain time. Never with `policy: unique` or `address: link`.");
+    ROWS.row("services[].connections.reset", Kind.FLAG)
+        .otherwise("`connections.reset`")
+        .doc("Whether its connections are reset.");
     ROWS.include(HealthSettings.ALL);
     ROWS.include(AnnounceTable.SERVICES.all());
     ROWS.include(BgpTable.ALL);
@@ -136,6 +143,15 @@ public final class Settings {
       ROWS.row("failback", Kind.DURATION, 0, FAILBACK_MILLIS_MAX)
           .otherwise("`0s`")
           .doc("The default of `services[].failback`, also for Kubernetes Services.");
+  static final Setting CONNECTIONS_DRAIN =
+      ROWS.row("connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
+          .byDefault("0s")
+          .doc(
+              "How long [open connections](../guides/connections.md) stay with a node that has lost"
+                  + " their IP. Needs CAP_NET_ADMIN.");
+  static final Setting CONNECTIONS_RESET =
+      ROWS.flag("connections.reset")
+          .doc("Resets the connections of a dead node. Needs CAP_NET_ADMIN.");
   static final Setting WITNESS =
       ROWS.row("witness", Kind.ADDRESSES, 1, 16)
           .otherwise("the default gateway of the link")

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param kubernetes null if the file lists the peers and the services
  * @param services in the order of the file
  * @param defaults {@code prefer} and {@code failback} at the top of the file
+ * @param connections the section at the top of the file; each service has what applies to it
  * @param witness empty for the default gateway of each link
  * @param restartGrace zero if a restart hands the IPs over
  */
@@ -41,6 +42,7 @@ public record SpeakerSettings(
     @Nullable KubernetesSection kubernetes,
     List<ServiceSettings> services,
     Preference defaults,
+    ConnectionSettings connections,
     BgpSection bgpSection,
     List<InetAddress> witness,
     boolean drain,
@@ -143,6 +145,7 @@ public record SpeakerSettings(
         kubernetes,
         services,
         defaults,
+        connections,
         bgpSection.withPasswords(passwords),
         witness,
         drain,

@@ -1,6 +1,7 @@
 package dev.starling.speaker.plan;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.ConnectionSettings;
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.Announce;
@@ -16,6 +17,7 @@ import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.bgp.plan.PeerMerge;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
@@ -83,7 +85,21 @@ public final class FilePlan {
         /* fromFile= */ true,
         placement(config),
         addresses(config),
-        bgp(config, before));
+        bgp(config, before),
+        connections(config));
+  }
+
+  private static Map<ServiceIp, ConnectionRule> connections(SpeakerSettings config) {
+    Map<ServiceIp, ConnectionRule> rules = new HashMap<>();
+    for (ServiceSettings service : config.services()) {
+      ConnectionSettings kept = service.connections();
+      if (kept.isOn()) {
+        var rule =
+            new ConnectionRule(service.name(), kept.drain(), kept.reset(), /* hasBackend= */ true);
+        service.ips().forEach(ip -> rules.put(ip, rule));
+      }
+    }
+    return rules;
   }
 
   private static BgpPlan bgp(SpeakerSettings config, Peering before) {

@@ -57,6 +57,7 @@ class SettingsTest {
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
                     + PlacementConfigTest.FULL
+                    + ConnectionsConfigTest.FULL
                     + BgpConfigTest.FULL
                     + ClusterBgpConfigTest.FULL;
         assertThat(full).contains(name + ":");

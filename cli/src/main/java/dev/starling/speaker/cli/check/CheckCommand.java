@@ -109,6 +109,7 @@ public final class CheckCommand implements Command {
       return ExitCode.USAGE;
     }
     console.out().println(name + ": good: " + summary(config));
+    ConnectionSummary.lines(config).forEach(console.out()::println);
     AssignSummary.lines(config).forEach(console.out()::println);
     RoutingSummary.lines(config).forEach(console.out()::println);
     return ExitCode.OK;

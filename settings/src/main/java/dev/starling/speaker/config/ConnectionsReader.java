@@ -1,0 +1,54 @@
+package dev.starling.speaker.config;
+
+import dev.starling.speaker.config.yaml.YamlNode;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads {@code connections}, of a service or of the whole file. */
+final class ConnectionsReader {
+  private static final String KEY = "connections";
+
+  private ConnectionsReader() {}
+
+  static ConnectionSettings ofFile(Section file) {
+    return read(file, ConnectionSettings.OFF, null);
+  }
+
+  /** Returns what applies: each key of {@code parent}'s section, or else its default. */
+  static ConnectionSettings read(
+      Section parent, ConnectionSettings defaults, @Nullable DrainObstacle obstacle) {
+    if (parent.raw(KEY) instanceof YamlNode.Scalar word && !word.isNothing()) {
+      if (!ConfigReader.isOff(word.text())) {
+        String remedy = "give a section, such as {drain: 5m, reset: true}, or off";
+        parent.fault(KEY, "is " + word.what(), remedy);
+      }
+      return ConnectionSettings.OFF;
+    }
+    Duration drain = null;
+    Boolean reset = null;
+    if (parent.raw(KEY) != null) {
+      Section section = parent.subsection(KEY);
+      drain = drain(section.get(Settings.CONNECTIONS_DRAIN), obstacle);
+      reset = section.get(Settings.CONNECTIONS_RESET).flag();
+    }
+    return new ConnectionSettings(
+        Objects.requireNonNullElse(drain, obstacle == null ? defaults.drain() : Duration.ZERO),
+        Objects.requireNonNullElse(reset, defaults.reset()));
+  }
+
+  private static @Nullable Duration drain(Value value, @Nullable DrainObstacle obstacle) {
+    Duration drain = ConfigReader.isOff(value.raw()) ? Duration.ZERO : value.duration("5m");
+    if (drain == null || drain.isZero()) {
+      return drain;
+    }
+    if (obstacle != null && obstacle.alternative != null) {
+      value.fault(
+          "cannot apply, because " + obstacle.cause(),
+          "remove it, or give " + obstacle.alternative);
+    } else if (drain.toSeconds() == 0) {
+      value.refuse("is too short", "give at least 1s, such as 5m, or 0s to turn it off");
+    }
+    return drain;
+  }
+}

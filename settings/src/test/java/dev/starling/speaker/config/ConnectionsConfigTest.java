@@ -1,0 +1,80 @@
+package dev.starling.speaker.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.Configs;
+import dev.starling.speaker.ServiceFiles;
+import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.plan.FilePlan;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConnectionsConfigTest {
+  static final String FULL = "connections: {drain: 5m, reset: true}\n";
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          address: healthy                               | 300 | true
+          connections: {}                                | 300 | true
+          connections: {drain: 1h}                       | 3600 | true
+          connections.reset: no                          | 300 | false
+          connections: {drain: off}                      | 0   | true
+          policy: unique                                 | 0   | true
+          policy: unique, connections: {drain: 0s}       | 0   | true
+          address: link                                  | 0   | true
+          onClaim: [/bin/true]                           | 0   | true
+          onRelease: [/bin/true], connections.drain: 10s | 10  | true
+          """)
+  void aServiceInheritsKeyByKey(String own, int seconds, boolean reset) {
+    assertThat(FilePlan.of(Configs.extended(file(own) + FULL)).connections().values())
+        .containsExactly(new ConnectionRule("web", Duration.ofSeconds(seconds), reset, true));
+  }
+
+  @Test
+  void thePlanLacksAnIpThatKeepsNothing() {
+    for (String text : List.of(file("address: owner"), file("connections: off") + FULL)) {
+      assertThat(FilePlan.of(Configs.extended(text)).connections()).isEmpty();
+    }
+  }
+
+  @Test
+  void aReloadAppliesIt() {
+    SpeakerSettings next = Configs.extended(Configs.THREE + FULL);
+    assertThat(RestartKeys.between(Configs.extended(Configs.THREE), next, null)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          policy: unique, connections.drain: 5m | ''        | or give policy: available
+          address: link, connections.drain: 5m  | ''        | answering ARP
+          connections: true                     | ''        | such as {drain: 5m, reset: true}
+          connections.drain: true               | ''        | is no duration
+          connections.drain: 300                | ''        | has no unit
+          connections.drain: 5ms                | ''        | at least 1s
+          connections.drain: 2d                 | ''        | out of range
+          connections.rest: true                | ''        | mean services[0].connections.reset
+          address: owner                        | drain: 5m | under connections
+          """)
+  void aFaultNamesItsCause(String own, String top, String cause) {
+    byte[] bytes = (file(own) + top).getBytes(StandardCharsets.UTF_8);
+    assertThat(ConfigFile.read(bytes, Surroundings.named("n1")).faults())
+        .map(fault -> fault.text("f"))
+        .singleElement()
+        .asString()
+        .contains(cause);
+  }
+
+  private static String file(String own) {
+    return ServiceFiles.text(ServiceFiles.web(own));
+  }
+}
