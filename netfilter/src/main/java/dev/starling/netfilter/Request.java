@@ -10,9 +10,7 @@ import java.util.Arrays;
  * order.
  */
 final class Request {
-  static final int IPV4 = 2;
-  static final int IPV6 = 10;
-  static final int ACK = 0x4;
+
   static final int DUMP = 0x300;
   static final int CREATE = 0x400;
   static final int APPEND = 0x800;
@@ -27,7 +25,7 @@ final class Request {
   private int message;
 
   static int family(boolean ipv6) {
-    return ipv6 ? IPV6 : IPV4;
+    return (ipv6 ? Family.IPV6 : Family.IPV4).number;
   }
 
   Request message(int type, int flags, int family) {
@@ -79,6 +77,10 @@ final class Request {
 
   static byte[] hostOrder(int value) {
     return ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(value).array();
+  }
+
+  int size() {
+    return out.position();
   }
 
   byte[] toBytes() {

@@ -1,0 +1,73 @@
+package dev.starling.netfilter;
+
+import java.io.IOException;
+
+/** Changes to nf_tables. The kernel applies those between two commits at once, or not at all. */
+final class Batch {
+  static final int NEW_TABLE = 0xa00;
+  static final int GET_TABLE = 0xa01;
+  static final int DELETE_TABLE = 0xa02;
+  static final int NEW_CHAIN = 0xa03;
+  static final int GET_CHAIN = 0xa04;
+  static final int DELETE_CHAIN = 0xa05;
+  static final int NEW_RULE = 0xa06;
+  static final int GET_RULE = 0xa07;
+  static final int DELETE_RULE = 0xa08;
+  static final int NEW_SET = 0xa09;
+  static final int GET_SET = 0xa0a;
+  static final int DELETE_SET = 0xa0b;
+  static final int NEW_ELEMENTS = 0xa0c;
+
+  /** The attribute that names the table, in each kind of message. */
+  static final int TABLE = 1;
+
+  static final int CHAIN_NAME = 3;
+  static final int RULE_CHAIN = 2;
+  static final int SET_NAME = 2;
+  static final int LIST_ELEMENT = 1;
+  static final int DATA_VALUE = 1;
+
+  private static final int BEGIN = 0x10;
+  private static final int END = 0x11;
+  private static final int SUBSYSTEM = 10;
+
+  /** A datagram must fit the socket's send buffer, which has 208 KiB by default. */
+  private static final int LARGE_BYTES = 64 * 1_024;
+
+  private final Nfnetlink netlink;
+  private final String table;
+  private Request out = begin();
+
+  Batch(Nfnetlink netlink, String table) {
+    this.netlink = netlink;
+    this.table = table;
+  }
+
+  private static Request begin() {
+    return new Request().message(BEGIN, 0, 0, SUBSYSTEM);
+  }
+
+  Request add(int type, Family family) {
+    return out.message(type, Request.CREATE | Request.APPEND, family.number).text(TABLE, table);
+  }
+
+  Request delete(int type, Family family) {
+    return out.message(type, 0, family.number).text(TABLE, table);
+  }
+
+  void commitIfLarge() throws IOException {
+    if (out.size() > LARGE_BYTES) {
+      commit();
+    }
+  }
+
+  void commit() throws IOException {
+    netlink.send(out.message(END, 0, 0, SUBSYSTEM));
+    out = begin();
+  }
+
+  /** The kernel checks a batch without an end and discards it, as for {@code nft --check}. */
+  void check() throws IOException {
+    netlink.send(out);
+  }
+}

@@ -1,0 +1,27 @@
+package dev.starling.netfilter;
+
+import dev.starling.election.ServiceIp;
+
+/** An IP version, with the offsets of its header's fields. */
+public enum Family {
+  IPV4(2, 4, 8, 9, 16),
+  IPV6(10, 16, 7, 6, 24);
+
+  final int number;
+  final int addressBytes;
+  final int ttl;
+  final int protocol;
+  final int destination;
+
+  Family(int number, int addressBytes, int ttl, int protocol, int destination) {
+    this.number = number;
+    this.addressBytes = addressBytes;
+    this.ttl = ttl;
+    this.protocol = protocol;
+    this.destination = destination;
+  }
+
+  public static Family of(ServiceIp ip) {
+    return ip.isIpv6() ? IPV6 : IPV4;
+  }
+}

@@ -1,0 +1,56 @@
+package dev.starling.netfilter;
+
+/** Why a host cannot keep connections. Failover works in spite of each. */
+public enum Obstacle {
+  NO_NET_ADMIN(
+      "connections_no_net_admin",
+      "the speaker lacks the capability NET_ADMIN",
+      "grant NET_ADMIN in the systemd unit or the Pod; see docs/guides/connections.md"),
+  NO_NF_TABLES(
+      "connections_no_nf_tables",
+      "the kernel has no nf_tables",
+      "run 'modprobe nf_tables' on the host"),
+  NO_CONNTRACK(
+      "connections_no_conntrack",
+      "the kernel has no connection tracking",
+      "run 'modprobe -a nft_ct nf_conntrack_netlink' on the host"),
+  NO_DUP(
+      "connections_no_dup",
+      "the kernel's nf_tables has no dup statement",
+      "run 'modprobe -a nft_dup_ipv4 nft_dup_ipv6' on the host"),
+  CILIUM(
+      "connections_ebpf",
+      "Cilium's kube-proxy replacement bypasses netfilter",
+      "use kube-proxy, or turn connections off"),
+  CALICO(
+      "connections_ebpf",
+      "Calico's eBPF data plane bypasses netfilter",
+      "use kube-proxy, or turn connections off");
+
+  private final String code;
+  private final String cause;
+  private final String remedy;
+
+  Obstacle(String code, String cause, String remedy) {
+    this.code = code;
+    this.cause = cause;
+    this.remedy = remedy;
+  }
+
+  public String code() {
+    return code;
+  }
+
+  public String message() {
+    return (allowsReset() ? "connections are not drained: " : "connections are not kept: ") + cause;
+  }
+
+  public String remedy() {
+    return remedy;
+  }
+
+  /** Whether connections can still be listed, which is all that a reset needs. */
+  public boolean allowsReset() {
+    return this == NO_DUP;
+  }
+}

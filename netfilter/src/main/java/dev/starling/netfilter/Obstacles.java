@@ -1,0 +1,117 @@
+package dev.starling.netfilter;
+
+import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.election.ServiceIp;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds what keeps this process from keeping connections. It changes no rule. */
+public final class Obstacles {
+  private static final String TABLE = "starling_check";
+  private static final String CHAIN = "check";
+  private static final int CT_GET_STATS = 0x105;
+
+  /** So many that the JIT compiles the encoder before the first failover; they fit one batch. */
+  private static final int SAMPLE_IPS = 1_000;
+
+  private Obstacles() {}
+
+  /** Has the kernel check the rules of these families, for which it may load modules. */
+  public static Optional<Obstacle> ofKernel(Set<Family> families) {
+    Obstacle suspect = Obstacle.NO_NF_TABLES;
+    try (var netlink = new Nfnetlink()) {
+      new Batch(netlink, TABLE).check();
+      suspect = Obstacle.NO_CONNTRACK;
+      netlink.send(new Request().message(CT_GET_STATS, 0, 0));
+      try {
+        check(netlink, families, families.stream().map(Obstacles::sample).toList());
+        return Optional.empty();
+      } catch (RefusedException _) {
+        check(netlink, families, List.of());
+        return Optional.of(Obstacle.NO_DUP);
+      }
+    } catch (IOException e) {
+      boolean denied =
+          e instanceof RefusedException refused && refused.errno == RefusedException.EPERM;
+      return Optional.of(denied ? Obstacle.NO_NET_ADMIN : suspect);
+    }
+  }
+
+  private static void check(Nfnetlink netlink, Set<Family> families, List<Detour> detours)
+      throws IOException {
+    var batch = new Batch(netlink, TABLE);
+    for (Family family : families) {
+      ForwardingTable.addChain(batch, family, CHAIN, detours, Duration.ofSeconds(1));
+      new Rule(batch, family, CHAIN).state(Rule.CT_NEW).proceed();
+    }
+    batch.check();
+  }
+
+  private static Detour sample(Family family) {
+    Set<ServiceIp> ips = new HashSet<>();
+    for (int i = 0; i < SAMPLE_IPS; i++) {
+      ips.add(ServiceIp.ofBytes(ByteBuffer.allocate(family.addressBytes).putInt(i).array()));
+    }
+    return new Detour(
+        HostNetwork.LOOPBACK, ips, 1, 1, List.of(new Detour.Gateway(1, ips.iterator().next())));
+  }
+
+  /**
+   * Looks for an eBPF data plane. It matters only to Kubernetes Services: packets for a host's own
+   * sockets still pass netfilter.
+   */
+  public static Optional<Obstacle> ofDataPlane() throws IOException {
+    List<String> links = new Netlink().devices().stream().map(HostNetwork.Device::name).toList();
+    if (links.contains("bpfin.cali")) {
+      return Optional.of(Obstacle.CALICO);
+    }
+    boolean replaced =
+        links.contains("cilium_host")
+            && !kubeProxyListens("tcp")
+            && !kubeProxyListens("tcp6")
+            && !hasKubeProxyRules();
+    return replaced ? Optional.of(Obstacle.CILIUM) : Optional.empty();
+  }
+
+  /** Its metrics port, 10249, also shows a kube-proxy that uses legacy iptables. */
+  private static boolean kubeProxyListens(String file) {
+    try (Stream<String> sockets = Files.lines(Path.of("/proc/thread-self/net", file))) {
+      // The listening sockets come first.
+      return sockets
+          .skip(1)
+          .takeWhile(it -> it.contains(":0000 0A "))
+          .anyMatch(it -> it.contains(":2809 "));
+    } catch (IOException | UncheckedIOException _) {
+      return false;
+    }
+  }
+
+  private static boolean hasKubeProxyRules() throws IOException {
+    try (var netlink = new Nfnetlink()) {
+      for (Family family : Family.values()) {
+        if (hasChain(netlink, family, "kube-proxy", "services")
+            || hasChain(netlink, family, "nat", "KUBE-SERVICES")) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  private static boolean hasChain(Nfnetlink netlink, Family family, String table, String chain)
+      throws IOException {
+    Request query = new Request().message(Batch.GET_CHAIN, 0, family.number);
+    return netlink.ifPresent(
+        query.text(Batch.TABLE, table).text(Batch.CHAIN_NAME, chain), _ -> true);
+  }
+}

@@ -1,0 +1,145 @@
+package dev.starling.netfilter;
+
+import dev.starling.election.ServiceIp;
+
+/**
+ * Appends a rule to a chain; a verdict completes it. The attributes of each expression have the
+ * numbers of {@code linux/netfilter/nf_tables.h}.
+ */
+final class Rule {
+  static final int CT_INVALID = 0x1;
+  static final int CT_NEW = 0x8;
+
+  private static final int EXPRESSIONS = 4;
+  private static final int VERDICT_REGISTER = 0;
+  private static final int REGISTER = 1;
+  private static final int SECOND_REGISTER = 2;
+  private static final int NETWORK_HEADER = 1;
+  private static final int TRANSPORT_HEADER = 2;
+  private static final int META_IIF = 4;
+  private static final int META_L4PROTO = 16;
+  private static final int CT_STATE = 0;
+  private static final int EQUAL = 0;
+  private static final int UNEQUAL = 1;
+  private static final int GREATER = 4;
+  private static final int DROP = 0;
+  private static final int GOTO = -4;
+  private static final int CHECKSUM_INET = 1;
+  private static final int IPV4_CHECKSUM = 10;
+  private static final int TCP_FLAGS = 13;
+  private static final int ICMP_HEADER_BYTES = 8;
+  private static final byte SYN = 0x2;
+  private static final byte TCP = 6;
+  private static final byte ICMP = 1;
+  private static final byte ICMPV6 = 58;
+  private static final byte DESTINATION_UNREACHABLE = 3;
+  private static final byte PACKET_TOO_BIG = 2;
+
+  private final Request out;
+  private final Family family;
+
+  Rule(Batch batch, Family family, String chain) {
+    this.family = family;
+    out = batch.add(Batch.NEW_RULE, family).text(Batch.RULE_CHAIN, chain).nest(EXPRESSIONS);
+  }
+
+  Rule state(int anyOf) {
+    end(expression("ct").u32(1, REGISTER).u32(2, CT_STATE));
+    return mask(Request.hostOrder(anyOf)).compare(UNEQUAL, new byte[4]);
+  }
+
+  Rule tcpWithoutSyn() {
+    meta(META_L4PROTO).compare(EQUAL, TCP);
+    return load(TRANSPORT_HEADER, TCP_FLAGS, 1).mask(SYN).compare(EQUAL, (byte) 0);
+  }
+
+  /** Matches the ICMP type that path MTU discovery needs, if it quotes a TCP segment. */
+  Rule icmpErrorOfTcp() {
+    boolean ipv6 = family == Family.IPV6;
+    meta(META_L4PROTO).compare(EQUAL, ipv6 ? ICMPV6 : ICMP);
+    load(TRANSPORT_HEADER, 0, 1).compare(EQUAL, ipv6 ? PACKET_TOO_BIG : DESTINATION_UNREACHABLE);
+    return load(TRANSPORT_HEADER, ICMP_HEADER_BYTES + family.protocol, 1).compare(EQUAL, TCP);
+  }
+
+  Rule arrivesOn(int link) {
+    return meta(META_IIF).compare(EQUAL, Request.hostOrder(link));
+  }
+
+  Rule destinationIn(String set) {
+    load(NETWORK_HEADER, family.destination, family.addressBytes);
+    return end(expression("lookup").text(1, set).u32(2, REGISTER));
+  }
+
+  Rule ttlAbove(int ttl) {
+    return load(NETWORK_HEADER, family.ttl, 1).compare(GREATER, (byte) ttl);
+  }
+
+  Rule count() {
+    return end(expression("counter"));
+  }
+
+  Rule setTtl(int ttl) {
+    immediate(REGISTER, (byte) ttl);
+    expression("payload").u32(5, REGISTER).u32(2, NETWORK_HEADER).u32(3, family.ttl).u32(4, 1);
+    return end(family == Family.IPV4 ? out.u32(6, CHECKSUM_INET).u32(7, IPV4_CHECKSUM) : out);
+  }
+
+  Rule dup(ServiceIp gateway, int link) {
+    immediate(REGISTER, gateway.address().getAddress());
+    immediate(SECOND_REGISTER, Request.hostOrder(link));
+    return end(expression("dup").u32(1, REGISTER).u32(2, SECOND_REGISTER));
+  }
+
+  void drop() {
+    end(verdict(DROP).end().end()).proceed();
+  }
+
+  void goTo(String chain) {
+    end(verdict(GOTO).text(2, chain).end().end()).proceed();
+  }
+
+  void proceed() {
+    out.end();
+  }
+
+  private Request verdict(int code) {
+    return expression("immediate").u32(1, VERDICT_REGISTER).nest(2).nest(2).u32(1, code);
+  }
+
+  private Rule meta(int key) {
+    return end(expression("meta").u32(1, REGISTER).u32(2, key));
+  }
+
+  private Rule load(int header, int offset, int bytes) {
+    return end(expression("payload").u32(1, REGISTER).u32(2, header).u32(3, offset).u32(4, bytes));
+  }
+
+  private Rule mask(byte... bits) {
+    expression("bitwise").u32(1, REGISTER).u32(2, REGISTER).u32(3, bits.length);
+    data(4, bits);
+    return end(data(5, new byte[bits.length]));
+  }
+
+  private Rule compare(int operator, byte... value) {
+    expression("cmp").u32(1, REGISTER).u32(2, operator);
+    return end(data(3, value));
+  }
+
+  private void immediate(int register, byte... value) {
+    expression("immediate").u32(1, register);
+    end(data(2, value));
+  }
+
+  private Request data(int type, byte[] value) {
+    return out.nest(type).bytes(Batch.DATA_VALUE, value).end();
+  }
+
+  private Request expression(String name) {
+    return out.nest(Batch.LIST_ELEMENT).text(1, name).nest(2);
+  }
+
+  private Rule end(Request expression) {
+    expression.end().end();
+    return this;
+  }
+}
