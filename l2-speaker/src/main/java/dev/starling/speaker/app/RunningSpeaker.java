@@ -24,6 +24,7 @@ import dev.starling.speaker.announce.link.Ports;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.FrrSettings;
+import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
@@ -108,6 +109,7 @@ final class RunningSpeaker {
   private final MulticastGroups groups;
   private final LinkWorker links;
   private final AddressWorker addresses;
+  private final KernelWorker kernel;
   private final BgpWorker bgp;
   private final BgpMonitor bgpMonitor;
   private final Control control;
@@ -152,12 +154,13 @@ final class RunningSpeaker {
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     fatalErrors.silencedBy(ports::silence);
+    kernel = kernelWorker(config);
     var self = new Control.Identity(config.node(), config.cluster(), config.http().address());
     control = new Control(System.getenv(), self, queue::post);
     var targets =
         new PlanSource.Targets(
             membership::expect,
-            control::post,
+            this::planChanged,
             () -> membership.start(new PeerSeeker(config.bind(), ports)));
     plans =
         config.kubernetes() == null
@@ -195,6 +198,7 @@ final class RunningSpeaker {
     // Without its port this may be a second speaker, and the host belongs to the first.
     var _ = joined.thenRun(addresses::begin);
     var _ = joined.thenRun(applications::begin);
+    var _ = joined.thenRun(kernel::begin);
     loop.start();
     watchdog.start();
   }
@@ -215,6 +219,26 @@ final class RunningSpeaker {
       daemons.extendTo(() -> Duration.ofNanos(stallGraceNanos()));
     }
     return daemons;
+  }
+
+  private KernelWorker kernelWorker(SpeakerSettings config) {
+    return new KernelWorker(
+        new KernelWorker.Host(
+            config.node(),
+            config.cluster(),
+            config.bind(),
+            config.kubernetes() != null,
+            () ->
+                ports.all().stream()
+                    .filter(port -> port.info().present())
+                    .map(Port::name)
+                    .toList()),
+        queue::post);
+  }
+
+  private void planChanged(Event.PlanChanged plan) {
+    kernel.plan(plan);
+    control.post(plan);
   }
 
   private long stallGraceNanos() {
@@ -238,6 +262,7 @@ final class RunningSpeaker {
             () -> inForce.detection().hostProbe() ? echo.failure() : "",
             System::nanoTime),
         addresses::problems,
+        kernel::problems,
         plans::keyProblems,
         () -> UnusedPeers.problems(inForce),
         bgpMonitor::poll,
@@ -395,6 +420,7 @@ final class RunningSpeaker {
             this::ownersChanged,
             System::nanoTime);
     executor.holdAddressesBy(addresses::hold);
+    executor.askKernelBy(kernel::ask);
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
     executor.restartBy(this::onRestart);
@@ -456,6 +482,7 @@ final class RunningSpeaker {
     if (!leaving.join(LEAVE_LIMIT)) {
       LOG.warn("the group did not let this speaker leave in time; it will be found missing");
     }
+    kernel.close();
     bgp.awaitStop();
     addresses.close();
     if (reloader != null) {

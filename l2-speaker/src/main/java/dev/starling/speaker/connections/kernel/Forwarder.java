@@ -1,0 +1,190 @@
+package dev.starling.speaker.connections.kernel;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.netfilter.Detour;
+import dev.starling.netfilter.Family;
+import dev.starling.netfilter.ForwardingTable;
+import dev.starling.speaker.core.connections.Hop;
+import dev.starling.speaker.core.connections.KernelReport;
+import dev.starling.speaker.core.connections.KernelRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the table as the core wants it. Claims wait for this thread, so it does nothing else. */
+final class Forwarder {
+  private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
+  private static final long VERIFY_NANOS = 1_000_000_000L;
+
+  /** Without its rule, each packet of a drained connection causes a reset. */
+  private static final long VERIFY_RULES_NANOS = 100_000_000L;
+
+  private record Setup(Set<Family> families, Map<String, Card> cards) {}
+
+  private record Wish(KernelRequest.Forward request, long madeNanos) {}
+
+  final Routine routine = new Routine();
+  private final AtomicReference<@Nullable Wish> pending = new AtomicReference<>();
+  private final ForwardingTable table;
+  private final Consumer<KernelReport> reports;
+  private final BooleanSupplier hasPort;
+  private volatile @Nullable Setup wanted;
+  private volatile @Nullable Wish wish;
+  private volatile List<Problem> problems = List.of();
+  private @Nullable Setup written;
+  private boolean unconfirmed;
+
+  Forwarder(String cluster, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
+    table = new ForwardingTable(cluster);
+    this.hasPort = hasPort;
+    this.reports = reports;
+  }
+
+  void start() {
+    routine.start(
+        "forwarding",
+        this::turn,
+        () -> {
+          var _ = turn();
+          table.close();
+        });
+  }
+
+  /** Sets the families that need a table. */
+  void configure(Set<Family> families, Map<String, Card> cards) {
+    var next = new Setup(families, cards);
+    if (!next.equals(wanted)) {
+      wanted = next;
+      routine.wake();
+    }
+  }
+
+  void forward(KernelRequest.Forward request) {
+    pending.set(new Wish(request, System.nanoTime()));
+    routine.wake();
+  }
+
+  Map<Hop, Set<ServiceIp>> rules() {
+    Wish last = wish;
+    return last == null ? Map.of() : last.request.rules();
+  }
+
+  List<Problem> problems() {
+    return problems;
+  }
+
+  private long turn() {
+    Wish next = pending.getAndSet(null);
+    if (next != null) {
+      wish = next;
+      unconfirmed = true;
+    }
+    Setup setup = hasPort.getAsBoolean() ? wanted : null;
+    try {
+      if (setup != null) {
+        keep(setup);
+      }
+      problems = List.of();
+    } catch (IOException e) {
+      written = null;
+      problems =
+          List.of(
+              new Problem(
+                  "connections_rules_refused",
+                  "",
+                  "connections are not kept: the kernel refuses the table "
+                      + table.name()
+                      + ": "
+                      + e.getMessage(),
+                  "see whether another program changes that table: 'nft list ruleset'"));
+    }
+    confirm();
+    if (setup == null || setup.families.isEmpty()) {
+      return Routine.UNTIL_WOKEN;
+    }
+    return rules().isEmpty() || written == null ? VERIFY_NANOS : VERIFY_RULES_NANOS;
+  }
+
+  private void keep(Setup setup) throws IOException {
+    boolean changed = !setup.equals(written);
+    Set<Family> due = EnumSet.noneOf(Family.class);
+    for (Family family : setup.families) {
+      // Until the first request, an earlier speaker's rules stay.
+      if (unconfirmed || (changed && wish != null)) {
+        due.add(family);
+      } else if (!table.isInstalled(family)) {
+        due.add(family);
+        if (!changed) {
+          LOG.warn(
+              "restoring the {} table {}, which another program has flushed", family, table.name());
+        }
+      }
+    }
+    if (!due.isEmpty()) {
+      table.write(due, detours(setup.cards), lifetime(), this::confirm);
+    }
+    for (Family family : Family.values()) {
+      if (changed && !setup.families.contains(family)) {
+        remove(family);
+      }
+    }
+    written = setup;
+  }
+
+  private void remove(Family family) {
+    try {
+      table.remove(family);
+    } catch (IOException e) {
+      // The obstacle is reported as a problem.
+      LOG.debug("cannot remove the table {}: {}", table.name(), e.getMessage());
+    }
+  }
+
+  private void confirm() {
+    Wish last = wish;
+    if (unconfirmed && last != null) {
+      unconfirmed = false;
+      reports.accept(new KernelReport.Applied(last.request.number()));
+    }
+  }
+
+  private Duration lifetime() {
+    Wish last = wish;
+    return last == null
+        ? Duration.ZERO
+        : Duration.ofSeconds(last.request.lifetimeSeconds())
+            .minusNanos(System.nanoTime() - last.madeNanos);
+  }
+
+  private List<Detour> detours(Map<String, Card> cards) {
+    List<Detour> detours = new ArrayList<>();
+    for (var rule : rules().entrySet()) {
+      Hop hop = rule.getKey();
+      List<Detour.Gateway> gateways = new ArrayList<>();
+      if (hop.next() != null) {
+        gateways.add(new Detour.Gateway(Hop.TTL_BASE, hop.next()));
+      }
+      if (hop.tail() != null) {
+        gateways.add(new Detour.Gateway(1, hop.tail()));
+      }
+      Card card = cards.get(hop.link());
+      if (card != null && !rule.getValue().isEmpty()) {
+        detours.add(
+            new Detour(
+                card.index(), rule.getValue(), Hop.TTL_MAX, Hop.TTL_BASE + hop.size(), gateways));
+      }
+    }
+    return detours;
+  }
+}

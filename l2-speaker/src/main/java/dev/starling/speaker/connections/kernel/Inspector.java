@@ -1,0 +1,199 @@
+package dev.starling.speaker.connections.kernel;
+
+import dev.starling.arpndp.link.AddressEvents;
+import dev.starling.arpndp.link.NetlinkRouting;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.netfilter.Conntrack;
+import dev.starling.netfilter.Family;
+import dev.starling.netfilter.Obstacle;
+import dev.starling.netfilter.Obstacles;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.connections.KernelReport;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread for whatever reads much of the kernel: obstacles, cards and conntrack. */
+final class Inspector {
+  private static final Logger LOG = LoggerFactory.getLogger(Inspector.class);
+  private static final long TURN_NANOS = 250_000_000L;
+  private static final long COUNT_NANOS = 1_000_000_000L;
+  private static final long REVIEW_NANOS = 10_000_000_000L;
+
+  /** Counting takes a tenth of a core, unless one count needs over a second. */
+  private static final int COST_FACTOR = 10;
+
+  final Routine routine = new Routine();
+  private final AtomicReference<Event.@Nullable PlanChanged> pending = new AtomicReference<>();
+  private final Conntrack conntrack = new Conntrack();
+  private final KernelWorker.Host host;
+  private final Forwarder forwarder;
+  private final Consumer<KernelReport> reports;
+  private final CardSurvey survey;
+  private final ConnectionCounter counter;
+  private volatile Set<ServiceIp> counted = Set.of();
+  private volatile Map<String, Card> cards = Map.of();
+  private volatile List<Problem> problems = List.of();
+  private Event.@Nullable PlanChanged plan;
+  private @Nullable AddressEvents changes;
+  private KernelReport.@Nullable Support support;
+  private Optional<Obstacle> ofKernel = Optional.empty();
+  private Optional<Obstacle> obstacle = Optional.empty();
+  private Set<Family> checked = Set.of();
+  private List<String> ports = List.of();
+  private Set<ServiceIp> forwarded = Set.of();
+  private long reviewNanos = System.nanoTime();
+  private long countNanos = System.nanoTime();
+  private String failure = "";
+
+  Inspector(KernelWorker.Host host, Forwarder forwarder, Consumer<KernelReport> reports) {
+    this.host = host;
+    this.forwarder = forwarder;
+    this.reports = reports;
+    var routing = new NetlinkRouting();
+    survey = new CardSurvey(host.node(), host.bind(), routing);
+    counter = new ConnectionCounter(conntrack, routing);
+  }
+
+  void start() {
+    routine.start("conntrack", this::turn, this::closeSockets);
+  }
+
+  void plan(Event.PlanChanged next) {
+    pending.set(next);
+    routine.wake();
+  }
+
+  void count(Set<ServiceIp> ips) {
+    counted = ips;
+    routine.wake();
+  }
+
+  Map<String, Card> cards() {
+    return cards;
+  }
+
+  List<Problem> problems() {
+    return problems;
+  }
+
+  private long turn() {
+    Event.PlanChanged next = pending.getAndSet(null);
+    Event.PlanChanged current = next == null ? plan : next;
+    plan = current;
+    if (current == null) {
+      return Routine.UNTIL_WOKEN;
+    }
+    if (current.connections().isEmpty()) {
+      problems = List.of();
+      forwarder.configure(Set.of(), Map.of());
+      closeSockets();
+      return Routine.UNTIL_WOKEN;
+    }
+    try {
+      boolean due = System.nanoTime() - reviewNanos >= 0;
+      if (hasHostChanged() || next != null || due) {
+        review(current, due);
+      }
+      deleteClosed();
+      countIfDue();
+    } catch (IOException e) {
+      if (!failure.equals(e.toString())) {
+        failure = e.toString();
+        LOG.warn("cannot read the host's links or connections: {}", e.getMessage());
+      }
+    }
+    return TURN_NANOS;
+  }
+
+  private boolean hasHostChanged() {
+    if (changes == null) {
+      changes = AddressEvents.withLinks();
+    }
+    List<String> before = ports;
+    ports = host.ports().get();
+    return changes.poll() || !ports.equals(before);
+  }
+
+  private void review(Event.PlanChanged current, boolean due) throws IOException {
+    Set<Family> families = EnumSet.noneOf(Family.class);
+    current.connections().keySet().forEach(ip -> families.add(Family.of(ip)));
+    boolean drains = current.connections().values().stream().anyMatch(ConnectionRule::drains);
+    if (due || !checked.containsAll(families)) {
+      if (ofKernel.isPresent() || !checked.containsAll(families)) {
+        ofKernel = Obstacles.ofKernel(families);
+        checked = families;
+      }
+      obstacle =
+          host.kubernetes() && allowsReset(ofKernel)
+              ? Obstacles.ofDataPlane().or(() -> ofKernel)
+              : ofKernel;
+      reviewNanos = System.nanoTime() + REVIEW_NANOS;
+    }
+    CardSurvey.Result found = survey.read(current, ports);
+    cards = found.cards();
+    problems =
+        obstacle
+            .filter(it -> drains || !it.allowsReset())
+            .map(it -> List.of(new Problem(it.code(), "", it.message(), it.remedy())))
+            .orElse(found.problems());
+    forwarder.configure(allowsReset(obstacle) ? families : Set.of(), cards);
+    SortedMap<String, List<LinkAddress>> addresses = new TreeMap<>();
+    cards.forEach((name, card) -> addresses.put(name, card.addresses()));
+    var next = new KernelReport.Support(obstacle.isEmpty(), allowsReset(obstacle), addresses);
+    if (!next.equals(support)) {
+      support = next;
+      reports.accept(next);
+    }
+  }
+
+  private static boolean allowsReset(Optional<Obstacle> obstacle) {
+    return obstacle.map(Obstacle::allowsReset).orElse(true);
+  }
+
+  private void deleteClosed() throws IOException {
+    Set<ServiceIp> all = new HashSet<>();
+    forwarder.rules().values().forEach(all::addAll);
+    Set<ServiceIp> added =
+        all.stream().filter(ip -> !forwarded.contains(ip)).collect(Collectors.toSet());
+    forwarded = all;
+    conntrack.deleteClosed(added);
+  }
+
+  private void countIfDue() throws IOException {
+    Set<ServiceIp> ips = counted;
+    long began = System.nanoTime();
+    if (!ips.isEmpty() && began - countNanos >= 0) {
+      try {
+        reports.accept(new KernelReport.Counted(counter.count(ips, cards.keySet())));
+      } finally {
+        countNanos =
+            began
+                + Math.clamp(COST_FACTOR * (System.nanoTime() - began), COUNT_NANOS, REVIEW_NANOS);
+      }
+    }
+  }
+
+  private void closeSockets() {
+    conntrack.close();
+    if (changes != null) {
+      changes.close();
+      changes = null;
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package dev.starling.speaker.connections.kernel;
+
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.connections.KernelReport;
+import dev.starling.speaker.core.connections.KernelRequest;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The kernel's side of a drain. It has no thread and no socket until a plan keeps connections. */
+public final class KernelWorker {
+  private static final Logger LOG = LoggerFactory.getLogger(KernelWorker.class);
+  private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
+
+  /**
+   * The speaker that the worker belongs to.
+   *
+   * @param kubernetes whether its IPs are those of Services
+   * @param ports returns the names of the links on which it answers
+   */
+  public record Host(
+      String node,
+      String cluster,
+      InetAddress bind,
+      boolean kubernetes,
+      Supplier<List<String>> ports) {}
+
+  private record Parts(Forwarder forwarder, Inspector inspector, Prober prober) {}
+
+  private final Host host;
+  private final Consumer<Event> events;
+  private volatile @Nullable Parts parts;
+  private volatile boolean hasPort;
+  private volatile boolean closed;
+
+  public KernelWorker(Host host, Consumer<Event> events) {
+    this.host = host;
+    this.events = events;
+  }
+
+  /** Takes a plan, before the core gets it. */
+  public synchronized void plan(Event.PlanChanged plan) {
+    if (parts == null && !closed && !plan.connections().isEmpty()) {
+      var forwarder = new Forwarder(host.cluster, () -> hasPort, this::report);
+      var inspector = new Inspector(host, forwarder, this::report);
+      var prober = new Prober(inspector::cards, () -> forwarder.rules().keySet(), this::report);
+      parts = new Parts(forwarder, inspector, prober);
+      forwarder.start();
+      inspector.start();
+      prober.start();
+    }
+    if (parts instanceof Parts running) {
+      running.inspector.plan(plan);
+    }
+  }
+
+  /**
+   * Allows changes to the host. Without its port this may be a second speaker, which only reads.
+   */
+  public void begin() {
+    hasPort = true;
+    if (parts instanceof Parts running) {
+      running.forwarder.routine.wake();
+    }
+  }
+
+  /** Hands a request over. */
+  public void ask(KernelRequest request) {
+    if (parts instanceof Parts running) {
+      if (request instanceof KernelRequest.Forward forward) {
+        running.forwarder.forward(forward);
+      } else if (request instanceof KernelRequest.Watch watch) {
+        running.inspector.count(watch.counted());
+        running.prober.probe(watch.probed());
+      }
+    }
+  }
+
+  private void report(KernelReport report) {
+    if (!closed) {
+      events.accept(new Event.KernelReported(report));
+    }
+  }
+
+  public List<Problem> problems() {
+    return parts instanceof Parts running
+        ? Stream.concat(
+                running.inspector.problems().stream(), running.forwarder.problems().stream())
+            .toList()
+        : List.of();
+  }
+
+  /** Applies the last rules, and leaves them to expire. */
+  public synchronized void close() throws InterruptedException {
+    closed = true;
+    if (parts instanceof Parts running) {
+      running.forwarder.routine.stop();
+      running.prober.routine.stop();
+      running.inspector.routine.stop();
+      if (!running.forwarder.routine.awaitEnd(CLOSE_LIMIT)) {
+        LOG.warn("the last forwarding rules were not applied in time");
+      }
+    }
+  }
+}

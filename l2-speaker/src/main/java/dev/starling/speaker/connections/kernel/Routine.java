@@ -1,0 +1,48 @@
+package dev.starling.speaker.connections.kernel;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** A thread that repeats a task, after the rest that the task asks for or when it is woken. */
+final class Routine {
+  static final long UNTIL_WOKEN = Long.MAX_VALUE;
+
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile boolean stopping;
+
+  /** Starts the thread. The task returns its rest in nanoseconds. */
+  void start(String name, LongSupplier task, Runnable cleanUp) {
+    Thread.ofPlatform().daemon().name(name).start(() -> run(task, cleanUp));
+  }
+
+  private void run(LongSupplier task, Runnable cleanUp) {
+    try {
+      while (!stopping) {
+        if (wakeUps.tryAcquire(task.getAsLong(), TimeUnit.NANOSECONDS)) {
+          wakeUps.drainPermits();
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    cleanUp.run();
+    ended.countDown();
+  }
+
+  void wake() {
+    wakeUps.release();
+  }
+
+  void stop() {
+    stopping = true;
+    wake();
+  }
+
+  boolean awaitEnd(Duration limit) throws InterruptedException {
+    return ended.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+  }
+}
