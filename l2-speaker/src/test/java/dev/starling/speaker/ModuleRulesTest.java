@@ -280,7 +280,9 @@ final class ModuleRulesTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "dev.starling.arpndp.pcap..", "dev.starling.speaker.serve.systemd")
+              "dev.starling.arpndp.pcap..",
+              "dev.starling.netfilter.wake",
+              "dev.starling.speaker.serve.systemd")
           .and()
           .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.(Netlink|Echo)Socket.*")
           .should()

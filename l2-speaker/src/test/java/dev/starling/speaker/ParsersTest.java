@@ -99,6 +99,8 @@ class ParsersTest {
           Map.entry(SPEAKER + "config.health.ProbeReader", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "core.connections.HolderReport", "HolderReportFuzzTest"),
           Map.entry(SPEAKER + "core.stale.SourceReport", "SourceReportFuzzTest"),
+          Map.entry(SPEAKER + "core.reset.ListMessage", "ListMessageFuzzTest"),
+          Map.entry("dev.starling.netfilter.wake.Segments", "SegmentsFuzzTest"),
           Map.entry(SPEAKER + "core.bgp.RouteReport", "RouteReportFuzzTest"),
           Map.entry(SPEAKER + "core.restart.RestartField", "RestartFieldFuzzTest"),
           Map.entry(SPEAKER + "core.ExtensionFields", "PeerMessageFuzzTest"),

@@ -6,6 +6,7 @@ import dev.starling.frr.daemon.GuardedDaemons;
 import dev.starling.membership.KeyStretching;
 import dev.starling.membership.KeyText;
 import dev.starling.membership.Keyring;
+import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Observers;
 import dev.starling.membership.Problem;
@@ -25,6 +26,7 @@ import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.FrrSettings;
 import dev.starling.speaker.connections.kernel.KernelWorker;
+import dev.starling.speaker.connections.reset.ResetWorker;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
@@ -94,6 +96,7 @@ final class RunningSpeaker {
   private final CountDownLatch left = new CountDownLatch(1);
   private final CompletableFuture<Boolean> joined = new CompletableFuture<>();
   private final PeerExchange peers = new PeerExchange();
+  private final ResetWorker resets = new ResetWorker(this::send);
   private final ServiceWarnings warnings = new ServiceWarnings();
   private final FatalErrorHandler fatalErrors;
   private final EventQueue queue;
@@ -204,7 +207,13 @@ final class RunningSpeaker {
   }
 
   private MembershipEvents membershipEvents() {
-    return new MembershipEvents(queue, this::onView).divertingTo(peers::accept);
+    return new MembershipEvents(queue, this::onView)
+        .divertingTo(
+            (from, payload) -> peers.accept(from, payload) || resets.accept(from, payload));
+  }
+
+  private void send(MemberId to, byte[] payload) {
+    membership.send(to, payload);
   }
 
   private Daemons startDaemons() {
@@ -267,6 +276,7 @@ final class RunningSpeaker {
         () -> UnusedPeers.problems(inForce),
         bgpMonitor::poll,
         deadNodes::problems,
+        () -> resets.status().problems(),
         new AssignmentProblems(plans::allocatorStatus, System::nanoTime),
         new UnadvertisedServices(
             plans::allocatorStatus, plans::unadvertisedServices, System::nanoTime));
@@ -379,6 +389,7 @@ final class RunningSpeaker {
     joined.complete(true);
     plans.viewInstalled(view);
     peers.onView(view);
+    resets.onView(view.members());
   }
 
   private void ownersChanged(Owners owners) {
@@ -424,6 +435,7 @@ final class RunningSpeaker {
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
     executor.restartBy(this::onRestart);
+    executor.askKernelBy(resets::ask);
     return new Loop(queue, core, executor, System::nanoTime, permit, fatalErrors);
   }
 
@@ -500,6 +512,7 @@ final class RunningSpeaker {
       control.save(state);
     }
     peers.close();
+    resets.close();
     applications.finishStop();
     notifications.close();
     if (http != null) {

@@ -1,0 +1,112 @@
+package dev.starling.speaker.connections.reset;
+
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.reset.ListMessage;
+import dev.starling.speaker.core.time.Instants;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that replicates lists of connections and wakes clients. It starts with its first task.
+ * The loop and the group's threads only fill its queue.
+ */
+public final class ResetWorker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ResetWorker.class);
+  private static final int QUEUE_MAX = 4_096;
+
+  /** Leaves room for requests and views. A sender repeats a message that was dropped. */
+  private static final int MESSAGES_MAX = 256;
+
+  private final BlockingQueue<Consumer<Resets>> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
+  private final BiConsumer<MemberId, byte[]> send;
+  private volatile ResetStatus status = ResetStatus.NONE;
+  private volatile boolean closed;
+  private List<MemberId> members = List.of();
+  private boolean started;
+
+  public ResetWorker(BiConsumer<MemberId, byte[]> send) {
+    this.send = send;
+  }
+
+  /** Takes the requests that are meant for it. Does not block. */
+  public void ask(KernelRequest request) {
+    switch (request) {
+      case KernelRequest.Replicate replicate -> post(resets -> resets.replicate(replicate));
+      case KernelRequest.Reset reset -> post(resets -> resets.reset(reset));
+      case KernelRequest.Wake wake -> post(resets -> resets.wake(wake));
+      default -> {}
+    }
+  }
+
+  /** Takes a member's message if it is meant for the replication. Does not block. */
+  public boolean accept(MemberId from, byte[] payload) {
+    if (!ListMessage.isOne(payload)) {
+      return false;
+    }
+    if (queue.size() < MESSAGES_MAX) {
+      post(resets -> resets.replication.receive(from, payload, System.nanoTime()));
+    }
+    return true;
+  }
+
+  /** Notes the members of a new view. Does not block. */
+  public synchronized void onView(List<MemberId> current) {
+    members = current;
+    if (started) {
+      post(resets -> resets.replication.viewInstalled(current, System.nanoTime()));
+    }
+  }
+
+  public ResetStatus status() {
+    return status;
+  }
+
+  private synchronized void post(Consumer<Resets> task) {
+    if (!started) {
+      started = true;
+      onView(members);
+      Thread.ofPlatform().daemon().name("resets").start(this::run);
+    }
+    if (!queue.offer(task)) {
+      LOG.warn("the thread that wakes clients is stuck, and has missed a request");
+    }
+  }
+
+  private void run() {
+    try (var resets = new Resets(send)) {
+      long dueNanos = Instants.NEVER;
+      while (!closed) {
+        long restNanos = dueNanos == Instants.NEVER ? Long.MAX_VALUE : dueNanos - System.nanoTime();
+        Consumer<Resets> task = queue.poll(restNanos, TimeUnit.NANOSECONDS);
+        try {
+          for (; task != null; task = queue.poll()) {
+            task.accept(resets);
+          }
+          dueNanos = resets.turn(System.nanoTime());
+          status = resets.status();
+        } catch (RuntimeException e) {
+          // An uncaught exception ends the speaker, and failover works without this thread.
+          LOG.error("the list of connections has failed, so some clients may not be woken", e);
+          dueNanos = Instants.after(System.nanoTime(), 10_000);
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (started) {
+      post(_ -> {});
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package dev.starling.netfilter.wake;
+
+import com.sun.jna.Memory;
+import com.sun.jna.Native;
+import com.sun.jna.NativeLong;
+import com.sun.jna.Platform;
+import dev.starling.arpndp.link.NetlinkSocket;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/** A raw IP or packet socket that never blocks. For one thread. */
+final class RawSocket implements AutoCloseable {
+  static final int SOL_SOCKET = 1;
+  private static final int NONBLOCK_CLOEXEC = 0x800 | 0x80000;
+  private static final int SO_ATTACH_FILTER = 26;
+
+  private final int descriptor;
+
+  private static final class Libc {
+    static {
+      Native.register(Libc.class, Platform.C_LIBRARY_NAME);
+    }
+
+    static native int socket(int domain, int type, int protocol);
+
+    static native int setsockopt(int socket, int level, int name, byte[] value, int length);
+
+    static native int getsockopt(int socket, int level, int name, int[] value, int[] length);
+
+    static native int bind(int socket, byte[] address, int length);
+
+    static native NativeLong sendto(
+        int socket, byte[] data, NativeLong length, int flags, byte[] to, int toLength);
+
+    static native NativeLong recv(int socket, byte[] data, NativeLong length, int flags);
+
+    static native int close(int socket);
+  }
+
+  RawSocket(int family, int type, int protocol) throws IOException {
+    descriptor = Libc.socket(family, type | NONBLOCK_CLOEXEC, protocol);
+    check(descriptor);
+  }
+
+  static ByteBuffer struct(int bytes) {
+    return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
+  }
+
+  /** Sets an option that the socket also works without. */
+  void prefer(int level, int name, int value) {
+    Libc.setsockopt(descriptor, level, name, struct(4).putInt(value).array(), 4);
+  }
+
+  int[] option(int level, int name, int count) throws IOException {
+    int[] values = new int[count];
+    check(Libc.getsockopt(descriptor, level, name, values, new int[] {4 * count}));
+    return values;
+  }
+
+  /** Attaches a classic BPF program. */
+  void filter(byte[] program) throws IOException {
+    int headerBytes = 2 * Native.POINTER_SIZE;
+    try (Memory memory = new Memory((long) headerBytes + program.length)) {
+      memory.setShort(0, (short) (program.length / 8));
+      memory.setPointer(Native.POINTER_SIZE, memory.share(headerBytes));
+      memory.write(headerBytes, program, 0, program.length);
+      byte[] header = memory.getByteArray(0, headerBytes);
+      check(Libc.setsockopt(descriptor, SOL_SOCKET, SO_ATTACH_FILTER, header, headerBytes));
+    }
+  }
+
+  void bind(byte[] address) throws IOException {
+    check(Libc.bind(descriptor, address, address.length));
+  }
+
+  void send(byte[] packet, byte[] to) throws IOException {
+    check(
+        Libc.sendto(descriptor, packet, new NativeLong(packet.length), 0, to, to.length)
+            .intValue());
+  }
+
+  /** Returns the packet's length, or -1 if none waits. */
+  int receive(byte[] into) {
+    return Libc.recv(descriptor, into, new NativeLong(into.length), 0).intValue();
+  }
+
+  private static void check(int result) throws IOException {
+    if (result < 0) {
+      throw NetlinkSocket.failure(Native.getLastError());
+    }
+  }
+
+  @Override
+  public void close() {
+    Libc.close(descriptor);
+  }
+}
