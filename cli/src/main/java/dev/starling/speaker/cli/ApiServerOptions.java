@@ -39,6 +39,7 @@ final class ApiServerOptions {
   private static final String BGP_PASSWORD_FILE = "--bgp-password-file";
   private static final String BFD = "--bfd";
   private static final String ALSO_L2 = "--also-l2";
+  private static final String KEEP_CONNECTIONS = "--keep-connections";
 
   static final List<String> NAMES =
       List.of(
@@ -54,7 +55,8 @@ final class ApiServerOptions {
           BGP_PEER_AS,
           BGP_PASSWORD_FILE,
           BFD,
-          ALSO_L2);
+          ALSO_L2,
+          KEEP_CONNECTIONS);
 
   private static final Pattern SEPARATORS = Pattern.compile("[,\\s\\h]+");
   private static final int DEFAULT_API_PORT = 6443;
@@ -89,6 +91,10 @@ final class ApiServerOptions {
     spec.addOption(OptionSpec.builder(BFD).description("Run BFD with the routers.").build());
     spec.addOption(
         OptionSpec.builder(ALSO_L2).description("Announce on layer 2 as well as by BGP.").build());
+    spec.addOption(
+        OptionSpec.builder(KEEP_CONNECTIONS)
+            .description("Drain open connections when an IP moves, and reset those of a dead node.")
+            .build());
   }
 
   static OptionSpec single(String name, String label, String description) {
@@ -129,7 +135,8 @@ final class ApiServerOptions {
                 hasPair(INGRESS_IP, INGRESS_CHECK)
                     ? new Ingress(addresses(INGRESS_IP), value(INGRESS_CHECK))
                     : null,
-                routers(peers))
+                routers(peers),
+                arguments.matchedOptionValue(KEEP_CONNECTIONS, false))
             .text();
     List<Fault> faults =
         ConfigFile.read(text, Surroundings.named(peers.getFirst().name())).faults();

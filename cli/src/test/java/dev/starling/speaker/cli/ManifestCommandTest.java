@@ -67,6 +67,17 @@ class ManifestCommandTest {
     }
   }
 
+  @Test
+  void connectionsAreKeptOnlyOnRequest() {
+    run("settings" + FLAGS);
+    assertThat(settingsOf("a").services()).noneMatch(it -> it.connections().isOn());
+
+    run("settings" + FLAGS + " --keep-connections --ingress-ip 192.0.2.20 --ingress-check 80");
+    assertThat(settingsOf("a").services())
+        .hasSize(2)
+        .allMatch(it -> it.connections().drains() && it.connections().reset());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"no=192.0.2.1", "no=192.0.2.1/24,", "no=2001:db8::1,007=2001:db8::2"})
   void peersAreAcceptedAsPeopleWriteThem(String peers) {

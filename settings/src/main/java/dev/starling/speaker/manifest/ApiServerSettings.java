@@ -20,7 +20,8 @@ public record ApiServerSettings(
     int apiPort,
     @Nullable ClientCertificate client,
     @Nullable Ingress ingress,
-    @Nullable ApiServerRouters routers) {
+    @Nullable ApiServerRouters routers,
+    boolean keepsConnections) {
   /** A control-plane node. */
   public record Peer(String name, ServiceIp address) {}
 
@@ -59,12 +60,12 @@ public record ApiServerSettings(
     if (routers != null) {
       text.append(routers.text());
     }
+    if (keepsConnections) {
+      text.append("connections: {drain: 5m, reset: true}\n");
+    }
     if (hasOwners()) {
-      text.append(
-          """
-          # Each move breaks open connections, so a recovered node waits before it takes an IP back.
-          failback: 30s
-          """);
+      text.append(keepsConnections ? "# A" : "# Each move breaks open connections, so a");
+      text.append(" recovered node waits before it takes an IP back.\nfailback: 30s\n");
     }
     text.append("services:\n");
     text.append(service("api-server", ips, apiCheck()));
