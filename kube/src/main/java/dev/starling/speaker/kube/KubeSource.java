@@ -103,7 +103,8 @@ public final class KubeSource implements AutoCloseable {
     String path = "/apis/discovery.k8s.io/v1/endpointslices";
     sliceReflector =
         reflector(
-            KubeResource.labelled("endpointslices", path, NOT_HEADLESS, new SliceReader()),
+            KubeResource.labelled(
+                "endpointslices", path, NOT_HEADLESS, SliceReader.withTerminating()),
             slices,
             health);
     reflectors = reflectors(settings, health);

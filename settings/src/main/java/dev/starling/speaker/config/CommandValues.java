@@ -28,6 +28,16 @@ public final class CommandValues {
     return read(text, Settings.FAILBACK, PreferenceReader::failback, refusal);
   }
 
+  /** A value of {@code connections.drain}; or null, after {@code refusal} has got the problem. */
+  public static @Nullable Duration drain(String text, Consumer<String> refusal) {
+    return read(text, Settings.CONNECTIONS_DRAIN, it -> ConnectionsReader.drain(it, null), refusal);
+  }
+
+  /** A value of {@code connections.reset}; or null, after {@code refusal} has got the problem. */
+  public static @Nullable Boolean reset(String text, Consumer<String> refusal) {
+    return read(text, Settings.CONNECTIONS_RESET, Value::flag, refusal);
+  }
+
   private static <T> @Nullable T read(
       String text, Setting setting, Function<Value, @Nullable T> reader, Consumer<String> refusal) {
     Faults faults = new Faults();

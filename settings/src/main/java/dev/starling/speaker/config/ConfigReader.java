@@ -80,7 +80,7 @@ final class ConfigReader {
     SortedSet<String> nodes = byFile ? peersReader.knownNodes() : null;
     BgpReader bgpReader = new BgpReader(Speakers.of(node, bind, peers, nodes));
     BgpSection bgp = bgpReader.read(file, frrSockets);
-    ConnectionSettings connections = ConnectionsReader.ofFile(file);
+    ConnectionSettings connections = ConnectionsReader.ofFile(file, variables);
     List<ServiceSettings> services =
         byFile ? new ServicesReader(nodes, hosts, bgpReader, connections).read(file) : List.of();
     Preference defaults =

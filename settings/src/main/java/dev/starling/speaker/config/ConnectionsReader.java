@@ -11,13 +11,21 @@ final class ConnectionsReader {
 
   private ConnectionsReader() {}
 
-  static ConnectionSettings ofFile(Section file) {
-    return read(file, ConnectionSettings.OFF, null);
+  static ConnectionSettings ofFile(Section file, Variables variables) {
+    return read(file, ConnectionSettings.OFF, null, variables);
   }
 
   /** Returns what applies: each key of {@code parent}'s section, or else its default. */
   static ConnectionSettings read(
       Section parent, ConnectionSettings defaults, @Nullable DrainObstacle obstacle) {
+    return read(parent, defaults, obstacle, Variables.NONE);
+  }
+
+  private static ConnectionSettings read(
+      Section parent,
+      ConnectionSettings defaults,
+      @Nullable DrainObstacle obstacle,
+      Variables variables) {
     if (parent.raw(KEY) instanceof YamlNode.Scalar word && !word.isNothing()) {
       if (!ConfigReader.isOff(word.text())) {
         String remedy = "give a section, such as {drain: 5m, reset: true}, or off";
@@ -25,19 +33,20 @@ final class ConnectionsReader {
       }
       return ConnectionSettings.OFF;
     }
-    Duration drain = null;
-    Boolean reset = null;
-    if (parent.raw(KEY) != null) {
-      Section section = parent.subsection(KEY);
-      drain = drain(section.get(Settings.CONNECTIONS_DRAIN), obstacle);
-      reset = section.get(Settings.CONNECTIONS_RESET).flag();
-    }
+
+    Section section = parent.subsection(KEY);
+    Duration drain =
+        drain(
+            section.get(Settings.CONNECTIONS_DRAIN, variables, Variables.CONNECTIONS_DRAIN),
+            obstacle);
+    Boolean reset =
+        section.get(Settings.CONNECTIONS_RESET, variables, Variables.CONNECTIONS_RESET).flag();
     return new ConnectionSettings(
         Objects.requireNonNullElse(drain, obstacle == null ? defaults.drain() : Duration.ZERO),
         Objects.requireNonNullElse(reset, defaults.reset()));
   }
 
-  private static @Nullable Duration drain(Value value, @Nullable DrainObstacle obstacle) {
+  static @Nullable Duration drain(Value value, @Nullable DrainObstacle obstacle) {
     Duration drain = ConfigReader.isOff(value.raw()) ? Duration.ZERO : value.duration("5m");
     if (drain == null || drain.isZero()) {
       return drain;
@@ -48,6 +57,7 @@ final class ConnectionsReader {
           "remove it, or give " + obstacle.alternative);
     } else if (drain.toSeconds() == 0) {
       value.refuse("is too short", "give at least 1s, such as 5m, or 0s to turn it off");
+      return null;
     }
     return drain;
   }

@@ -145,12 +145,13 @@ public final class Settings {
           .doc("The default of `services[].failback`, also for Kubernetes Services.");
   static final Setting CONNECTIONS_DRAIN =
       ROWS.row("connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
-          .byDefault("0s")
+          .fromVariable(Variables.CONNECTIONS_DRAIN, "0s")
           .doc(
               "How long [open connections](../guides/connections.md) stay with a node that has lost"
                   + " their IP. Needs CAP_NET_ADMIN.");
   static final Setting CONNECTIONS_RESET =
-      ROWS.flag("connections.reset")
+      ROWS.row("connections.reset", Kind.FLAG)
+          .fromVariable(Variables.CONNECTIONS_RESET, "false")
           .doc("Resets the connections of a dead node. Needs CAP_NET_ADMIN.");
   static final Setting WITNESS =
       ROWS.row("witness", Kind.ADDRESSES, 1, 16)

@@ -16,6 +16,8 @@ public record Variables(Map<String, String> environment) {
 
   public static final String RESTART_GRACE = "STARLING_RESTART_GRACE";
   public static final String DEAD_NODES = "STARLING_DEAD_NODES";
+  public static final String CONNECTIONS_DRAIN = "STARLING_CONNECTIONS_DRAIN";
+  public static final String CONNECTIONS_RESET = "STARLING_CONNECTIONS_RESET";
 
   public static final Variables NONE = new Variables(Map.of());
 }

@@ -9,6 +9,7 @@ import dev.starling.speaker.plan.FilePlan;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,21 @@ class ConnectionsConfigTest {
   void aServiceInheritsKeyByKey(String own, int seconds, boolean reset) {
     assertThat(FilePlan.of(Configs.extended(file(own) + FULL)).connections().values())
         .containsExactly(new ConnectionRule("web", Duration.ofSeconds(seconds), reset, true));
+  }
+
+  @Test
+  void theFileOverridesEachVariable() {
+    var both = Map.of("STARLING_CONNECTIONS_DRAIN", "5m", "STARLING_CONNECTIONS_RESET", "true");
+    String file = "keyFile: key\nkubernetes: {}\n";
+
+    assertThat(AssignConfigTest.good(file, both).connections())
+        .isEqualTo(new ConnectionSettings(Duration.ofMinutes(5), true));
+    assertThat(AssignConfigTest.good(file + "connections: {drain: 0s}", both).connections())
+        .isEqualTo(new ConnectionSettings(Duration.ZERO, true));
+    assertThat(AssignConfigTest.good(file + "connections: off", both).connections())
+        .isEqualTo(ConnectionSettings.OFF);
+    assertThat(AssignConfigTest.faults(file, Map.of("STARLING_CONNECTIONS_DRAIN", "5")).toString())
+        .contains("STARLING_CONNECTIONS_DRAIN");
   }
 
   @Test

@@ -7,6 +7,9 @@ import dev.starling.speaker.kube.model.ObjectName;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +28,22 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   /** Of one node for all slices: there are many slices, and a few nodes. */
   private final Shared<Endpoint> shared = new Shared<>();
 
+  private final boolean keepsTerminating;
+
   /** A reader. */
-  public SliceReader() {}
+  public SliceReader() {
+    this(false);
+  }
+
+  private SliceReader(boolean keepsTerminating) {
+    this.keepsTerminating = keepsTerminating;
+  }
+
+  /** Returns a reader that also keeps a terminating endpoint of each node where none can serve. */
+  @Internal
+  public static SliceReader withTerminating() {
+    return new SliceReader(true);
+  }
 
   @Override
   public @Nullable ApiObject<KubeEndpoints> read(JsonParser json) throws IOException {
@@ -52,13 +69,16 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     Conditions found = new Conditions();
     Json.object(json, found::field);
     boolean servable = new Endpoint(found.node, found.ready, found.serving).isServable();
-    return servable ? shared.one(new Endpoint(found.node, true, true)) : null;
+    return servable || (keepsTerminating && found.terminating)
+        ? shared.one(new Endpoint(found.node, servable, servable))
+        : null;
   }
 
   private static final class Conditions {
     private @Nullable String node;
     private @Nullable Boolean ready;
     private @Nullable Boolean serving;
+    private boolean terminating;
 
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
@@ -75,6 +95,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
       switch (name) {
         case "ready" -> ready = Json.truth(json);
         case "serving" -> serving = Json.truth(json);
+        case "terminating" -> terminating = Boolean.TRUE.equals(Json.truth(json));
         default -> {}
       }
     }
@@ -95,9 +116,11 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
       if (service == null || service.isEmpty()) {
         return null;
       }
+      Set<Endpoint> onePerNode = new TreeSet<>(BY_NODE);
+      endpoints.stream().filter(Endpoint::isServable).forEach(onePerNode::add);
+      onePerNode.addAll(endpoints);
       return new KubeEndpoints(
-          new ObjectName(metadata.name().namespace(), service),
-          endpoints.stream().distinct().sorted(BY_NODE).toList());
+          new ObjectName(metadata.name().namespace(), service), List.copyOf(onePerNode));
     }
   }
 }

@@ -51,5 +51,7 @@ public enum FaultReason {
   /**
    * An older Service shares an IP and has another {@code prefer} or {@code failback}, which wins.
    */
-  PLACEMENT_CONFLICT
+  PLACEMENT_CONFLICT,
+  /** An annotation for connections is invalid or cannot apply; it is ignored. */
+  CONNECTIONS
 }

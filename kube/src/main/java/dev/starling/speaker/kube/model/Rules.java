@@ -29,6 +29,14 @@ public record Rules(
   /** The annotation of a Service with its failback delay. */
   @Internal public static final String FAILBACK_ANNOTATION = "starling.dev/failback";
 
+  /** The annotation of a Service that overrides {@code connections.drain}. */
+  @Internal
+  public static final String CONNECTIONS_DRAIN_ANNOTATION = "starling.dev/connections-drain";
+
+  /** The annotation of a Service that overrides {@code connections.reset}. */
+  @Internal
+  public static final String CONNECTIONS_RESET_ANNOTATION = "starling.dev/connections-reset";
+
   /** Copies the list. */
   public Rules {
     pools = List.copyOf(pools);
@@ -40,6 +48,8 @@ public record Rules(
     names.add(policyAnnotation);
     names.add(PREFER_ANNOTATION);
     names.add(FAILBACK_ANNOTATION);
+    names.add(CONNECTIONS_DRAIN_ANNOTATION);
+    names.add(CONNECTIONS_RESET_ANNOTATION);
     if (nodes.drainAnnotation() != null) {
       names.add(nodes.drainAnnotation());
     }

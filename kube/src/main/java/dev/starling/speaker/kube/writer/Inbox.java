@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.writer;
 
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.writes.Conflict;
+import dev.starling.speaker.kube.writes.IgnoredAnnotations;
 import dev.starling.speaker.kube.writes.KeySecret;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.OwnerPod;
@@ -33,6 +34,7 @@ final class Inbox {
     private @Nullable OwnerPod pod;
     private @Nullable Members members;
     private @Nullable Ownership owners;
+    private @Nullable Map<ObjectName, IgnoredAnnotations> ignored;
     private @Nullable Boolean keysSettled;
     private boolean secretChanged;
     private @Nullable KeySecret secret;
@@ -58,6 +60,10 @@ final class Inbox {
 
   void owners(Ownership owners) {
     put(news -> news.owners = owners);
+  }
+
+  void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {
+    put(news -> news.ignored = annotations);
   }
 
   void keysSettled(boolean settled) {
@@ -169,6 +175,9 @@ final class Inbox {
     }
     if (news.owners != null) {
       registrar.owners(news.owners, nowNanos);
+    }
+    if (news.ignored != null) {
+      registrar.ignored(news.ignored, nowNanos);
     }
     news.conflicts.forEach(heard -> registrar.conflict(heard.service, heard.conflict, nowNanos));
     if (news.secretChanged) {

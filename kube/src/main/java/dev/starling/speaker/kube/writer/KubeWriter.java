@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.writer;
 
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.writes.Conflict;
+import dev.starling.speaker.kube.writes.IgnoredAnnotations;
 import dev.starling.speaker.kube.writes.KeySecret;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.OwnerPod;
@@ -13,9 +14,11 @@ import dev.starling.speaker.kube.writes.WriteNote;
 import dev.starling.speaker.kube.writes.WriterRules;
 import dev.starling.speaker.kube.writes.WriterStatus;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +69,12 @@ public final class KubeWriter implements AutoCloseable {
   /** Who announces which Service. */
   public void owners(Ownership owners) {
     inbox.owners(owners);
+  }
+
+  /** The faulty annotations that this speaker warns of. */
+  @Internal
+  public void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {
+    inbox.ignored(annotations);
   }
 
   /** A stranger claims an IP of {@code service}. */

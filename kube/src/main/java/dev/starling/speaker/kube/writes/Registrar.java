@@ -5,6 +5,7 @@ import dev.starling.speaker.kube.model.ObjectName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -100,6 +101,14 @@ public final class Registrar {
     }
     if (rules.events()) {
       events.owners(ownership, nowNanos);
+    }
+  }
+
+  /** The faulty annotations that this speaker warns of. */
+  @Internal
+  public void ignored(Map<ObjectName, IgnoredAnnotations> annotations, long nowNanos) {
+    if (rules.events() && !leaving) {
+      events.ignored(annotations, nowNanos);
     }
   }
 

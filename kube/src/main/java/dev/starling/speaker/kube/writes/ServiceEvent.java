@@ -32,7 +32,9 @@ public record ServiceEvent(
     /** Nobody can announce the Service, though somebody should. */
     ANNOUNCE_FAILED("announceFailed", true),
     /** A stranger answers for one of the IPs. */
-    ADDRESS_CONFLICT("addressConflict", true);
+    ADDRESS_CONFLICT("addressConflict", true),
+    /** An annotation is invalid or cannot apply. */
+    ANNOTATION_IGNORED("annotationIgnored", true);
 
     private final String text;
     private final boolean warning;

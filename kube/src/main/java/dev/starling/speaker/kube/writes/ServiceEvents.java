@@ -4,6 +4,7 @@ import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.kube.model.ObjectName;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ServiceEvents {
   private static final long SETTLE_MILLIS = 250;
   private static final long FAILED_MILLIS = 5_000;
+  private static final String ANNOTATIONS_KEY = "annotations/";
 
   /** After that long, whoever was to tell something has told it. */
   private static final long LEFT_TO_OTHERS_MILLIS = 60_000;
@@ -39,6 +41,7 @@ final class ServiceEvents {
   private final Conflicts conflicts = new Conflicts();
   private final SortedMap<ObjectName, Story> stories = new TreeMap<>();
   private Members members;
+  private Map<ObjectName, IgnoredAnnotations> ignored = Map.of();
 
   /** Whether it is known how things stood at the start, of which the cluster has been told. */
   private boolean begun;
@@ -199,9 +202,33 @@ final class ServiceEvents {
       String message,
       int count,
       long sinceNanos) {
-    String eventName = name.name() + "." + HexFormat.of().toHexDigits(chance.nextLong());
     return new ServiceEvent(
-        name, story.service.uid(), eventName, reason, message, count, sinceNanos);
+        name, story.service.uid(), eventName(name), reason, message, count, sinceNanos);
+  }
+
+  private String eventName(ObjectName service) {
+    return service.name() + "." + HexFormat.of().toHexDigits(chance.nextLong());
+  }
+
+  /** Posts a Warning for each new text. A Service that only routers reach has no story. */
+  void ignored(Map<ObjectName, IgnoredAnnotations> next, long nowNanos) {
+    for (ObjectName name : ignored.keySet()) {
+      if (!next.containsKey(name)) {
+        outbox.cancel(ANNOTATIONS_KEY + name, DropReason.REVERTED);
+      }
+    }
+    next.forEach(
+        (name, it) -> {
+          if (!it.equals(ignored.get(name))) {
+            var reason = ServiceEvent.Reason.ANNOTATION_IGNORED;
+            var event =
+                new ServiceEvent(name, it.uid(), eventName(name), reason, it.text(), 1, nowNanos);
+            outbox.put(
+                new Write.PostEvent(ANNOTATIONS_KEY + name, event),
+                Instants.after(nowNanos, SETTLE_MILLIS));
+          }
+        });
+    ignored = next;
   }
 
   /** A stranger claims {@code ip}. */
@@ -272,6 +299,7 @@ final class ServiceEvents {
         story.toldFailure = story.service.owner() instanceof Owner.Nobody(String why, _) ? why : "";
       }
       case ADDRESS_CONFLICT -> conflicts.reported(tried.key(), nowNanos);
+      case ANNOTATION_IGNORED -> {}
     }
   }
 

@@ -4,10 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What a registrar tells people by Events. */
 class RegistrarEventsTest extends RegistrarCase {
+  @Test
+  void anIgnoredAnnotationIsPostedOnceUnlessItIsCorrectedFirst() {
+    begin();
+    var web = Map.of(World.service("web"), new IgnoredAnnotations("u", "bad"));
+    registrar.ignored(Map.of(World.service("dns"), new IgnoredAnnotations("v", "typo")), nowNanos);
+    registrar.ignored(web, nowNanos);
+    pass(5_000);
+    assertThat(events(written())).containsExactly("annotationIgnored: bad");
+
+    registrar.ignored(web, nowNanos);
+    pass(60_000);
+    assertThat(written()).isEmpty();
+  }
+
   @Test
   void theLeaderTellsWhatNobodyCanAnnounce() {
     begin();

@@ -24,6 +24,7 @@ import dev.starling.speaker.kube.termination.Termination;
 import dev.starling.speaker.kube.termination.TerminationQuery;
 import dev.starling.speaker.kube.writer.WriterPlace;
 import dev.starling.speaker.kube.writes.Conflict;
+import dev.starling.speaker.kube.writes.IgnoredAnnotations;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.OwnerPod;
 import dev.starling.speaker.kube.writes.Ownership;
@@ -380,6 +381,14 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     Parts running = parts;
     if (running != null && running.writes != null) {
       running.writes.writer().conflict(service, conflict);
+    }
+  }
+
+  @Override
+  public void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {
+    Parts running = parts;
+    if (running != null && running.writes != null) {
+      running.writes.writer().ignored(annotations);
     }
   }
 

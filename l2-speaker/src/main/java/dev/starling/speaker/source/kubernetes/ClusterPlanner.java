@@ -11,6 +11,8 @@ import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
 import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.kube.model.Admissions;
+import dev.starling.speaker.kube.model.Admitted;
 import dev.starling.speaker.kube.model.NodeRules;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.OwnPool;
@@ -21,6 +23,7 @@ import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import dev.starling.speaker.kube.plan.Absence;
 import dev.starling.speaker.kube.plan.CheckedSnapshot;
+import dev.starling.speaker.kube.plan.ConnectionPlanner;
 import dev.starling.speaker.kube.plan.OwnershipRecord;
 import dev.starling.speaker.kube.plan.PlacementPlanner;
 import dev.starling.speaker.kube.plan.Planned;
@@ -29,6 +32,7 @@ import dev.starling.speaker.kube.plan.Self;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
 import dev.starling.speaker.kube.writes.Conflict;
+import dev.starling.speaker.kube.writes.IgnoredAnnotations;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.Ownership;
 import dev.starling.speaker.source.ClusterService;
@@ -87,6 +91,7 @@ final class ClusterPlanner {
   private @Nullable Owners owners;
   private @Nullable Ownership recorded;
   private Map<String, String> warnings = Map.of();
+  private ConnectionPlanner.Result connections = ConnectionPlanner.Result.NONE;
   private boolean begun;
   private boolean doubting;
   private final UnplannedLog log;
@@ -99,6 +104,9 @@ final class ClusterPlanner {
   interface Records {
     /** Who lives, and who announces which Service. */
     void owners(Members members, Ownership ownership);
+
+    /** The faulty annotations that this speaker warns of. */
+    void ignored(Map<ObjectName, IgnoredAnnotations> annotations);
 
     /** A stranger claims an IP of {@code service}. */
     void conflict(ObjectName service, Conflict conflict);
@@ -241,6 +249,7 @@ final class ClusterPlanner {
     Ownership next = OwnershipRecord.warned(plain, uids, warnings);
     recorded = next;
     records.owners(new Members(now.nodes(), now.leader()), next);
+    records.ignored(now.leader() ? connections.ignored() : Map.of());
   }
 
   /** What is not announced as the cluster asks. */
@@ -265,7 +274,16 @@ final class ClusterPlanner {
       return;
     }
     Snapshot marked = retention == null ? known : retention.mark(known, rules(kubernetes).pools());
-    BgpPlanner.Result result = resolve(marked, kubernetes);
+    var keeper =
+        new ConnectionPlanner(
+            new ConnectionPlanner.Setting<>(config.connections().drain(), CommandValues::drain),
+            new ConnectionPlanner.Setting<>(config.connections().reset(), CommandValues::reset));
+    boolean keeps = keeper.isNeeded(known);
+    BgpPlanner.Result result = resolve(marked, kubernetes, keeps);
+    connections =
+        keeps
+            ? keeper.plan(known, result.admitted(), config.node())
+            : ConnectionPlanner.Result.NONE;
     Resolution resolved = result.resolution();
     located.accept(resolved.peers());
     Planned next = result.planned();
@@ -274,7 +292,10 @@ final class ClusterPlanner {
     PlacementPlanner.Result placement =
         PlacementPlanner.plan(known, next, config.defaults(), CommandValues::failback);
     unplanned =
-        Stream.concat(next.unplanned().stream(), placement.faults().stream()).sorted().toList();
+        Stream.of(next.unplanned(), placement.faults(), connections.faults())
+            .flatMap(List::stream)
+            .sorted()
+            .toList();
     log.update(unplanned);
     reportAbsence(next.absence(), resolved.peers().size());
     Planned shared = last == null ? next : next.after(last);
@@ -284,15 +305,19 @@ final class ClusterPlanner {
     }
   }
 
-  private BgpPlanner.Result resolve(Snapshot known, KubernetesSection kubernetes) {
+  private BgpPlanner.Result resolve(Snapshot known, KubernetesSection kubernetes, boolean admits) {
     var self =
         new Self(
             config.node(), config.detection().observers(), new ServiceIp(config.bind()).isIpv6());
     BgpSettings bgp = config.bgp();
     if (!bgp.enabled()) {
-      Resolution resolved = Resolver.resolve(known, rules(kubernetes), config.node());
+      Rules rules = rules(kubernetes);
+      Admissions all = admits ? Resolver.admit(known, rules, config.node(), _ -> true) : null;
+      Resolution resolved =
+          all == null ? Resolver.resolve(known, rules, config.node()) : all.resolution();
+      List<Admitted> admitted = all == null ? List.of() : all.services();
       return new BgpPlanner.Result(
-          resolved, Planner.plan(resolved, self), BgpPlan.NONE, Set.of(), Set.of());
+          resolved, Planner.plan(resolved, self), BgpPlan.NONE, Set.of(), Set.of(), admitted);
     }
     var setup =
         new BgpPlanner.Setup(
@@ -360,7 +385,8 @@ final class ClusterPlanner {
             /* fromFile= */ false,
             placement,
             Map.of(),
-            bgp);
+            bgp,
+            connections.rules());
     if (!change.equals(posted)) {
       posted = change;
       targets.plans().accept(change);

@@ -18,6 +18,7 @@ import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.kube.termination.Termination;
 import dev.starling.speaker.kube.writes.Conflict;
+import dev.starling.speaker.kube.writes.IgnoredAnnotations;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.Ownership;
 import dev.starling.speaker.loop.GuardedExecutor;
@@ -292,6 +293,14 @@ public final class KubernetesPlanSource implements PlanSource {
       ClusterConnection open = connection;
       if (open != null) {
         open.conflict(service, conflict);
+      }
+    }
+
+    @Override
+    public void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {
+      ClusterConnection open = connection;
+      if (open != null) {
+        open.ignored(annotations);
       }
     }
 

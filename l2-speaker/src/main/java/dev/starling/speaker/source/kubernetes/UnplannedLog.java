@@ -1,5 +1,6 @@
 package dev.starling.speaker.source.kubernetes;
 
+import dev.starling.speaker.kube.model.FaultReason;
 import dev.starling.speaker.kube.plan.PlacementPlanner;
 import dev.starling.speaker.kube.plan.Unplanned;
 import java.util.ArrayList;
@@ -60,11 +61,17 @@ final class UnplannedLog {
     fresh.stream().filter(each -> !each.fault()).forEach(each -> log(Level.INFO, each));
   }
 
+  private static String topicOf(Unplanned each) {
+    if (each.reason().equals(FaultReason.CONNECTIONS.name())) {
+      return "connections: ";
+    }
+    return PlacementPlanner.isPlacementFault(each) ? "placement: " : "not announced: ";
+  }
+
   private void log(Level level, Unplanned each) {
     if (lines < LINES_MAX) {
       lines++;
-      String topic = PlacementPlanner.isPlacementFault(each) ? "placement: " : "not announced: ";
-      voice.log(level, topic + each);
+      voice.log(level, topicOf(each) + each);
     } else if (untold++ == 0) {
       voice.log(Level.INFO, "not announced: more, see the status");
     }

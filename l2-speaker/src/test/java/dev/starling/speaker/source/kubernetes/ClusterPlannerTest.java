@@ -14,6 +14,7 @@ import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeNode;
@@ -24,6 +25,7 @@ import dev.starling.speaker.kube.model.SpeakerPod;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.kube.writes.Conflict;
+import dev.starling.speaker.kube.writes.IgnoredAnnotations;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.OwnedService;
 import dev.starling.speaker.kube.writes.Owner;
@@ -60,6 +62,7 @@ class ClusterPlannerTest {
   private final List<List<Peer>> expected = new ArrayList<>();
   private final List<Event.PlanChanged> changes = new ArrayList<>();
   private final List<Ownership> written = new ArrayList<>();
+  private final List<IgnoredAnnotations> ignored = new ArrayList<>();
   private final Set<ObjectName> secrets = new HashSet<>();
   private final List<String> conflicts = new ArrayList<>();
   private final ClusterPlanner.Records records =
@@ -72,6 +75,11 @@ class ClusterPlannerTest {
         @Override
         public void conflict(ObjectName service, Conflict conflict) {
           conflicts.add(service + " " + conflict.mac());
+        }
+
+        @Override
+        public void ignored(Map<ObjectName, IgnoredAnnotations> annotations) {
+          ignored.addAll(annotations.values());
         }
 
         @Override
@@ -273,6 +281,38 @@ class ClusterPlannerTest {
 
     planner.accept(snapshot("192.0.2.131", "n1", "n2"));
     assertThat(written).as("nobody was elected for the new IP yet").hasSize(2);
+  }
+
+  @Test
+  void annotationsOverrideTheSettingsForConnections() {
+    planner.accept(snapshot("192.0.2.130", "n1", "n2"));
+    assertThat(changes.getLast().connections()).isEmpty();
+
+    planner.accept(annotated("starling.dev/connections-reset", "True"));
+    assertThat(changes.getLast().connections().values())
+        .containsExactly(new ConnectionRule("default/web", Duration.ZERO, true, true));
+
+    planner.configure(config(POOLS + "connections: {drain: 5m}"));
+    planner.accept(annotated("starling.dev/connections-drain", "off"));
+    assertThat(changes.getLast().connections()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "30", "true", "-1s", "2d", "5ms", "1s\n2s"})
+  void theLeaderWarnsOfABadDrainAnnotationAndTheDefaultApplies(String value) {
+    planner.configure(config(POOLS + "connections: {drain: 5m}"));
+    planner.accept(annotated("starling.dev/connections-drain", value));
+    Event.PlanChanged change = changes.getLast();
+    for (boolean leader : List.of(false, true)) {
+      planner.elected(
+          new Owners(new TreeMap<>(), new TreeSet<>(), change.plan(), new TreeSet<>(), leader));
+    }
+
+    assertThat(change.plan().services()).hasSize(1);
+    assertThat(change.connections().values())
+        .containsExactly(new ConnectionRule("default/web", Duration.ofMinutes(5), false, true));
+    assertThat(planner.unplanned()).singleElement().asString().contains("web: CONNECTIONS");
+    assertThat(ignored).singleElement().asString().contains("connections-drain is ignored: ");
   }
 
   @Test

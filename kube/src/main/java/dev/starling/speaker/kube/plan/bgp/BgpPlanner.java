@@ -10,6 +10,7 @@ import dev.starling.speaker.core.bgp.plan.PeerMerge;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.kube.model.Admissions;
+import dev.starling.speaker.kube.model.Admitted;
 import dev.starling.speaker.kube.model.KubeNode;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Resolution;
@@ -75,7 +76,8 @@ public final class BgpPlanner {
       Planned planned,
       BgpPlan bgp,
       Set<ObjectName> withoutLayer2,
-      Set<ObjectName> secrets) {}
+      Set<ObjectName> secrets,
+      List<Admitted> admitted) {}
 
   /** Returns the annotations that BGP needs, of any kind of object. */
   public static Set<String> annotations(ClusterSettings cluster) {
@@ -120,7 +122,13 @@ public final class BgpPlanner {
     last = plan.equals(last) ? last : plan;
     Set<ObjectName> withoutLayer2 = routes.withoutLayer2();
     Planned planned = planned(admissions.resolution(), routes, withoutLayer2, setup.self());
-    return new Result(admissions.resolution(), planned, last, withoutLayer2, passwords.needed());
+    return new Result(
+        admissions.resolution(),
+        planned,
+        last,
+        withoutLayer2,
+        passwords.needed(),
+        admissions.services());
   }
 
   private static void reportUnreadKinds(Round round) {
