@@ -333,8 +333,12 @@ public final class Connections {
       replication = next;
       out.send(new Effect.AskKernel(next));
     }
+    // A lone node that finds several hosts silent is more likely cut off itself.
+    boolean trusted =
+        permitHeld
+            && (facts.size() > 1 || peers.absent().stream().filter(it -> it.dead).count() == 1);
     for (PeerHolders.Absent each : peers.absent()) {
-      if (each.dead && permitHeld && !facts.containsKey(each.node)) {
+      if (each.dead && trusted && !facts.containsKey(each.node)) {
         Set<ServiceIp> due =
             held.stream()
                 .map(KeptIp::ip)
