@@ -47,15 +47,19 @@ class ConnectionsSimTest {
 
   @Test
   void aPortThatPassesNothingForAMomentBreaksNoConnection() {
-    simulate(
-        DRAIN,
+    Consumer<Run> history =
         run -> {
           run.cluster.faults.cut(run.owner);
           run.talk(run.placed.random.nextLong(300, 1_900));
           run.cluster.faults.heal();
           run.talk(12_000);
           run.expectDelivered();
-        });
+        };
+    simulate(DRAIN, history);
+    // The old owner of this pair claims again before the merge.
+    PlacedCluster.run(59, 2, it -> history.accept(new Run(it, DRAIN)));
+    // This one claims while its kernel has an outdated rule.
+    PlacedCluster.run(81, 2, it -> history.accept(new Run(it, DRAIN)));
   }
 
   @Test

@@ -215,7 +215,8 @@ public final class HostAddresses {
             .map(BgpStatus.Route::ip)
             .collect(Collectors.toSet());
     served.addAll(routed);
-    draining.stream().filter(managed::containsKey).forEach(served::add);
+    served.addAll(draining);
+    served.retainAll(managed.keySet());
     grace.update(served, managed.keySet(), nowNanos);
     overlap.owned(ownedOnCards(), nowNanos);
     managed.keySet().removeIf(ip -> !grace.covers(ip) && retired.remove(ip));

@@ -35,6 +35,9 @@ public final class Connections {
   /** What no announcement depends on waits for a later step. */
   private static final long AFTERWARDS_NANOS = 20_000_000L;
 
+  /** Covers a silence that resets no connection, and the merge after it. */
+  private static final long CUT_OFF_NANOS = 5_000_000_000L;
+
   /** The inputs that come from other parts. */
   private record Input(
       long election, long members, long health, boolean settled, boolean stopping) {}
@@ -51,6 +54,7 @@ public final class Connections {
   private KernelReport.Support support = KernelReport.Support.NONE;
   private Assignment assignment = Assignment.NONE;
   private SortedMap<String, NodeFacts> facts = Collections.emptySortedMap();
+  private SortedMap<String, NodeFacts> lastMajority = Collections.emptySortedMap();
   private List<BgpStatus.Route> routes = List.of();
   private Set<ServiceIp> drained = Set.of();
   private Set<ServiceIp> serving = Set.of();
@@ -280,16 +284,31 @@ public final class Connections {
 
   private void forward(Set<ServiceIp> joining, long nowNanos) {
     var next = new Rings(node, support.cards(), peers, silence);
+    boolean cutOff = mayBeCutOff(nowNanos);
 
     for (KeptIp ip : ips.values()) {
       boolean own = serving.contains(ip.ip()) || drains.all().containsKey(ip.ip());
       if (isForwarded(ip) && (own || drains.passesOn(ip.ip()))) {
-        next.add(ip, own);
+        next.add(ip, own, cutOff ? replicas.successor(ip, lastMajority) : null);
       }
     }
     rings = next;
 
     forwarding.set(next.rules, joining, nowNanos);
+  }
+
+  /** A node whose port comes back may claim its IPs again before it has rejoined the others. */
+  private boolean mayBeCutOff(long nowNanos) {
+    if (2 * facts.size() > members.knownNodes().size()) {
+      lastMajority = new TreeMap<>(facts);
+      lastMajority.remove(node);
+    }
+    if (peers.live().keySet().containsAll(lastMajority.keySet())
+        || nowNanos - viewNanos >= CUT_OFF_NANOS) {
+      return false;
+    }
+    updateNanos = Instants.earlier(updateNanos, viewNanos + CUT_OFF_NANOS);
+    return true;
   }
 
   private void watchHosts(long nowNanos, StepEffects out) {

@@ -46,6 +46,8 @@ final class Forwarding {
   void set(Map<Hop, Set<ServiceIp>> next, Set<ServiceIp> claimed, long nowNanos) {
     if (!next.equals(rules)) {
       rules = next;
+      // A claim waits for its present rule, even if the kernel has an earlier one.
+      gate.request(Set.of());
       forwarded = new HashSet<>();
       next.values().forEach(forwarded::addAll);
       renewNanos = nowNanos;

@@ -140,7 +140,7 @@ final class LocalDrains {
         (end, over) -> {
           int left =
               over.stream()
-                  .map(draining::remove)
+                  .map(ip -> draining.remove(ip))
                   .mapToInt(it -> Objects.requireNonNullElse(it.connections(), 0))
                   .sum();
           if (end != End.RETURNED || !unlogged.containsAll(over)) {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the member that would wake an IP's clients if this node died. */
 record Replicas(String node, MemberTable members, OwnerTable table, PeerHolders peers) {
@@ -39,11 +40,16 @@ record Replicas(String node, MemberTable members, OwnerTable table, PeerHolders 
     return replicas;
   }
 
+  /** Returns the node that would own the IP among {@code others}, or null. */
+  @Nullable String successor(KeptIp ip, SortedMap<String, NodeFacts> others) {
+    OwnerTable.Wanted want = table.wanted().get(ip.ip());
+    return want == null ? null : Election.owner(want.demand(), want.order(), others);
+  }
+
   /* Without an owner, the router may send a client's reply to any node. */
   private Stream<String> heirs(KeptIp ip, SortedMap<String, NodeFacts> others) {
-    OwnerTable.Wanted want = table.wanted().get(ip.ip());
-    if (want != null) {
-      return Stream.ofNullable(Election.owner(want.demand(), want.order(), others));
+    if (table.wanted().containsKey(ip.ip())) {
+      return Stream.ofNullable(successor(ip, others));
     }
     return peers.live().entrySet().stream()
         .filter(it -> !ip.rule().drains() || it.getValue().holds(ip.key()))

@@ -57,8 +57,9 @@ final class Rings {
    * Adds the rules for an IP.
    *
    * @param own whether this node is a holder, and does not merely pass packets on
+   * @param interim a node that may have served the IP without this node's knowledge
    */
-  void add(KeptIp ip, boolean own) {
+  void add(KeptIp ip, boolean own, @Nullable String interim) {
     List<String> members = new ArrayList<>();
     for (var peer : peers.live().entrySet()) {
       if (peer.getValue().holds(ip.key())) {
@@ -73,6 +74,9 @@ final class Rings {
         tails.add(each.node);
       }
     }
+    peers.absent().stream()
+        .filter(it -> it.node.equals(interim) && !it.report.leaving())
+        .forEach(it -> tails.add(it.node));
     for (Set<ServiceIp> ips :
         known.computeIfAbsent(new Holders(ip.ip().isIpv6(), own, members, tails), this::rulesOf)) {
       ips.add(ip.ip());
