@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>netfilter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>settings</artifactId>
     </dependency>
     <dependency>

@@ -16,6 +16,10 @@ import java.util.stream.Stream;
 public final class CapabilityCheck {
   private static final String DROP_IN = "/etc/systemd/system/starling.service.d";
 
+  /** Failover works without the capabilities that only these need. */
+  private static final Set<String> OPTIONAL =
+      Set.of("the setting realtime", "the setting connections");
+
   private CapabilityCheck() {}
 
   /**
@@ -69,7 +73,7 @@ public final class CapabilityCheck {
             ? "Start the speaker with " + names(missing, " and ") + "."
             : "Add it to securityContext.capabilities.add of the speaker's container.";
     Finding finding =
-        missing.keySet().equals(Set.of(Capability.SYS_NICE))
+        OPTIONAL.containsAll(missing.values())
             ? Topic.CAPABILITIES.warning(lacks, remedy)
             : Topic.CAPABILITIES.failure(lacks, remedy);
     return List.of(process.unit() ? finding.fixedBy(dropIn(needed, process.root())) : finding);
@@ -128,6 +132,9 @@ public final class CapabilityCheck {
     }
     if (services.stream().anyMatch(each -> each.address() != AddressMode.NONE)) {
       needed.put(Capability.NET_ADMIN, "the setting address");
+    }
+    if (ConnectionCheck.applies(config)) {
+      needed.putIfAbsent(Capability.NET_ADMIN, "the setting connections");
     }
     if (config.realtime() && !process.realtimeLimit()) {
       needed.put(Capability.SYS_NICE, "the setting realtime");

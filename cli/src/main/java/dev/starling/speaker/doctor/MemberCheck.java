@@ -79,6 +79,7 @@ public final class MemberCheck {
       case String key when key.startsWith("key_") -> Topic.PEER_KEY;
       case String bgp when bgp.matches("(bgp|bfd|frr|fast_withdrawal)_.*") -> Topic.BGP;
       case String link when link.matches("(address|link|witness|interface)_.*") -> Topic.ADDRESSES;
+      case String kept when kept.startsWith("connections_") -> Topic.CONNECTIONS;
       default -> Topic.SPEAKER;
     };
   }
@@ -89,7 +90,7 @@ public final class MemberCheck {
     String message = problem.message();
     String remedy = problem.remedy();
     Finding finding =
-        warning || MILD.contains(cause)
+        warning || MILD.contains(cause) || topic == Topic.CONNECTIONS
             ? topic.warning(message, remedy)
             : topic.failure(message, remedy);
     results.add(topic == Topic.PEER_CLOCK ? finding.fixedBy("timedatectl set-ntp true") : finding);

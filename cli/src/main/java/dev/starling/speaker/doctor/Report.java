@@ -27,6 +27,9 @@ public record Report(String node, List<Finding> findings) {
               .distinct()
               .sorted(Comparator.comparing(Finding::level))
               .collect(Collectors.toCollection(ArrayList::new));
+      if (own.isEmpty() && topic == Topic.CONNECTIONS) {
+        continue;
+      }
       if (own.isEmpty()) {
         own.add(topic.skipped(reason));
       } else if (!PeerResults.TOPICS.contains(topic) && own.getFirst().isBad()) {

@@ -17,7 +17,9 @@ public enum Topic {
   SETTINGS,
   CPU,
   API_RIGHTS,
-  BGP;
+  BGP,
+  /** Listed only where the setting is used. */
+  CONNECTIONS;
 
   /** Returns the name of the check, such as {@code kernel-arp}. */
   public String word() {

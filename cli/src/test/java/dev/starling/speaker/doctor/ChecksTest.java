@@ -3,6 +3,7 @@ package dev.starling.speaker.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.Obstacle;
 import dev.starling.speaker.doctor.AnnouncerCheck.Members;
 import dev.starling.speaker.doctor.AnnouncerCheck.Question;
 import dev.starling.speaker.doctor.AnnouncerCheck.Survey;
@@ -13,6 +14,7 @@ import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,6 +39,24 @@ class ChecksTest {
     String json = "{'node':'n1','nodes':[" + nodes + "]}";
     byte[] bytes = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
     return new SpeakerView(Json.read(bytes, ClusterStatus.class), Json.empty(IpPage.class));
+  }
+
+  @Test
+  void aHostThatCannotKeepConnectionsIsAWarning() throws IOException {
+    SpeakerView view = view("{'self':true,'report':{'problems':[{'cause':'connections_no_dup'}]}}");
+    assertThat(MemberCheck.judge(view, true, List.of()))
+        .contains(Topic.CONNECTIONS.warning("", ""));
+    assertThat(ConnectionCheck.ofKernel(Obstacle.NO_DUP).remedy()).contains("modprobe");
+    assertThat(ConnectionCheck.ofKernel(Obstacle.NO_NET_ADMIN).isBad()).isFalse();
+  }
+
+  @Test
+  void aConntrackTableThatIsNearlyFullIsAWarning() {
+    assertThat(ConnectionCheck.ofTable(799, 1_000)).isEmpty();
+    assertThat(ConnectionCheck.ofTable(-1, -1)).isEmpty();
+    assertThat(ConnectionCheck.ofTable(800, 1_000))
+        .extracting(Finding::command)
+        .containsExactly("sysctl -w net.netfilter.nf_conntrack_max=2000");
   }
 
   @Test
@@ -151,7 +171,9 @@ class ChecksTest {
     List<Finding> found = new ArrayList<>(List.of(Topic.BGP.pass("up")));
     IntStream.range(0, 25).forEach(i -> found.add(Topic.BGP.failure("down " + i, "repair")));
     Report report = Report.of("n1", found, "not run");
-    assertThat(report.findings()).extracting(Finding::check).contains(Topic.values());
+    assertThat(report.findings())
+        .extracting(Finding::check)
+        .hasSameElementsAs(EnumSet.complementOf(EnumSet.of(Topic.CONNECTIONS)));
     assertThat(report.count(Finding.Level.PASS)).isZero();
     assertThat(report.count(Finding.Level.FAILURE)).isEqualTo(20);
     assertThat(report.findings().getLast().message()).isEqualTo("5 more findings are not shown.");

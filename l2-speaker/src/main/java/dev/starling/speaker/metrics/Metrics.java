@@ -253,6 +253,7 @@ public final class Metrics {
     return Stream.of(
             List.of(others),
             RestartMetrics.ALL,
+            ConnectionMetrics.ALL,
             StallMetrics.ALL,
             HostProbeMetrics.ALL,
             BgpMetrics.ALL,

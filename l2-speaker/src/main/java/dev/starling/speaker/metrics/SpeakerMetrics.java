@@ -78,7 +78,8 @@ public final class SpeakerMetrics {
       case Note.UnknownMember unknown -> {}
       case Note.AnsweredElsewhere answered -> {}
       case Note.DrainFinished finished -> {}
-      case Note.ConnectionDrainBegan _, Note.ConnectionDrainEnded _ -> {}
+      case Note.ConnectionDrainBegan _ -> ConnectionMetrics.began(counters);
+      case Note.ConnectionDrainEnded ended -> ConnectionMetrics.count(ended, counters);
       case Note.GraceEnded ended -> counters.add(RestartMetrics.ENDED, 1, word(ended.reason()));
       case Note.StallEnded ended -> StallMetrics.count(ended, counters);
       case Note.GraceBegan _, Note.StallBegan _, Note.GraceUnsupported _ -> {}
@@ -106,6 +107,7 @@ public final class SpeakerMetrics {
     links(sample, status, needed);
     edges(sample, scrape.edges());
     RestartMetrics.sample(status.restarts(), sample);
+    ConnectionMetrics.sample(status.connections(), sample);
     HostProbeMetrics.sample(status.membership().hostProbe(), sample);
     BgpMetrics.sample(status.bgp(), sample);
     AssignMetrics.sample(status.assignment(), sample);

@@ -61,7 +61,7 @@ class ClusterOutputTest {
       case "drain" -> {
         var request =
             new DrainRequest(
-                "n2", "starling drain", true, false, Duration.ZERO, rest.equals("json"));
+                "n2", "starling drain", true, false, Duration.ZERO, rest.equals("json"), null);
         var procedure = new DrainProcedure(new SpeakerClient(List.of(address), _ -> {}), request);
         yield printed(console -> procedure.run(() -> {}, console));
       }

@@ -39,6 +39,8 @@ final class Examples {
         new Note.StateChanged(SpeakerState.SETTLING, SpeakerState.ACTIVE, "why", 1),
         new Note.ViewInstalled("n1-7", List.of("n1", "n3"), List.of("n3"), List.of("n2"), true),
         new Note.Suspected("n2", 203),
+        new Note.ConnectionDrainBegan("10.0.0.80", 2),
+        new Note.ConnectionDrainEnded("10.0.0.80", 1, 4, "expired"),
         new Note.StallBegan("n2", 3_000),
         new Note.StallEnded("n2", "resumed", 640),
         new Note.UnknownMember("n9"),

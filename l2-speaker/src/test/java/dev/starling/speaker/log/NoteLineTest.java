@@ -42,6 +42,8 @@ class NoteLineTest {
       WARN grace-began: the speaker of n2 has crashed; the node keeps its IPs for up to 30000 ms
       WARN grace-ended: the restart grace of n2 has ended: its host has stopped answering
       WARN grace-unsupported: handing the IPs over, because restartGrace needs a newer speaker on n3
+      INFO connection-drain-began: draining the open connections of 10.0.0.80 and 1 more
+      INFO connection-drain-ended: the connection drain of 10.0.0.80 has ended with 4 open: expired
       INFO stall-began: the speaker of n2 is silent, but its host answers; the node keeps its IPs for up to 3000 ms
       WARN stall-ended: the stall of n2 has ended after 640 ms: resumed
       INFO drain-finished: drained after 180 ms: every IP has its owner

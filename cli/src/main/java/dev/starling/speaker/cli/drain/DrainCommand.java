@@ -69,6 +69,7 @@ public final class DrainCommand implements Command {
   public int run(ParseResult arguments, Console console) {
     // A bad argument is reported also where no speaker runs.
     var _ = DrainOptions.timeout(arguments);
+    var _ = DrainOptions.connectionWait(arguments);
     String inherited = System.getenv().getOrDefault(ControlRequest.FOLDER_VARIABLE, "");
     String folder =
         arguments.matchedOptionValue(

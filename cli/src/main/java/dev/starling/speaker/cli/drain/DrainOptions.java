@@ -3,18 +3,20 @@ package dev.starling.speaker.cli.drain;
 import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.config.Durations;
 import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The options {@code --timeout} and {@code --force}. */
+/** The options {@code --timeout}, {@code --wait-connections} and {@code --force}. */
 public final class DrainOptions {
   private static final Duration MAX_TIMEOUT = Duration.ofHours(24);
 
   private DrainOptions() {}
 
-  /** Adds the options to a command. Only a drain has {@code --force}. */
+  /** Adds the options to a command. An undrain has only {@code --timeout}. */
   public static void describe(CommandSpec spec, boolean drain) {
     spec.addOption(
         OptionSpec.builder("--timeout")
@@ -26,6 +28,14 @@ public final class DrainOptions {
       spec.addOption(
           OptionSpec.builder("--force")
               .description("Drain even if an IP is left without an owner or a route.")
+              .build());
+      spec.addOption(
+          OptionSpec.builder("--wait-connections")
+              .paramLabel("DURATION")
+              .type(String.class)
+              .description(
+                  "After the move, wait this long for the node's open connections"
+                      + " (the setting connections.drain). Exit code 3 if some remain.")
               .build());
     }
   }
@@ -39,19 +49,29 @@ public final class DrainOptions {
         drain,
         arguments.hasMatchedOption("--force") && arguments.matchedOptionValue("--force", false),
         timeout(arguments),
-        SpeakerOption.wantsJson(arguments));
+        SpeakerOption.wantsJson(arguments),
+        connectionWait(arguments));
   }
 
   static Duration timeout(ParseResult arguments) {
-    if (!arguments.hasMatchedOption("--timeout")) {
-      return DrainProcedure.DEFAULT_TIMEOUT;
+    return Objects.requireNonNullElse(
+        duration(arguments, "--timeout"), DrainProcedure.DEFAULT_TIMEOUT);
+  }
+
+  static @Nullable Duration connectionWait(ParseResult arguments) {
+    return duration(arguments, "--wait-connections");
+  }
+
+  private static @Nullable Duration duration(ParseResult arguments, String option) {
+    if (!arguments.hasMatchedOption(option)) {
+      return null;
     }
-    String text = arguments.matchedOptionValue("--timeout", "");
+    String text = arguments.matchedOptionValue(option, "");
     Duration timeout = Durations.parse(text.matches("[0-9]+") ? text + "s" : text);
     if (timeout == null || timeout.isZero() || timeout.compareTo(MAX_TIMEOUT) > 0) {
       throw new ParameterException(
           arguments.commandSpec().commandLine(),
-          "--timeout: '" + text + "' is not a duration above 0 and up to 24h, such as 90s or 2m");
+          option + ": '" + text + "' is not a duration above 0 and up to 24h, such as 90s or 2m");
     }
     return timeout;
   }

@@ -48,10 +48,14 @@ public final class DrainProcedure {
     ClusterStatus cluster = client.get("/api/cluster", ClusterStatus.class);
     boolean cutOff = !cluster.majority();
     DrainResult result = result(change, cutOff);
+    var connections = new ConnectionWait(client, request, this::pause);
+    if (request.drain() && result.outcome() == Outcome.DONE) {
+      result = connections.after(result, console.err());
+    }
     if (cutOff) {
       result = result.withoutQuorum(cluster.node());
     }
-    result.print(request, console.out());
+    result.print(request, connections.remaining(), console.out());
     return result.outcome().exitCode;
   }
 

@@ -1,6 +1,7 @@
 package dev.starling.speaker.cli.drain;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the operator has asked for.
@@ -9,6 +10,13 @@ import java.time.Duration;
  *     {@code DRAIN_ANNOTATION}; undrain reports every other reason instead of waiting for it
  * @param drain false to undrain
  * @param force whether to drain even if an IP would be lost
+ * @param connectionWait how long to wait for open connections after the move; null not to wait
  */
 public record DrainRequest(
-    String node, String reason, boolean drain, boolean force, Duration timeout, boolean json) {}
+    String node,
+    String reason,
+    boolean drain,
+    boolean force,
+    Duration timeout,
+    boolean json,
+    @Nullable Duration connectionWait) {}

@@ -3,9 +3,12 @@ package dev.starling.speaker.cli.drain;
 import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.cli.explain.SimulateCommand;
 import dev.starling.speaker.cli.status.Table;
+import dev.starling.speaker.status.cluster.NodeReport.Draining;
 import dev.starling.speaker.status.json.Json;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a drain or an undrain has ended.
@@ -60,7 +63,8 @@ record DrainResult(
       List<Move> moves,
       long lostCount,
       List<Lost> lost,
-      List<String> notes) {}
+      List<String> notes,
+      @Json.OmitNull @Nullable Draining connections) {}
 
   static String count(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
@@ -72,7 +76,17 @@ record DrainResult(
     return new DrainResult(outcome, speaker + limit + summary, moves, lost, lostCount, notes);
   }
 
-  void print(DrainRequest request, PrintWriter out) {
+  DrainResult with(Outcome next, String note) {
+    return new DrainResult(
+        next,
+        summary,
+        moves,
+        lost,
+        lostCount,
+        Stream.concat(notes.stream(), Stream.of(note)).toList());
+  }
+
+  void print(DrainRequest request, @Nullable Draining connections, PrintWriter out) {
     if (request.json()) {
       String action = request.drain() ? "drain" : "undrain";
       var output =
@@ -85,7 +99,8 @@ record DrainResult(
               moves,
               lostCount,
               lost,
-              notes);
+              notes,
+              connections);
       out.println(Json.text(output));
       return;
     }

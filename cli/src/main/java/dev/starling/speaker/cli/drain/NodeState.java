@@ -12,7 +12,11 @@ import java.util.Objects;
 /** One node's entry in {@code /api/cluster}. A speaker of an older release sends no report. */
 record NodeState(ClusterStatus.Node entry) {
   static NodeState read(SpeakerClient client, String node) {
-    return client.get("/api/cluster", ClusterStatus.class).nodes().stream()
+    return in(client.get("/api/cluster", ClusterStatus.class), client, node);
+  }
+
+  static NodeState in(ClusterStatus cluster, SpeakerClient client, String node) {
+    return cluster.nodes().stream()
         .filter(each -> each.name().equals(node))
         .map(NodeState::new)
         .findFirst()

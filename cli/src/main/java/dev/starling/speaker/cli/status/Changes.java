@@ -66,6 +66,9 @@ final class Changes {
       String why = it.announced() ? "no session" : "withheld, " + it.reason();
       facts.put("route " + it.ip() + " " + it.service(), it.delivered() ? "announced" : why);
     }
+    for (var it : status.connections().drains()) {
+      facts.put("connections " + it.ip() + " " + it.node(), "draining");
+    }
     return facts;
   }
 }

@@ -4,18 +4,21 @@ import dev.starling.speaker.cli.client.Parsed;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.ApplicationStatus.Check;
 import dev.starling.speaker.status.node.ApplicationStatus.Command;
+import dev.starling.speaker.status.node.ConnectionsStatus.Drain;
 import dev.starling.speaker.status.node.NodeStatus;
 import dev.starling.speaker.status.node.NodeStatus.Ip;
 import dev.starling.speaker.status.node.RoutingStatus.Route;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Selects the IPs, routes, checks and commands of a status. An empty name selects all.
+ * Selects the IPs, routes, drains, checks and commands of a status. An empty name selects all.
  *
- * @param node the owner of an IP; the other rows are those of the asked speaker
+ * @param node the owner of an IP, or the node that drains it; the other rows are those of the asked
+ *     speaker
  */
 public record StatusFilter(String service, String node, boolean problems) {
   /** Whether the filter selects everything. */
@@ -44,7 +47,21 @@ public record StatusFilter(String service, String node, boolean problems) {
       bgp.put("filtered", true);
       kept.put("bgp", bgp);
     }
+    if (kept.get("connections") instanceof Map<?, ?> whole) {
+      Map<Object, Object> connections = new LinkedHashMap<>(whole);
+      keep(connections, "drains", Drain.class, drains(status.value()));
+      kept.put("connections", connections);
+    }
     return Parsed.of(kept, NodeStatus.class);
+  }
+
+  private Predicate<Drain> drains(NodeStatus status) {
+    Map<String, String> services = new HashMap<>();
+    status.ips().forEach(it -> services.put(it.ip(), it.service()));
+    status.routes().forEach(it -> services.merge(it.ip(), it.service(), (a, b) -> a + " " + b));
+    return it ->
+        (node.isEmpty() || node.equals(it.node()))
+            && selects(services.getOrDefault(it.ip(), ""), false);
   }
 
   private static boolean isUnsent(Route route) {

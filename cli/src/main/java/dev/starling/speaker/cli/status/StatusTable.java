@@ -4,6 +4,7 @@ import dev.starling.membership.DropReason;
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.status.cluster.Verdict;
+import dev.starling.speaker.status.node.ConnectionsStatus;
 import dev.starling.speaker.status.node.GroupStatus;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.io.PrintWriter;
@@ -65,6 +66,7 @@ public final class StatusTable {
       ips(IpSummary.silent(ips));
       line("ips", ips.size() + " in all; list them with --service, --node or --all");
     }
+    drains(status.connections().drains());
     if (status.bgp() != null) {
       new BgpTables(status.bgp()).tables(all).forEach(this::section);
     }
@@ -91,7 +93,7 @@ public final class StatusTable {
   /** A peer's message says "this host", so it needs the peer's name. */
   private static String nodesOf(Verdict.Finding finding) {
     List<String> nodes = finding.nodes().stream().limit(3).toList();
-    long more = finding.nodeCount() - nodes.size();
+    int more = finding.nodeCount() - nodes.size();
     return nodes.isEmpty()
         ? ""
         : String.join(", ", nodes) + (more > 0 ? " and " + more + " more" : "") + ": ";
@@ -289,6 +291,31 @@ public final class StatusTable {
           heard ? age(peer.lastHeardMillis()) + " ago" : "never");
     }
     section(table);
+  }
+
+  private void drains(List<ConnectionsStatus.Drain> drains) {
+    Table table = new Table("DRAINING IP", "ON", "CONNECTIONS", "TIME LEFT");
+    int shown = all ? drains.size() : Math.min(drains.size(), IpSummary.ROWS_MAX);
+    for (var drain : drains.subList(0, shown)) {
+      var own = drain.progress();
+      if (own == null) {
+        table.row(
+            drain.ip(),
+            drain.node(),
+            drain.absent() ? "unknown: no speaker" : "see 'starling why'",
+            "");
+      } else {
+        table.row(
+            drain.ip(),
+            drain.node() + markIf(true),
+            Objects.toString(own.open(), "not counted yet"),
+            age(own.remainingMillis()));
+      }
+    }
+    section(table);
+    if (shown < drains.size()) {
+      line("drains", drains.size() + " in all; list them with --all");
+    }
   }
 
   private void checks(NodeStatus status) {

@@ -9,6 +9,7 @@ import dev.starling.speaker.doctor.AnnouncerCheck;
 import dev.starling.speaker.doctor.AnnouncerCheck.Question;
 import dev.starling.speaker.doctor.BgpSessionCheck;
 import dev.starling.speaker.doctor.CapabilityCheck;
+import dev.starling.speaker.doctor.ConnectionCheck;
 import dev.starling.speaker.doctor.ContactCheck;
 import dev.starling.speaker.doctor.CpuCheck;
 import dev.starling.speaker.doctor.Finding;
@@ -82,6 +83,7 @@ public final class Examination {
   private void all() {
     Job<List<Finding>> rights = new Job<>("rights", this::rights);
     process();
+    connections();
     try {
       network(new HostProbe());
     } catch (IOException e) {
@@ -98,6 +100,16 @@ public final class Examination {
 
   private static Finding unfinished(Topic topic, IOException cause) {
     return topic.skipped("The check did not finish: " + cause.getMessage() + ".");
+  }
+
+  private void connections() {
+    try {
+      if (ConnectionCheck.applies(config)) {
+        found.addAll(ConnectionProbe.findings(config, view != null));
+      }
+    } catch (IOException e) {
+      found.add(unfinished(Topic.CONNECTIONS, e));
+    }
   }
 
   private List<Finding> rights() {

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.client.SpeakerClient;
+import dev.starling.speaker.status.cluster.NodeReport.Draining;
 import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,9 +15,13 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +37,13 @@ class DrainProcedureTest {
   private volatile boolean broken;
   private volatile boolean majority = true;
   private volatile List<Object> lost = List.of();
+
+  private @Nullable Duration connectionWait;
+
+  /** What n1 drains at each poll, by the poll's number. The move takes the first four. */
+  private volatile IntFunction<@Nullable Draining> connections = _ -> null;
+
+  private final AtomicInteger polls = new AtomicInteger();
 
   /** The state of n1, and the owner of all IPs. */
   private record Cluster(String why, String owner, boolean problem, int routes, int sessionsDown) {}
@@ -130,6 +142,44 @@ class DrainProcedureTest {
     assertThat(out.toString()).contains("still drained by CORDONED.", "kubectl uncordon n1");
   }
 
+  @Test
+  void theConnectionsThatRemainAreShownOnceTheyAreCounted() {
+    connections = poll -> new Draining(1, poll < 6 ? null : 7L);
+
+    assertThat(run(true, true, this::move)).isZero();
+    assertThat(out.toString())
+        .contains("n1 still serves 7 connections to 1 IP.", "{\"ips\":1,\"open\":7}");
+  }
+
+  @Test
+  void theWaitOutlastsAMissingCountACountOfZeroAndAnOldReport() {
+    connectionWait = Duration.ofMinutes(1);
+    connections =
+        poll -> {
+          if (poll >= 4) {
+            cluster = new Cluster(poll < 7 ? "" : DRAINED, "n2", false, 0, 0);
+          }
+          return poll < 8 || poll > 11 ? null : new Draining(1, poll < 10 ? null : 0L);
+        };
+
+    assertThat(run(true, false, this::move)).isZero();
+    assertThat(polls).hasValue(13);
+    assertThat(out.toString()).contains("1 IP moved", "n1 has no connections left to drain.");
+  }
+
+  @Test
+  void connectionsThatOutlastTheWaitAreATimeout() {
+    connectionWait = Duration.ofMillis(1);
+    connections = _ -> new Draining(2, 1L);
+
+    assertThat(run(true, false, this::move)).isEqualTo(3);
+    assertThat(out.toString()).contains("timed out: n1 still serves 1 connection to 2 IPs.");
+  }
+
+  private void move() {
+    cluster = new Cluster(DRAINED, "n2", false, 0, 0);
+  }
+
   private void assertTimeout(Cluster after, String obstacle) {
     cluster = new Cluster("", "n1", false, 0, 0);
     assertThat(run(true, false, () -> cluster = after)).isEqualTo(3);
@@ -139,7 +189,8 @@ class DrainProcedureTest {
   private int run(boolean drain, boolean json, Runnable change) {
     out.getBuffer().setLength(0);
     var client = new SpeakerClient(List.of("127.0.0.1:" + server.getAddress().getPort()), _ -> {});
-    var request = new DrainRequest("n1", "starling drain", drain, false, Duration.ZERO, json);
+    var request =
+        new DrainRequest("n1", "starling drain", drain, false, Duration.ZERO, json, connectionWait);
     var console = new Console(new PrintWriter(out), new PrintWriter(new StringWriter()));
     return new DrainProcedure(client, request, Duration.ZERO).run(change, console);
   }
@@ -163,7 +214,10 @@ class DrainProcedureTest {
     var report =
         Map.of(
             "state", cluster.why.isEmpty() ? "ACTIVE" : "DRAINING", "why", cluster.why, "bgp", bgp);
-    return Map.of("name", "n1", "member", true, "report", report);
+    Map<String, Object> node =
+        new HashMap<>(Map.of("name", "n1", "member", true, "report", report));
+    node.compute("connections", (_, _) -> connections.apply(polls.incrementAndGet()));
+    return node;
   }
 
   private Object ips(String query) {

@@ -1,17 +1,21 @@
 package dev.starling.speaker.report.node;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.address.AddressReport;
 import dev.starling.speaker.core.Diagnosis;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.MappedList;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.connections.ConnectionStatus;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.log.FlightStory;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.speaker.status.node.ConnectionsStatus;
+import dev.starling.speaker.status.node.ConnectionsStatus.Drain;
 import dev.starling.speaker.status.node.GroupStatus;
 import dev.starling.speaker.status.node.KubernetesStatus;
 import dev.starling.speaker.status.node.NodeStatus;
@@ -20,6 +24,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link NodeStatus} from the core's state and from the edges that are added. */
@@ -119,6 +125,7 @@ public final class StatusAssembler {
         diagnosis.graces().stream().map(this::restart).toList(),
         core.links().stream().map(this::link).toList(),
         new MappedList<>(core.ips(), this::ip),
+        new ConnectionsStatus(drains()),
         bgp,
         assignment,
         applications,
@@ -127,6 +134,32 @@ public final class StatusAssembler {
         kubernetes,
         config,
         process.scheduling);
+  }
+
+  private List<Drain> drains() {
+    ConnectionStatus known = diagnosis.connections();
+    List<Drain> drains = new ArrayList<>();
+    for (var each : known.draining().entrySet()) {
+      var own = each.getValue();
+      long leftMillis = Math.max(0, own.untilNanos() - core.atNanos()) / 1_000_000;
+      var progress = new ConnectionsStatus.Progress(own.service(), own.connections(), leftMillis);
+      drains.add(new Drain(each.getKey().text(), core.node(), false, progress));
+    }
+    SortedSet<ServiceIp> ips = new TreeSet<>(known.peers().keySet());
+    ips.addAll(known.absent().keySet());
+    for (ServiceIp ip : ips) {
+      List<String> live = known.peers().getOrDefault(ip, List.of());
+      live.forEach(node -> drains.add(new Drain(ip.text(), node, false, null)));
+      known.absent().getOrDefault(ip, List.of()).stream()
+          .filter(node -> !live.contains(node) && !keepsInGrace(node, ip))
+          .forEach(node -> drains.add(new Drain(ip.text(), node, true, null)));
+    }
+    return drains;
+  }
+
+  private boolean keepsInGrace(String node, ServiceIp ip) {
+    return diagnosis.graces().stream()
+        .anyMatch(it -> it.node().equals(node) && it.holders().containsKey(ip));
   }
 
   private NodeStatus.Restart restart(Grace grace) {

@@ -160,7 +160,13 @@ public final class Overview {
     ClusterAssembler assembler = last == null ? new ClusterAssembler() : last.assembler();
     ClusterState state =
         assembler.assemble(
-            snapshot, local.membership(), reports, report.routes(), peers.failovers(began), time);
+            snapshot,
+            local.membership(),
+            local.connections().drains(),
+            reports,
+            report.routes(),
+            peers.failovers(began),
+            time);
     Reply cluster = Reply.json(Json.bytes(ClusterStatus.of(state, peers.dropped())));
     long ended = System.nanoTime();
     Cached next =

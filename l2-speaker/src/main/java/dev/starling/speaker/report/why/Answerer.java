@@ -116,12 +116,16 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
             .findFirst()
             .map(this::route)
             .orElse(null);
+    String text = ip.text();
     return new IpFacts(
-        ip.text(),
+        text,
         service,
         status == null ? null : election(ip, status, whole),
         route,
-        failedCheck(service).orElse(null));
+        failedCheck(service).orElse(null),
+        node.connections().drains().stream()
+            .filter(it -> (whole || it.progress() != null) && it.ip().equals(text))
+            .toList());
   }
 
   /** A binary search ranks 15 of 20,000 IPs. */

@@ -91,7 +91,7 @@ public final class NodeSamples {
               "",
               List.of(
                   new StallStatus.Entry("n2", Stall.Phase.RESUMED, -12_400_000_000L, 640_000_000))),
-          ConnectionStatus.NONE);
+          connections());
   private static final List<Problem> PROBLEMS =
       List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
   private static final AddressReport ADDRESSES =
@@ -182,6 +182,17 @@ public final class NodeSamples {
 
   public static String podMetrics() {
     return new SpeakerMetrics(NodeSamples::pod, () -> counters(MARKING)).scrape();
+  }
+
+  /** n2 keeps 10.0.0.80 within its restart grace, which is no drain. */
+  private static ConnectionStatus connections() {
+    ServiceIp web = ServiceIp.of("10.0.0.80");
+    ServiceIp mail = ServiceIp.of("10.0.0.81");
+    long untilNanos = Samples.status().atNanos() + 90_000_000_000L;
+    return new ConnectionStatus(
+        new TreeMap<>(Map.of(mail, new ConnectionStatus.Drain("mail", 12, 0, untilNanos))),
+        Map.of(web, List.of("n3")),
+        Map.of(web, List.of("n2", "n3"), mail, List.of("n2")));
   }
 
   private static StatusAssembler common(String scheduling, List<String> faults) {

@@ -52,7 +52,14 @@ public final class Verdicts {
     RouteTable routes = asked.report().routes();
     return ClusterStatus.of(
             new ClusterAssembler()
-                .assemble(asked.election, MEMBERSHIP, reports, routes, List.of(), Instant.EPOCH),
+                .assemble(
+                    asked.election,
+                    MEMBERSHIP,
+                    List.of(),
+                    reports,
+                    routes,
+                    List.of(),
+                    Instant.EPOCH),
             0)
         .verdict();
   }

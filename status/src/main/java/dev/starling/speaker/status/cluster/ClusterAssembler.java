@@ -2,6 +2,7 @@ package dev.starling.speaker.status.cluster;
 
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.status.node.ConnectionsStatus;
 import dev.starling.speaker.status.node.GroupStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ public final class ClusterAssembler {
   public ClusterState assemble(
       ElectionSnapshot election,
       GroupStatus membership,
+      List<ConnectionsStatus.Drain> drains,
       Map<String, PeerReport> reports,
       RouteTable routes,
       List<Failover> failovers,
@@ -39,12 +41,15 @@ public final class ClusterAssembler {
     if (last == null || !last.isOf(election.outcome(), routes, reported)) {
       last = new IpTable(election.outcome(), routes, reported);
     }
+    Map<String, List<String>> drainedBy = new HashMap<>();
+    drains.forEach(it -> drainedBy.computeIfAbsent(it.ip(), _ -> new ArrayList<>()).add(it.node()));
     return new ClusterState(
         election,
         membership.cluster(),
         time,
         nodes(election, membership, reports),
         last,
+        drainedBy,
         failovers);
   }
 

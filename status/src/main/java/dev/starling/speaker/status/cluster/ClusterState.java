@@ -6,12 +6,14 @@ import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.node.GroupStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster at one moment. Immutable.
  *
  * @param nodes the expected nodes and the members, by name
+ * @param drainedBy by IP: the nodes that have lost it, and serve its open connections
  * @param failovers newest first
  */
 public record ClusterState(
@@ -20,6 +22,7 @@ public record ClusterState(
     Instant time,
     List<Node> nodes,
     IpTable ips,
+    Map<String, List<String>> drainedBy,
     List<Failover> failovers) {
   /**
    * One node.
@@ -72,6 +75,16 @@ public record ClusterState(
 
   SpeakerStatus status() {
     return election.status();
+  }
+
+  /** Returns what the node reports, or else what this speaker knows; null if it drains no IP. */
+  NodeReport.@Nullable Draining draining(Node node) {
+    NodeReport.Draining reported = node.reported().connections();
+    if (reported != null) {
+      return reported;
+    }
+    int count = (int) drainedBy.values().stream().filter(it -> it.contains(node.name())).count();
+    return count == 0 ? null : new NodeReport.Draining(count, null);
   }
 
   int members() {

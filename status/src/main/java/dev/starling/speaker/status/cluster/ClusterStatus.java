@@ -40,6 +40,7 @@ public record ClusterStatus(
       @Nullable Long lastHeardMillis,
       String key,
       int owned,
+      @Json.OmitNull NodeReport.@Nullable Draining connections,
       List<String> usableLinks,
       boolean reports,
       @Nullable Report report) {
@@ -90,6 +91,7 @@ public record ClusterStatus(
         heard == MembershipStatus.NEVER ? null : heard,
         node.key(),
         state.ips().ownedBy(node.name()),
+        state.draining(node),
         member == null ? List.of() : List.copyOf(member.usableLinks()),
         node.reports(),
         report == null ? null : report(report, state));

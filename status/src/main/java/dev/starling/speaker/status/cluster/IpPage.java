@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.status.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +37,8 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
       List<Exclusion> excluded,
       int excludedCount,
       List<String> routedBy,
-      int routedByCount) {}
+      int routedByCount,
+      @Json.OmitEmpty List<String> drainedBy) {}
 
   public record Exclusion(String node, String reason) {}
 
@@ -99,7 +101,10 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
             .toList(),
         excluded.size(),
         routedBy.stream().limit(NODES_MAX).toList(),
-        routedBy.size());
+        routedBy.size(),
+        state.drainedBy().getOrDefault(row.ip().text(), List.of()).stream()
+            .limit(NODES_MAX)
+            .toList());
   }
 
   private static @Nullable String silence(IpTable.Row row, SpeakerStatus.@Nullable IpStatus ip) {

@@ -23,6 +23,7 @@ public record NodeReport(
     boolean strained,
     String scheduling,
     long owned,
+    @Json.OmitNull @Nullable Draining connections,
     @Json.OmitNull @Nullable Map<String, String> refused,
     String apiServer,
     List<NotAnnounced> notAnnounced,
@@ -41,6 +42,11 @@ public record NodeReport(
 
   /** A report as it is sent, with its number and the sender's wall clock. */
   public record Stamped(@Json.Inline NodeReport report, long sequence, long timeMillis) {}
+
+  /**
+   * How many IPs a node drains, and their {@code open} connections; null unless all are counted.
+   */
+  public record Draining(int ips, @Nullable Long open) {}
 
   /** The Kubernetes objects that are left out for one reason. */
   public record NotAnnounced(String reason, long count, String first) {
@@ -96,6 +102,7 @@ public record NodeReport(
         strained,
         scheduling,
         owned,
+        null,
         null,
         apiServer,
         notAnnounced,

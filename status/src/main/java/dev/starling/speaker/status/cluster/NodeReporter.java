@@ -7,6 +7,7 @@ import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.speaker.status.node.ConnectionsStatus.Progress;
 import dev.starling.speaker.status.node.KubernetesStatus;
 import dev.starling.speaker.status.node.NodeStatus;
 import dev.starling.speaker.status.node.RoutingStatus;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes this node's report. It has no running time in it, so it differs from the last only after a
@@ -61,6 +63,7 @@ public final class NodeReporter {
         status.membership().strained(),
         cut(status.scheduling()),
         election.outcome().owners().values().stream().filter(status.node()::equals).count(),
+        draining(status.connections().own()),
         refused(election),
         kubernetes == null ? "" : cut(kubernetes.trouble()),
         kubernetes == null ? List.of() : notAnnounced(kubernetes.notAnnounced()),
@@ -76,6 +79,17 @@ public final class NodeReporter {
             : assignment.pools().stream().limit(POOLS_MAX).toList(),
         problems(status.problems()),
         problems(warnings));
+  }
+
+  private static NodeReport.@Nullable Draining draining(List<Progress> own) {
+    long open = 0;
+    for (Progress each : own) {
+      if (each.open() == null) {
+        return new NodeReport.Draining(own.size(), null);
+      }
+      open += each.open();
+    }
+    return own.isEmpty() ? null : new NodeReport.Draining(own.size(), open);
   }
 
   private static Map<String, String> refused(ElectionSnapshot election) {

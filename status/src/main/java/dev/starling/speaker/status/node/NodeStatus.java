@@ -38,6 +38,7 @@ public record NodeStatus(
     @Json.OmitEmpty List<Restart> restarts,
     List<Link> links,
     List<Ip> ips,
+    @Json.OmitEmpty ConnectionsStatus connections,
     @Json.OmitNull @Nullable RoutingStatus bgp,
     @Json.OmitNull @Nullable AssignmentStatus assignment,
     @Json.Inline ApplicationStatus applications,

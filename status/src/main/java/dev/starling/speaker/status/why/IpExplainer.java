@@ -1,5 +1,6 @@
 package dev.starling.speaker.status.why;
 
+import dev.starling.speaker.status.node.ConnectionsStatus.Drain;
 import dev.starling.speaker.status.why.IpFacts.Election;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,6 +57,7 @@ final class IpExplainer {
       candidates();
       disagreement();
     }
+    drains();
     boolean routed = facts.values().stream().anyMatch(it -> it.route() != null);
     boolean held = view.grace() != null;
     boolean muteMayAnnounce =
@@ -259,6 +261,25 @@ final class IpExplainer {
     return route.isStatic()
         ? new Reason("no static BFD session is up", "Enable BFD on the router; allow UDP 3784.")
         : RouteReasons.withheld("noPeer");
+  }
+
+  /** A node's own answer has the count, so it replaces what another node knows of it. */
+  private void drains() {
+    SortedMap<String, Drain> byNode = new TreeMap<>();
+    facts.values().stream()
+        .flatMap(it -> it.drains().stream())
+        .forEach(it -> byNode.merge(it.node(), it, (a, b) -> a.progress() == null ? b : a));
+    byNode.forEach((node, drain) -> details.add(node + " still serves " + served(drain) + "."));
+  }
+
+  private String served(Drain drain) {
+    var progress = drain.progress();
+    if (progress == null) {
+      return "any open connections to " + ip + (drain.absent() ? ", without a speaker" : "");
+    }
+    String open = Objects.toString(progress.open(), "any");
+    return "%s open connection%s to %s; the drain ends in %s"
+        .formatted(open, open.equals("1") ? "" : "s", ip, Prose.age(progress.remainingMillis()));
   }
 
   private void disagreement() {

@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.why;
 
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param election null for an IP that has none
  * @param check the service's first failing health check, with its error
+ * @param drains the answer to a peer has only the node's own
  */
 public record IpFacts(
     String ip,
     String service,
     @Json.Inline @Nullable Election election,
     @Json.OmitNull @Nullable Route route,
-    @Nullable String check) {
+    @Nullable String check,
+    @Json.OmitEmpty List<ConnectionsStatus.Drain> drains) {
 
   /**
    * The election as the node sees it. {@code candidates} and {@code excluded} are null in the

@@ -16,6 +16,7 @@ import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.ConnectionsStatus;
 import dev.starling.speaker.status.node.GroupStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,6 +38,7 @@ public final class LargeCluster {
   final ClusterAssembler assembler = new ClusterAssembler();
   public RouteTable routes = new RouteTable(List.of());
   List<Grace> graces = List.of();
+  List<ConnectionsStatus.Drain> drains = List.of();
   private final Speaker core;
   private long now = 1;
 
@@ -119,6 +121,7 @@ public final class LargeCluster {
         new ElectionSnapshot(
             real.status(), real.outcome(), real.facts(), real.expected(), real.reporters(), graces),
         membership,
+        drains,
         reports,
         routes,
         List.of(),

@@ -7,6 +7,7 @@ import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +20,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OverviewTest {
+  @Test
+  void aConnectionDrainIsShownWithOrWithoutAReportAndIsHealthy() {
+    var three = new LargeCluster(3, 1);
+    String ip = LargeCluster.ip(0).text();
+    three.drains =
+        List.of(
+            new ConnectionsStatus.Drain(ip, "n2", false, null),
+            new ConnectionsStatus.Drain(ip, "n3", false, null));
+    three.report("n2", Map.of("connections", Map.of("ips", 1, "open", 7)));
+
+    assertThat(three.cluster().nodes())
+        .extracting(ClusterStatus.Node::connections)
+        .containsExactly(null, new NodeReport.Draining(1, 7L), new NodeReport.Draining(1, null));
+    assertThat(three.ips().ips().getFirst().drainedBy()).containsExactly("n2", "n3");
+    assertThat(three.cluster().verdict().level()).isEqualTo("healthy");
+  }
+
   @Test
   void aHundredNodesWithTwentyThousandIpsGiveSmallPages() {
     LargeCluster large = new LargeCluster(100, 20_000);

@@ -14,6 +14,18 @@ import org.junit.jupiter.api.Test;
 
 class ExplainerTest {
   @Test
+  void eachDrainingNodeIsNamedOnceWithItsOwnCount() throws IOException {
+    SortedMap<String, IpFacts> facts = new TreeMap<>();
+    facts.put("n1", read("{'drains':[{'node':'n2'},{'node':'n3','absent':true}]}", IpFacts.class));
+    facts.put(
+        "n2", read("{'drains':[{'node':'n2','open':7,'remainingMillis':9000}]}", IpFacts.class));
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of()).sentences())
+        .containsExactly(
+            "n2 still serves 7 open connections to 10.0.0.9; the drain ends in 9 s.",
+            "n3 still serves any open connections to 10.0.0.9, without a speaker.");
+  }
+
+  @Test
   void aWithheldRouteIsUnconfirmedWhileAMemberIsMute() throws IOException {
     SortedMap<String, IpFacts> facts = new TreeMap<>();
     facts.put("n1", read("{\"route\":{\"withheld\":\"unhealthy\"}}", IpFacts.class));

@@ -1,0 +1,117 @@
+package dev.starling.speaker.cli.drain;
+
+import static dev.starling.speaker.cli.drain.DrainResult.count;
+
+import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.cli.client.SpeakerClient;
+import dev.starling.speaker.cli.drain.DrainResult.Outcome;
+import dev.starling.speaker.cli.status.Table;
+import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.NodeReport.Draining;
+import java.io.PrintWriter;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the connections that a node still serves after its IPs have moved. */
+final class ConnectionWait {
+  private static final long FIRST_COUNT_NANOS = 3_000_000_000L;
+  private static final long PROGRESS_NANOS = 5_000_000_000L;
+
+  private final SpeakerClient client;
+  private final DrainRequest request;
+  private final Runnable pause;
+  private @Nullable Draining remaining;
+  private boolean counting;
+
+  ConnectionWait(SpeakerClient client, DrainRequest request, Runnable pause) {
+    this.client = client;
+    this.request = request;
+    this.pause = pause;
+  }
+
+  /** Returns what the node drained at the last answer, or null. */
+  @Nullable Draining remaining() {
+    return remaining;
+  }
+
+  /** Adds the connections to the result of a finished move, after the wait that is asked for. */
+  DrainResult after(DrainResult moved, PrintWriter progress) {
+    Duration wait = request.connectionWait();
+    if (wait != null) {
+      String obstacle = await(wait, progress);
+      return obstacle.isEmpty()
+          ? moved.with(Outcome.DONE, request.node() + " has no connections left to drain.")
+          : moved.with(
+              Outcome.TIMEOUT,
+              "The wait for connections has timed out: "
+                  + obstacle
+                  + ". Repeat the command to wait again.");
+    }
+    long beganNanos = System.nanoTime();
+    String obstacle = poll();
+    while (counting && System.nanoTime() - beganNanos < FIRST_COUNT_NANOS) {
+      pause.run();
+      obstacle = poll();
+    }
+    return remaining == null
+        ? moved
+        : moved.with(Outcome.DONE, obstacle + ". To wait, add --wait-connections DURATION.");
+  }
+
+  /* As for the move, two polls in a row must agree. */
+  private String await(Duration wait, PrintWriter progress) {
+    long beganNanos = System.nanoTime();
+    long shownNanos = beganNanos - PROGRESS_NANOS;
+    String shown = "";
+    boolean wasOver = false;
+    while (true) {
+      String obstacle = poll();
+      long now = System.nanoTime();
+      if (obstacle.isEmpty() ? wasOver : now - beganNanos >= wait.toNanos()) {
+        return obstacle;
+      }
+      wasOver = obstacle.isEmpty();
+      boolean news = !wasOver && !counting && !obstacle.equals(shown);
+      if (news && !request.json() && now - shownNanos >= PROGRESS_NANOS) {
+        progress.println(Table.shown("Waiting: " + obstacle + "."));
+        progress.flush();
+        shown = obstacle;
+        shownNanos = now;
+      }
+      pause.run();
+    }
+  }
+
+  /** Returns why the node may still have connections; empty if it has none. */
+  private String poll() {
+    try {
+      return obstacle(client.get("/api/cluster", ClusterStatus.class));
+    } catch (Failure | SpeakerClient.Refused e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  private String obstacle(ClusterStatus cluster) {
+    String name = request.node();
+    NodeState node = NodeState.in(cluster, client, name);
+    Draining left = node.entry().connections();
+    remaining = left;
+    counting = left != null && left.open() == null && node.isMember();
+    if (left != null) {
+      String what =
+          left.open() == null
+              ? " may still serve connections"
+              : " still serves " + count(left.open(), "connection");
+      return name + what + " to " + count(left.ips(), "IP");
+    }
+    // A new speaker learns of its predecessor's drains from its peers.
+    if (cluster.verdict().findings().stream()
+        .anyMatch(
+            it -> it.cause().equals("node_settling") && it.nodes().contains(cluster.node()))) {
+      return "the speaker of " + cluster.node() + " is starting";
+    }
+    // A report from before the move lists no drain either.
+    boolean early = node.lacksReport() || node.isHandingOver() || !node.state().equals("DRAINING");
+    return node.isMember() && early ? name + " does not report that it is drained" : "";
+  }
+}

@@ -1,0 +1,44 @@
+package dev.starling.speaker.doctor;
+
+import dev.starling.netfilter.Obstacle;
+import dev.starling.speaker.config.SpeakerSettings;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Judges whether this host can keep connections. Failover works without, so nothing fails. */
+public final class ConnectionCheck {
+  private static final int FULL_PERCENT = 80;
+
+  private ConnectionCheck() {}
+
+  /** Whether the file asks for a drain or a reset. */
+  public static boolean applies(SpeakerSettings config) {
+    return config.kubernetes() != null
+        ? config.connections().isOn()
+        : config.services().stream().anyMatch(it -> it.connections().isOn());
+  }
+
+  /** Judges what the doctor's own process has found, in place of a speaker. */
+  public static Finding ofKernel(@Nullable Obstacle obstacle) {
+    if (obstacle == null) {
+      return Topic.CONNECTIONS.pass("The kernel can keep connections.");
+    }
+    return obstacle == Obstacle.NO_NET_ADMIN
+        ? Topic.CONNECTIONS.skipped("Asking the kernel needs CAP_NET_ADMIN; run as root.")
+        : Topic.CONNECTIONS.warning(obstacle.message(), obstacle.remedy());
+  }
+
+  /** Warns of a conntrack table that is nearly full. An unknown number is negative. */
+  public static List<Finding> ofTable(long entries, long max) {
+    if (max <= 0 || entries * 100 < max * FULL_PERCENT) {
+      return List.of();
+    }
+    return List.of(
+        Topic.CONNECTIONS
+            .warning(
+                "The conntrack table has %s of %s entries. A full table drops new connections."
+                    .formatted(entries, max),
+                "Raise the limit on the host, and keep it in /etc/sysctl.d.")
+            .fixedBy("sysctl -w net.netfilter.nf_conntrack_max=" + 2 * max));
+  }
+}

@@ -1,0 +1,50 @@
+package dev.starling.speaker.doctor.probe;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.Family;
+import dev.starling.netfilter.Obstacle;
+import dev.starling.netfilter.Obstacles;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.doctor.ConnectionCheck;
+import dev.starling.speaker.doctor.Finding;
+import dev.starling.speaker.doctor.Topic;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Gathers the facts for {@link ConnectionCheck}. */
+final class ConnectionProbe {
+  private ConnectionProbe() {}
+
+  /** A speaker that has {@code reported} lists its obstacles among its problems. */
+  static List<Finding> findings(SpeakerSettings config, boolean reported) throws IOException {
+    List<Finding> found = new ArrayList<>(ConnectionCheck.ofTable(sysctl("count"), sysctl("max")));
+    found.add(
+        reported
+            ? Topic.CONNECTIONS.pass("The speaker reports no obstacle to keeping connections.")
+            : ConnectionCheck.ofKernel(obstacle(config).orElse(null)));
+    return found;
+  }
+
+  private static Optional<Obstacle> obstacle(SpeakerSettings config) throws IOException {
+    Set<Family> drained = EnumSet.noneOf(Family.class);
+    config.services().stream()
+        .filter(service -> service.connections().drains())
+        .forEach(service -> service.ips().forEach(ip -> drained.add(Family.of(ip))));
+    boolean kubernetes = config.kubernetes() != null;
+    if (kubernetes && config.connections().drains()) {
+      drained.add(Family.of(new ServiceIp(config.bind())));
+    }
+    Optional<Obstacle> obstacle = Obstacles.ofKernel(drained);
+    return kubernetes && obstacle.isEmpty() ? Obstacles.ofDataPlane() : obstacle;
+  }
+
+  private static long sysctl(String name) {
+    return KernelFiles.number(
+        KernelFiles.text(Path.of("/proc/sys/net/netfilter/nf_conntrack_" + name)));
+  }
+}
