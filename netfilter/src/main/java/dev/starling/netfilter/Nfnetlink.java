@@ -13,6 +13,9 @@ final class Nfnetlink implements AutoCloseable {
   /** Holds over ten million conntrack entries. */
   private static final int DATAGRAMS_MAX = 1 << 17;
 
+  /** With real-time priority, a long listing would keep the heartbeats off its core for 100 ms. */
+  private static final int DATAGRAMS_PER_TURN = 16;
+
   /** An error quotes its request, whose attributes have up to 64 KiB. */
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(66 * 1_024);
 
@@ -26,6 +29,7 @@ final class Nfnetlink implements AutoCloseable {
    * Returns whether the reader has taken the whole reply. The kernel writes it during the system
    * calls, so an empty socket marks its end.
    */
+  @SuppressWarnings("ThreadPriorityCheck")
   boolean exchange(Request request, Reply.Reader reader) throws IOException {
     NetlinkSocket open = socket == null ? NetlinkSocket.netfilter() : socket;
     socket = open;
@@ -34,6 +38,9 @@ final class Nfnetlink implements AutoCloseable {
     try {
       open.send(request.toBytes());
       for (int datagrams = 0; !empty && datagrams < DATAGRAMS_MAX; datagrams++) {
+        if (datagrams % DATAGRAMS_PER_TURN == DATAGRAMS_PER_TURN - 1) {
+          Thread.yield();
+        }
         int length = open.receive(buffer);
         empty = length < 0;
         if (!reply.read(length, reader)) {

@@ -87,7 +87,7 @@ public record Quiet(
         .toList();
   }
 
-  private static long count(Lab lab, long since, Predicate<LogEvent> wanted) {
+  static long count(Lab lab, long since, Predicate<LogEvent> wanted) {
     return lab.plan().nodes().stream()
         .flatMap(node -> lab.speaker(node).log().eventsSince(since).stream())
         .filter(wanted)

@@ -47,8 +47,8 @@ class WakingIT {
       List.of(ServiceIp.of("192.0.2.100"), ServiceIp.of("2001:db8::100"));
 
   /** No node has the IPs. A node drops an unknown ACK, so only the speaker's RST wakes a client. */
-  private static final String NODE_RULES =
-      """
+  private static String rules(String node) {
+    return """
       table inet proxy {
         chain strict {
           type filter hook prerouting priority -150
@@ -60,7 +60,9 @@ class WakingIT {
           ip6 daddr 2001:db8::100 dnat ip6 to %s
         }
       }
-      """;
+      """
+        .formatted(Plan.ipv4Of(node), Plan.ipv6Of(Plan.number(node)));
+  }
 
   private final Lab lab = new Lab(LabSetup.of(2, Needs.lab()));
   private final Namespace client = lab.network().client();
@@ -88,7 +90,7 @@ class WakingIT {
         "table inet site { chain in { type filter hook input priority 0;"
             + " ct state invalid drop; }; }");
     for (String node : lab.plan().nodes()) {
-      nft(host(node), NODE_RULES.formatted(Plan.ipv4Of(node), Plan.ipv6Of(Plan.number(node))));
+      nft(host(node), rules(node));
       servers.put(node, host(node).call(() -> new ServerSocket(PORT)));
       workers.put(
           id(node),
