@@ -25,6 +25,9 @@ public final class Replication {
   /** Leaves 2 s of a list's 5 s for reading and sending it. */
   private static final long LISTING_NANOS = 3_000_000_000L;
 
+  /** After a listing, however long that took, there is this much time to send and to wake. */
+  private static final long REST_NANOS = 2_000_000_000L;
+
   /** Between two messages to any replicas: at most 1.6 MB/s. */
   static final long GAP_NANOS = 3_000_000L;
 
@@ -45,6 +48,7 @@ public final class Replication {
   private long restartNanos = Instants.NEVER;
   private long listingNanos = Instants.NEVER;
   private long sendNanos;
+  private boolean justListed;
 
   /** {@code salt} is a random number for the hash tables. */
   public Replication(
@@ -115,15 +119,21 @@ public final class Replication {
 
   /** Does what is due, and returns when to call again. Call it after each other input too. */
   public long tick(long nowNanos) {
+    if (justListed && listingNanos != Instants.NEVER) {
+      listingNanos = Instants.later(listingNanos, nowNanos + REST_NANOS);
+    }
     if (Instants.hasCome(restartNanos, nowNanos)) {
       restartNanos = Instants.NEVER;
       listingNanos = nowNanos;
       restart();
     }
-    if (Instants.hasCome(listingNanos, nowNanos)) {
+    justListed = Instants.hasCome(listingNanos, nowNanos);
+    if (justListed) {
       listingNanos = replicas.isEmpty() ? Instants.NEVER : nowNanos + LISTING_NANOS;
       own.refresh(kernel);
       streams.forEach(each -> each.follow(own));
+      // The next call tells when the listing has ended.
+      return nowNanos;
     }
     sendOne(nowNanos);
     long next = Instants.earlier(restartNanos, listingNanos);

@@ -41,6 +41,7 @@ final class ReplicaNet {
     final Replication replication = new Replication(this::list, this::send, random.nextLong(), now);
     final BitSet open = new BitSet();
     boolean listable = true;
+    long listingMillis;
     private long dueNanos;
     private long sentNanos = now - Replication.GAP_NANOS;
 
@@ -54,6 +55,7 @@ final class ReplicaNet {
       open.stream()
           .filter(it -> listable && ips.contains(ip(it)))
           .forEach(it -> each.accept(ip(it), flow(it)));
+      now += listingMillis * MILLI;
       return listable;
     }
 
@@ -130,13 +132,13 @@ final class ReplicaNet {
       }
       long next = end;
       for (Node node : nodes) {
-        if (node.dueNanos <= now) {
+        for (int ticks = 0; node.dueNanos <= now; ticks++) {
+          assertThat(ticks).as("ticks without a rest").isLessThan(2);
           node.dueNanos = node.replication.tick(now);
-          assertThat(node.dueNanos).isGreaterThan(now);
         }
         next = Math.min(next, node.dueNanos);
       }
-      now = wire.isEmpty() ? next : Math.min(next, wire.element().nanos);
+      now = Math.max(now, wire.isEmpty() ? next : Math.min(next, wire.element().nanos));
     }
   }
 }

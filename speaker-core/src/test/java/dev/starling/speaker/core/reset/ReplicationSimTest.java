@@ -126,6 +126,14 @@ class ReplicationSimTest {
   }
 
   @Test
+  void aSlowListingLeavesTimeToSend() {
+    owner.listingMillis = 4_000;
+    replicate(10_000);
+    net.run(1_000);
+    assertThat(heir.replication.replicated()).isEqualTo(10_000);
+  }
+
+  @Test
   void aFailedListingClosesNothing() {
     replicate(4);
     owner.listable = false;
