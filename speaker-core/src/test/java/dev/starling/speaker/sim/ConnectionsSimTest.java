@@ -60,6 +60,8 @@ class ConnectionsSimTest {
     PlacedCluster.run(59, 2, it -> history.accept(new Run(it, DRAIN)));
     // This one claims while its kernel has an outdated rule.
     PlacedCluster.run(81, 2, it -> history.accept(new Run(it, DRAIN)));
+    // This one has claimed, and gets the merged view before the reports.
+    PlacedCluster.run(88, 2, it -> history.accept(new Run(it, DRAIN)));
   }
 
   @Test

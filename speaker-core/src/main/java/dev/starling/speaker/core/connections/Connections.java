@@ -299,7 +299,7 @@ public final class Connections {
 
   /** A node whose port comes back may claim its IPs again before it has rejoined the others. */
   private boolean mayBeCutOff(long nowNanos) {
-    if (2 * facts.size() > members.knownNodes().size()) {
+    if (2 * (peers.live().size() + 1) > members.knownNodes().size()) {
       lastMajority = new TreeMap<>(facts);
       lastMajority.remove(node);
     }
