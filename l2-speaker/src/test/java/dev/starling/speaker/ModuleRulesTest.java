@@ -87,6 +87,15 @@ final class ModuleRulesTest {
           .resideInAnyPackage(ELECTION, MEMBERSHIP, "dev.starling.speaker..");
 
   @ArchTest
+  static final ArchRule NETFILTER_KNOWS_NEITHER_THE_GROUP_NOR_THE_SPEAKER =
+      noClasses()
+          .that()
+          .resideInAPackage("dev.starling.netfilter..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(MEMBERSHIP, "dev.starling.speaker..");
+
+  @ArchTest
   static final ArchRule MEMBERSHIP_KNOWS_ONLY_ITSELF =
       noClasses()
           .that()
@@ -280,11 +289,9 @@ final class ModuleRulesTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "dev.starling.arpndp.pcap..",
-              "dev.starling.netfilter.wake",
-              "dev.starling.speaker.serve.systemd")
+              "dev.starling.arpndp.pcap..", "dev.starling.speaker.serve.systemd")
           .and()
-          .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.(Netlink|Echo)Socket.*")
+          .haveNameNotMatching("dev\\.starling\\.arpndp\\.link\\.(Netlink|Echo|Raw)Socket.*")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.pcap4j..", "com.sun.jna..");

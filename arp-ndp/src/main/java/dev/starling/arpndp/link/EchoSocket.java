@@ -1,10 +1,6 @@
 package dev.starling.arpndp.link;
 
-import com.sun.jna.Memory;
 import com.sun.jna.Native;
-import com.sun.jna.NativeLong;
-import com.sun.jna.Platform;
-import com.sun.jna.Pointer;
 import dev.starling.arpndp.wire.EchoPacket;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -22,11 +18,9 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 public final class EchoSocket implements AutoCloseable {
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;
-  private static final int SOCK_RAW_NONBLOCK_CLOEXEC = 3 | 0x800 | 0x80000;
+  private static final int SOCK_RAW = 3;
   private static final int IPPROTO_ICMP = 1;
   private static final int IPPROTO_ICMPV6 = 58;
-  private static final int SOL_SOCKET = 1;
-  private static final int SO_ATTACH_FILTER = 26;
   private static final int EAGAIN = 11;
 
   /** More packets than a socket's default buffer holds. */
@@ -35,30 +29,9 @@ public final class EchoSocket implements AutoCloseable {
   private static final int PACKET_BYTES_MAX = 128;
 
   private final EchoPacket packets;
-  private final int socket;
+  private final RawSocket socket;
   private final byte[] received = new byte[PACKET_BYTES_MAX];
   private boolean closed;
-
-  private static final class Libc {
-    static {
-      Native.register(Libc.class, Platform.C_LIBRARY_NAME);
-    }
-
-    static native int socket(int domain, int type, int protocol);
-
-    static native int setsockopt(int socket, int level, int name, Pointer value, int length);
-
-    static native int bind(int socket, byte[] address, int length);
-
-    static native NativeLong sendto(
-        int socket, byte[] buffer, NativeLong length, int flags, byte[] address, int addressLength);
-
-    static native NativeLong recv(int socket, byte[] buffer, NativeLong length, int flags);
-
-    static native int close(int socket);
-
-    static native String strerror(int errno);
-  }
 
   /**
    * Opens a socket for peers of the address family of {@code source}.
@@ -69,34 +42,22 @@ public final class EchoSocket implements AutoCloseable {
   public EchoSocket(InetAddress source, long token) throws IOException {
     boolean ipv6 = source instanceof Inet6Address;
     packets = new EchoPacket(ipv6, token);
+    socket =
+        new RawSocket(ipv6 ? AF_INET6 : AF_INET, SOCK_RAW, ipv6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
     try {
-      socket =
-          Libc.socket(
-              ipv6 ? AF_INET6 : AF_INET,
-              SOCK_RAW_NONBLOCK_CLOEXEC,
-              ipv6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
-    } catch (LinkageError e) {
-      throw new IOException("JNA cannot be loaded: " + e, e);
-    }
-    if (socket < 0) {
-      throw new IOException(Libc.strerror(Native.getLastError()));
-    }
-    byte[] address = socketAddress(source);
-    int errno = attachFilter();
-    if (errno == 0 && Libc.bind(socket, address, address.length) != 0) {
-      errno = Native.getLastError();
-    }
-    if (errno != 0) {
-      Libc.close(socket);
-      throw new IOException(Libc.strerror(errno));
+      attachFilter();
+      socket.bind(socketAddress(source));
+    } catch (IOException e) {
+      socket.close();
+      throw e;
     }
   }
 
   /**
    * A raw socket gets all ICMP of the host, which would fill its buffer and displace the replies.
-   * This classic BPF program admits replies with our identifier. Returns the error number, or 0.
+   * This classic BPF program admits replies with our identifier.
    */
-  private int attachFilter() {
+  private void attachFilter() throws IOException {
     int[][] program = {
       {packets.ipv6() ? 0x01 : 0xb1, 0, 0, 0}, // X = length of the IP header, if there is one
       {0x50, 0, 0, 0}, // A = type
@@ -106,18 +67,7 @@ public final class EchoSocket implements AutoCloseable {
       {0x06, 0, 0, PACKET_BYTES_MAX}, // accept
       {0x06, 0, 0, 0} // drop
     };
-    try (Memory filter = new Memory(8L * program.length);
-        Memory header = new Memory(2L * Native.POINTER_SIZE)) {
-      ByteBuffer code = filter.getByteBuffer(0, filter.size()).order(ByteOrder.nativeOrder());
-      for (int[] line : program) {
-        code.putShort((short) line[0]).put((byte) line[1]).put((byte) line[2]).putInt(line[3]);
-      }
-      header.setShort(0, (short) program.length);
-      header.setPointer(Native.POINTER_SIZE, filter);
-      int result =
-          Libc.setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, header, (int) header.size());
-      return result == 0 ? 0 : Native.getLastError();
-    }
+    socket.filter(RawSocket.program(program));
   }
 
   /** A {@code sockaddr_in} or {@code sockaddr_in6} without a port. */
@@ -136,10 +86,12 @@ public final class EchoSocket implements AutoCloseable {
     if (closed || (host instanceof Inet6Address) != packets.ipv6()) {
       return false;
     }
-    byte[] request = packets.request(number);
-    byte[] address = socketAddress(host);
-    NativeLong length = new NativeLong(request.length);
-    return Libc.sendto(socket, request, length, 0, address, address.length).longValue() >= 0;
+    try {
+      socket.send(packets.request(number), socketAddress(host));
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /**
@@ -148,7 +100,7 @@ public final class EchoSocket implements AutoCloseable {
    */
   public synchronized boolean read(LongConsumer replied) {
     for (int i = 0; i < READS_MAX && !closed; i++) {
-      int length = Libc.recv(socket, received, new NativeLong(received.length), 0).intValue();
+      int length = socket.receive(received);
       if (length < 0) {
         return Native.getLastError() == EAGAIN;
       }
@@ -161,7 +113,7 @@ public final class EchoSocket implements AutoCloseable {
   public synchronized void close() {
     if (!closed) {
       closed = true;
-      Libc.close(socket);
+      socket.close();
     }
   }
 }

@@ -40,7 +40,11 @@ public final class RawSocket implements AutoCloseable {
   }
 
   public RawSocket(int family, int type, int protocol) throws IOException {
-    descriptor = Libc.socket(family, type | NONBLOCK_CLOEXEC, protocol);
+    try {
+      descriptor = Libc.socket(family, type | NONBLOCK_CLOEXEC, protocol);
+    } catch (LinkageError e) {
+      throw new IOException("JNA cannot be loaded: " + e, e);
+    }
     check(descriptor);
   }
 
@@ -50,7 +54,7 @@ public final class RawSocket implements AutoCloseable {
 
   /** Encodes classic BPF: each line has the opcode, the two jumps and the operand. */
   public static byte[] program(int[][] lines) {
-    ByteBuffer code = struct(8 * lines.length);
+    ByteBuffer code = ByteBuffer.allocate(8 * lines.length).order(ByteOrder.nativeOrder());
     for (int[] line : lines) {
       code.putShort((short) line[0]).put((byte) line[1]).put((byte) line[2]).putInt(line[3]);
     }

@@ -1,5 +1,6 @@
 package dev.starling.netfilter.wake;
 
+import dev.starling.arpndp.link.RawSocket;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.starling.netfilter.wake;
 
+import dev.starling.arpndp.link.RawSocket;
 import dev.starling.election.ServiceIp;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -69,10 +69,7 @@ final class ReplyFilter {
     lines.add(new int[] {0x48, 0, 0, 0}); // source port
     requireAny(clientPorts, lines);
     lines.addAll(List.of(TCP));
-    ByteBuffer code = RawSocket.struct(8 * lines.size());
-    lines.forEach(
-        it -> code.putShort((short) it[0]).put((byte) it[1]).put((byte) it[2]).putInt(it[3]));
-    return code.array();
+    return RawSocket.program(lines.toArray(int[][]::new));
   }
 
   private static void requireAny(IntStream allowed, List<int[]> lines) {
