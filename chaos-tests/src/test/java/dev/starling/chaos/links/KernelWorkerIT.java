@@ -1,0 +1,317 @@
+package dev.starling.chaos.links;
+
+import static dev.starling.chaos.links.KernelHost.IPS;
+import static dev.starling.chaos.links.KernelHost.IPV4;
+import static dev.starling.chaos.links.KernelHost.IPV6;
+import static dev.starling.chaos.links.KernelHost.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.chaos.Lab;
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.connections.KernelReport;
+import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.connections.Neighbour;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Forwarding, counting and probing on real kernels, without speakers. */
+@Tag("parallel")
+class KernelWorkerIT {
+  private static final int PORT = 7_100;
+  private static final int LIMIT_MILLIS = (int) KernelHost.LIMIT.toMillis();
+
+  private final Lab lab = new Lab(LabSetup.of(3, Needs.lab()));
+  private final Namespace client = lab.network().client();
+  private final List<AutoCloseable> opened = new ArrayList<>(List.of(lab));
+
+  private record Stream(Socket client, Socket server) {}
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable each : opened.reversed()) {
+      each.close();
+    }
+  }
+
+  @Test
+  void aRingFindsEachConnectionThroughRenewalsAndResetsAnUnknownOne() throws IOException {
+    lab.network()
+        .node("n3")
+        .ip(
+            """
+        link add br0 up type bridge
+        addr flush dev eth0
+        link set eth0 master br0
+        addr add %s/16 dev br0
+        addr add %s/64 dev br0 nodad
+        addr add fe80::3/64 dev br0 nodad
+        """
+                .formatted(Plan.ipv4Of(3), Plan.ipv6Of(3)));
+    List<KernelHost> ring = List.of(start("n1"), start("n2"), start("n3"));
+    List<Stream> streams = new ArrayList<>();
+    for (KernelHost host : ring) {
+      streams.addAll(connect(host));
+    }
+    for (int i = 0; i < 3; i++) {
+      ring.get(i).forward(ring.get(i).hops(3, ring.get((i + 1) % 3), null));
+    }
+    KernelHost owner = ring.getLast();
+    var rules = owner.hops(3, ring.getFirst(), null);
+    for (int i = 0; i < 200; i++) {
+      owner.request(rules, 600);
+      assertAlive(streams);
+    }
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(owner.run("nft", "list table ip starling-lab"))
+                    .containsOnlyOnce("chain hops")
+                    .containsOnlyOnce("set hops"));
+    assertThat(owner.worker.problems()).isEmpty();
+
+    owner.forward(owner.hops(2, ring.get(1), null));
+    assertReset(streams.subList(0, 2));
+    assertAlive(streams.subList(2, 6));
+  }
+
+  @Test
+  void onlyTcpAndItsIcmpErrorsGoToATail() throws IOException {
+    KernelHost old = start("n1");
+    KernelHost owner = start("n2");
+    List<Stream> streams = connect(old);
+    owner.forward(owner.hops(0, null, old));
+    assertAlive(connect(owner));
+    assertAlive(streams);
+    try (var server = owner.namespace.call(() -> new DatagramSocket(PORT));
+        var sender = client.call(DatagramSocket::new)) {
+      var packet = new DatagramPacket(new byte[32], 32, IPV4.address(), PORT);
+      sender.send(packet);
+      server.setSoTimeout(LIMIT_MILLIS);
+      server.receive(packet);
+      assertThat(packet.getPort()).isEqualTo(sender.getLocalPort());
+    }
+    String input = "table ip t { chain c { type filter hook input priority 0; %s; }; }";
+    old.run("nft", input.formatted("ct state related counter"));
+    Command.run(client.command(List.of("nft", input.formatted("ip protocol tcp reject"))));
+    streams.getFirst().server.getOutputStream().write(1);
+    soon()
+        .untilAsserted(
+            () -> assertThat(old.ruleset()).containsPattern("related counter packets [1-9]"));
+  }
+
+  @Test
+  void theRulesOutliveTheirSpeakerReturnAfterAFlushAndExpire() throws Exception {
+    KernelHost old = start("n1");
+    KernelHost first = start("n2");
+    List<Stream> streams = connect(old);
+    var rules = first.hops(0, null, old);
+    first.request(rules, 600);
+    first.worker.close();
+    first.run("nft", "delete table ip6 starling-lab");
+    KernelHost second = start("n2");
+    routeTo(second);
+    assertAlive(streams.subList(0, 1));
+
+    second.forward(rules);
+    second.run("nft", "flush ruleset");
+    soon().untilAsserted(() -> assertThat(second.ruleset()).contains(IPV4.text(), IPV6.text()));
+    assertAlive(streams);
+
+    second.request(rules, 1);
+    soon().untilAsserted(() -> assertThat(second.ruleset()).doesNotContain("elements"));
+    assertReset(streams);
+
+    second.run("nft", "add table ip starling-other");
+    second.plan(Set.of());
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(second.ruleset())
+                    .contains("starling-other")
+                    .doesNotContain("starling-lab"));
+  }
+
+  @Test
+  void itCountsRemoteOpenConnectionsAndDeletesClosedOnes() throws IOException {
+    KernelHost host = start("n1");
+    connect(host);
+    connect(host, host.namespace);
+    for (Stream each : connect(host)) {
+      each.client.close();
+      each.server.close();
+    }
+    host.worker.ask(new KernelRequest.Watch(IPS, Set.of()));
+    host.expect(new KernelReport.Counted(Map.of(IPV4, 1, IPV6, 1)));
+
+    Supplier<String> entries = () -> host.run("cat", "/proc/net/nf_conntrack");
+    assertThat(entries.get()).contains("TIME_WAIT");
+    host.forward(host.hops(2, start("n2"), null));
+    soon()
+        .untilAsserted(
+            () -> assertThat(entries.get()).contains("ESTABLISHED").doesNotContain("TIME_WAIT"));
+  }
+
+  @Test
+  void aHostIsSilentOnlyIfNeitherEchoNorUnicastSolicitationsReachIt() {
+    KernelHost host = start("n1");
+    KernelHost peer = withoutPort("n2", false);
+    String drop = "table %s { chain c { type filter hook input priority 0; %s drop; }; }\n";
+    String echo =
+        drop.formatted("ip echo", "icmp type echo-request")
+            + drop.formatted("ip6 echo", "icmpv6 type echo-request");
+    String unicast =
+        drop.formatted("arp probes", "pkttype host")
+            + drop.formatted("ip6 probes", "pkttype host icmpv6 type nd-neighbor-solicit");
+    peer.run("nft", echo);
+    host.worker.ask(
+        new KernelRequest.Watch(
+            Set.of(),
+            Set.of(
+                new Neighbour("n2", "eth0", peer.address(false)),
+                new Neighbour("n2", "eth0", peer.address(true)))));
+    expectProbes(host, true, 4);
+    // Like a switch that answers broadcasts for a dead host.
+    peer.run("nft", unicast);
+    expectProbes(host, false, 14);
+    peer.run("nft", "flush ruleset\n" + unicast);
+    expectProbes(host, true, 4);
+  }
+
+  private static void expectProbes(KernelHost host, boolean answered, int inARow) {
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(
+                        host.all(KernelReport.Probed.class).reversed().stream()
+                            .flatMap(it -> it.answered().values().stream())
+                            .limit(inARow))
+                    .hasSize(inARow)
+                    .containsOnly(answered));
+  }
+
+  @Test
+  void aSpeakerWithoutItsPortReportsItsCardsAndChangesNothing() {
+    KernelHost host = withoutPort("n1", false);
+    host.forward(host.hops(2, host, null));
+    assertThat(host.ruleset()).isEmpty();
+
+    host.namespace.ip(
+        "addr add 192.0.2.100/24 dev eth0\naddr add fe80::1/64 dev eth0 nodad\n"
+            + IntStream.range(0, 8)
+                .mapToObj("addr add 10.9.%d.1/24 dev eth0\n"::formatted)
+                .collect(Collectors.joining()));
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(host.support().cards().get("eth0"))
+                    .hasSize(6)
+                    .anyMatch(LinkAddress::isLinkLocal)
+                    .extracting(LinkAddress::ip)
+                    .contains(host.address(false))
+                    .doesNotContain(IPV4));
+  }
+
+  @Test
+  void anEbpfDataPlaneIsAnObstacleOnlyToServicesWithoutKubeProxy() throws IOException {
+    lab.network().node("n1").ip("link add bpfin.cali type veth");
+    lab.network().node("n2").ip("link add cilium_host type veth");
+    for (String node : List.of("n1", "n2")) {
+      KernelHost host = withoutPort(node, true);
+      assertThat(host.support().forwards()).isFalse();
+      assertThat(host.worker.problems())
+          .extracting(Problem::cause)
+          .containsExactly("connections_ebpf");
+    }
+    KernelHost plain = withoutPort("n2", false);
+    assertThat(plain.support().forwards()).isTrue();
+    try (var _ = plain.namespace.call(() -> new ServerSocket(10_249))) {
+      assertThat(withoutPort("n2", true).support().forwards()).isTrue();
+    }
+    plain.run("nft", "add table ip nat; add chain ip nat KUBE-SERVICES");
+    assertThat(withoutPort("n2", true).support().forwards()).isTrue();
+  }
+
+  private KernelHost withoutPort(String node, boolean kubernetes) {
+    var host = new KernelHost(node, lab.network().node(node), kubernetes);
+    opened.add(host.worker::close);
+    host.plan(IPS);
+    return host;
+  }
+
+  private KernelHost start(String node) {
+    KernelHost host = withoutPort(node, false);
+    host.namespace.ip("addr replace %s dev lo%naddr replace %s dev lo nodad".formatted(IPV4, IPV6));
+    host.worker.begin();
+    soon().untilAsserted(() -> assertThat(host.ruleset()).contains("ip6 starling-lab"));
+    return host;
+  }
+
+  private void routeTo(KernelHost host) {
+    IPS.forEach(ip -> client.ip("route replace " + ip + " via " + host.address(ip.isIpv6())));
+  }
+
+  private List<Stream> connect(KernelHost host) throws IOException {
+    routeTo(host);
+    return connect(host, client);
+  }
+
+  private List<Stream> connect(KernelHost host, Namespace from) throws IOException {
+    List<Stream> streams = new ArrayList<>();
+    try (ServerSocket listener = host.namespace.call(() -> new ServerSocket(PORT))) {
+      listener.setSoTimeout(LIMIT_MILLIS);
+      for (ServiceIp ip : List.of(IPV4, IPV6)) {
+        Socket near = from.call(() -> SocketChannel.open().socket());
+        opened.add(near);
+        near.connect(new InetSocketAddress(ip.address(), PORT), LIMIT_MILLIS);
+        Socket far = listener.accept();
+        opened.add(far);
+        near.setSoTimeout(LIMIT_MILLIS);
+        far.setSoTimeout(LIMIT_MILLIS);
+        streams.add(new Stream(near, far));
+      }
+    }
+    return streams;
+  }
+
+  private static void assertAlive(List<Stream> streams) throws IOException {
+    for (Stream each : streams) {
+      each.client.getOutputStream().write(7);
+      each.server.getOutputStream().write(each.server.getInputStream().read());
+      assertThat(each.client.getInputStream().read()).isEqualTo(7);
+    }
+  }
+
+  private static void assertReset(List<Stream> streams) {
+    for (Stream each : streams) {
+      assertThatThrownBy(
+              () -> {
+                each.client.getOutputStream().write(7);
+                var _ = each.client.getInputStream().read();
+              })
+          .hasMessageContaining("Connection reset");
+    }
+  }
+}
