@@ -1,5 +1,6 @@
 package dev.starling.speaker.app;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.HookRunner;
 import dev.starling.speaker.config.SpeakerSettings;
@@ -7,6 +8,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -61,8 +63,8 @@ final class Applications {
     }
   }
 
-  void ownersChanged(Owners owners, boolean settled, boolean standby) {
-    hooks.ownersChanged(owners, settled, standby);
+  void ownersChanged(Owners owners, boolean settled, boolean standby, Set<ServiceIp> draining) {
+    hooks.ownersChanged(owners, settled, standby, draining);
   }
 
   ApplicationStatus status() {

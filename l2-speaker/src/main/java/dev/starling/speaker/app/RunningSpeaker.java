@@ -396,7 +396,8 @@ final class RunningSpeaker {
     services = owners.wanted().services();
     plans.ownersChanged(owners);
     warnings.ownersChanged(owners);
-    applications.ownersChanged(owners, loop.knowsOwners(), loop.knowsOwners() && !isSettled());
+    applications.ownersChanged(
+        owners, loop.knowsOwners(), loop.knowsOwners() && !isSettled(), loop.draining());
   }
 
   private void warmUp() {
@@ -432,6 +433,7 @@ final class RunningSpeaker {
             System::nanoTime);
     executor.holdAddressesBy(addresses::hold);
     executor.askKernelBy(kernel::ask);
+    executor.askKernelBy(addresses::ask);
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
     executor.restartBy(this::onRestart);

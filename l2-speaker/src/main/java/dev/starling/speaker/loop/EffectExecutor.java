@@ -124,8 +124,8 @@ public final class EffectExecutor {
   }
 
   /** Who owns what after a step. The same owners are news again when they become {@code known}. */
-  void owners(@Nullable Owners now, boolean known) {
-    if (now != null && (!now.equals(last) || known != lastKnown)) {
+  void owners(@Nullable Owners now, boolean known, boolean drainsChanged) {
+    if (now != null && (!now.equals(last) || known != lastKnown || drainsChanged)) {
       lastKnown = known;
       last = now;
       owners.accept(now);

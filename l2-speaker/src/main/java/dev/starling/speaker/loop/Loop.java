@@ -1,5 +1,6 @@
 package dev.starling.speaker.loop;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Diagnosis;
@@ -10,6 +11,7 @@ import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +53,7 @@ public final class Loop {
   private volatile boolean stopped;
   private volatile boolean settled;
   private volatile boolean knowsOwners;
+  private volatile Set<ServiceIp> draining = Set.of();
   private volatile @Nullable SpeakerState transientState;
   private volatile long lagNanos;
   private volatile long turnNanos;
@@ -99,6 +102,11 @@ public final class Loop {
   /** Returns {@link Speaker#knowsOwners} as of the last step. */
   public boolean knowsOwners() {
     return knowsOwners;
+  }
+
+  /** Returns {@link Speaker#draining} as of the last step. */
+  public Set<ServiceIp> draining() {
+    return draining;
   }
 
   /** Whether the speaker has settled, is confirmed by the others, and nothing waits for it. */
@@ -273,7 +281,9 @@ public final class Loop {
     // Before the owners, whose listeners read it.
     settled = core.isSettled();
     knowsOwners = core.knowsOwners();
-    executor.owners(core.owners(), knowsOwners);
+    Set<ServiceIp> drained = draining;
+    draining = core.draining();
+    executor.owners(core.owners(), knowsOwners, !drained.equals(draining));
     transientState = core.transientState();
     diagnosis = core.diagnosis();
   }

@@ -22,12 +22,13 @@ final class MixedHistory {
   private final Cluster cluster;
   private final List<MixedHost> hosts = new ArrayList<>();
   private final MixedInvariants invariants;
+  private final MixedClients clients;
   private String operation = "start";
   private long ticks;
 
   private MixedHistory(long seed) {
     random = new SplittableRandom(seed);
-    settings = MixedSettings.draw(random);
+    settings = MixedSettings.draw(random, seed);
     cluster = new Cluster(settings.size(), random.nextLong(), () -> {});
     cluster.delayMaxNanos = random.nextLong(MS / 2, 4 * MS);
     cluster.graceNanos = MixedSettings.GRACE_MILLIS * MS;
@@ -40,6 +41,7 @@ final class MixedHistory {
       hosts.add(new MixedHost(i, cluster, settings, random.split()));
     }
     invariants = new MixedInvariants(cluster, settings, hosts);
+    clients = new MixedClients(cluster, settings, hosts);
   }
 
   /** Runs a history, and adds its story to a failure. */
@@ -52,6 +54,11 @@ final class MixedHistory {
         history.operate();
         history.rest();
       }
+      if (history.settings.drains()) {
+        history.clients.close();
+        history.pass(7_000);
+        history.clients.checkReleased();
+      }
     } catch (AssertionError e) {
       throw new AssertionError(
           "%s: %s\n%s\n%s"
@@ -63,6 +70,7 @@ final class MixedHistory {
 
   private void operate() {
     MixedHost primary = invariants.primary;
+    clients.connect(primary);
     MixedHost host = primary != null && random.nextInt(3) == 0 ? primary : any(hosts);
     switch (random.nextInt(18)) {
       case 0, 1, 2 -> begin("health", host, this::toggleHealth);
@@ -133,12 +141,18 @@ final class MixedHistory {
       // A unique IP ends with the quorum.
       invariants.primary = null;
     }
+    int restarts = 0;
     for (MixedHost host : hosts) {
       if (host == first || random.nextInt(5) > 0) {
+        restarts++;
         long stopNanos = random.nextLong(random.nextBoolean() ? 20 : 1_500) * MS;
         cluster.timeline.in(stopNanos, host::restart);
         cluster.timeline.in(stopNanos + random.nextLong(1_300, 4_000) * MS, host::start);
       }
+    }
+    if (restarts > 2 || restarts == hosts.size()) {
+      // A rule leads to one host without a speaker, and only speakers remember the holders.
+      clients.excuseAllBut(invariants.primary);
     }
     pass(5_500);
   }
@@ -148,6 +162,7 @@ final class MixedHistory {
       return;
     }
     changes(host, false);
+    clients.excuseDatabase(host);
     host.crashed = true;
     pass(2_500);
     invariants.checkAtRest();
@@ -166,6 +181,7 @@ final class MixedHistory {
       return;
     }
     changes(host, false);
+    hosts.forEach(clients::excuse);
     cluster.network.route(host.index, false);
     rest();
     assertThat(invariants.primary).isNotNull().isNotEqualTo(host);
@@ -193,6 +209,7 @@ final class MixedHistory {
    */
   private void partition(MixedHost host) {
     invariants.primary = null;
+    hosts.forEach(clients::excuse);
     cluster.faults.part(host.index, 1);
     cluster.runMillis(random.nextLong(200, 7_000));
     cluster.faults.heal();
@@ -202,7 +219,14 @@ final class MixedHistory {
   /** Takes a host out for longer than any grace, and brings it back. */
   private void outage(MixedHost host) {
     changes(host, false);
-    switch (random.nextInt(5)) {
+    int kind = random.nextInt(5);
+    if (kind == 2) {
+      clients.excuseDatabase(host);
+    } else {
+      clients.excuseAllBut(invariants.primary);
+      clients.excuse(host);
+    }
+    switch (kind) {
       case 0 -> begin("power cut", host, MixedHost::cutPower);
       case 1 -> begin("cable cut", host, _ -> cluster.faults.cut(host.index));
       case 2 -> begin("stop", host, _ -> cluster.terminate(host.index));
@@ -263,6 +287,7 @@ final class MixedHistory {
     for (long left = millis; left > 0; left -= 20) {
       cluster.runMillis(20);
       invariants.check();
+      clients.check();
       if (++ticks % 20 == 0) {
         invariants.checkVerdicts();
       }

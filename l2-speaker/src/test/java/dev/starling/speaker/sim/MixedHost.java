@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /** One host: its file, its applications, and the threads around the loop of its speaker. */
@@ -43,6 +44,9 @@ final class MixedHost {
   boolean promoted;
 
   int promotions;
+
+  /** Whether the database has left, and {@code onRelease} has waited for a drain since. */
+  boolean retiring;
 
   /** Whether the application that {@code onClaim} starts has died. */
   boolean crashed;
@@ -88,6 +92,10 @@ final class MixedHost {
     return isChecking() && isConnected() && !drained && !node().draining;
   }
 
+  boolean isDraining() {
+    return settings.drains() && ips.stream().anyMatch(node().speaker.draining()::contains);
+  }
+
   Event plan() {
     return FilePlan.of(file);
   }
@@ -101,6 +109,9 @@ final class MixedHost {
     configureCommands();
     cluster.start(index);
     SimNode node = node();
+    if (settings.connections()) {
+      cluster.connections.start(node);
+    }
     later(
         node,
         random.nextLong(random.nextBoolean() ? 50 : 6_500) * MS,
@@ -193,8 +204,15 @@ final class MixedHost {
     SimNode node = node();
     Owners owners = node.speaker.owners();
     boolean settled = node.speaker.knowsOwners();
-    if (owners != null && (!owners.equals(election.owners()) || settled != election.settled())) {
-      election = election.next(owners, settled, settled && !node.speaker.isSettled());
+    Set<ServiceIp> draining = node.speaker.draining();
+    retiring =
+        (retiring || isDraining())
+            && (owners == null || ips.stream().noneMatch(ip -> name.equals(owners.byIp().get(ip))));
+    if (owners != null
+        && (!owners.equals(election.owners())
+            || settled != election.settled()
+            || !draining.equals(election.draining()))) {
+      election = election.next(owners, settled, settled && !node.speaker.isSettled(), draining);
       later(node, MS / 10, this::runCommands);
     }
     for (Effect effect : effects) {

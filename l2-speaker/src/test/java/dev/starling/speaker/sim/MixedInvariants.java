@@ -44,7 +44,7 @@ final class MixedInvariants {
   void check() {
     List<MixedHost> serving = serving(cluster.ips);
     List<MixedHost> promoted =
-        where(host -> host.promoted && host.promotions != stale.getOrDefault(host, -1));
+        where(host -> isPrimary(host) && host.promotions != stale.getOrDefault(host, -1));
     MixedHost fixed = primary;
     if (fixed != null && !(promoted.equals(List.of(fixed)) && promoted.containsAll(serving))) {
       throw new AssertionError(
@@ -65,7 +65,7 @@ final class MixedInvariants {
                 .anyMatch(host -> host.isInService() && host.node().speaker.isSettled()),
         COMMAND_MILLIS);
     // A speaker that does not run cannot demote its host.
-    List<MixedHost> able = where(host -> host.promoted && host.isAwake() && host.isConnected());
+    List<MixedHost> able = where(host -> isPrimary(host) && host.isAwake() && host.isConnected());
     tolerate("two primaries", able.size() > 1, COMMAND_MILLIS);
     tolerate(
         "no onRelease after a loss",
@@ -83,6 +83,12 @@ final class MixedInvariants {
         hops.stream().anyMatch(host -> host.sick && host.isInService() && hasSession(host))
             && hops.stream().anyMatch(host -> !host.sick && host.isConnected()),
         ROUTE_MILLIS);
+  }
+
+  /** An old primary may serve its open connections; {@link MixedClients} checks for how long. */
+  private boolean isPrimary(MixedHost host) {
+    return host.promoted
+        && (!host.retiring || host == primary || serving(cluster.ips).contains(host));
   }
 
   /** A speaker that starts during another's grace waits for its end. */
@@ -135,7 +141,11 @@ final class MixedInvariants {
     }
     List<MixedHost> addressed =
         where(host -> host.isAwake() && cluster.addresses.holdsAny(host.node(), cluster.ips));
-    assertThat(addressed).as("hosts with the address").isEqualTo(serving(cluster.ips));
+    List<MixedHost> serving = serving(cluster.ips);
+    assertThat(addressed)
+        .as("hosts with the address")
+        .containsAll(serving)
+        .allMatch(host -> host.retiring || serving.contains(host));
     for (MixedHost host : where(MixedHost::isInService)) {
       assertThat(host.report().election().status().ips())
           .as("a silence without its cause on " + host)
@@ -143,7 +153,7 @@ final class MixedInvariants {
     }
     stale.clear();
     where(host -> !host.isAwake()).forEach(host -> stale.put(host, host.promotions));
-    primary = serving(cluster.ips).stream().findFirst().orElse(null);
+    primary = serving.stream().findFirst().orElse(null);
   }
 
   /** Returns what differs from the right state, or an empty text. */
@@ -160,7 +170,7 @@ final class MixedInvariants {
             || (settings.excludes() && healthy.isEmpty())
             || (settings.unique() && !quorum);
     List<MixedHost> serving = serving(cluster.ips);
-    List<MixedHost> promoted = where(host -> host.promoted && host.isAwake());
+    List<MixedHost> promoted = where(host -> isPrimary(host) && host.isAwake());
     if (serving.size() != (silent ? 0 : 1)
         || !fittest.containsAll(serving)
         || !promoted.equals(serving)) {

@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
  * its commands promote. Every healthy host announces {@code web} by BGP.
  *
  * @param minorCheckFails whether a check of little weight fails on all hosts
+ * @param connections whether the top of the file has that section
+ * @param drains whether the database asks for a drain, which it does not inherit
  */
 record MixedSettings(
     int size,
@@ -24,27 +26,39 @@ record MixedSettings(
     boolean routed,
     boolean gracefulRestart,
     boolean minorCheckFails,
-    String address) {
+    String address,
+    boolean connections,
+    boolean drains) {
   static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
   static final long GRACE_MILLIS = 15_000;
   static final long STALL_MILLIS = 3_000;
 
-  static MixedSettings draw(SplittableRandom random) {
+  static MixedSettings draw(SplittableRandom random, long seed) {
     int size = List.of(2, 2, 3, 3, 4).get(random.nextInt(5));
     List<String> names =
         new ArrayList<>(IntStream.range(0, size).mapToObj(SimNode::nameOf).toList());
     Collections.shuffle(names, random);
     boolean unique = size > 2 && random.nextInt(4) == 0;
+    List<String> prefer = names.subList(0, random.nextInt(size + 1));
+    String failback = List.of("0s", "2s", "never", "never").get(random.nextInt(4));
+    boolean excludes = random.nextInt(4) == 0;
+    boolean routed = random.nextBoolean();
+    boolean graceful = random.nextInt(4) > 0;
+    boolean minorCheckFails = random.nextInt(4) == 0;
+    boolean onCard = !unique && random.nextInt(3) == 0;
+    boolean connections = seed % 4 < 2;
     return new MixedSettings(
         size,
-        names.subList(0, random.nextInt(size + 1)),
-        List.of("0s", "2s", "never", "never").get(random.nextInt(4)),
+        prefer,
+        failback,
         unique,
-        random.nextInt(4) == 0,
-        random.nextBoolean(),
-        random.nextInt(4) > 0,
-        random.nextInt(4) == 0,
-        !unique && random.nextInt(3) == 0 ? "link" : "owner");
+        excludes,
+        routed,
+        graceful,
+        minorCheckFails,
+        onCard ? "link" : "owner",
+        connections,
+        connections && seed % 16 > 0 && !unique && !onCard);
   }
 
   boolean failsBack() {
@@ -70,9 +84,11 @@ record MixedSettings(
         settle: 1s
         restartGrace: %sms
         drain: %s
+        connections: %s
         services:
           - {name: db, ips: %s, interfaces: [eth0], together: true, address: %s,
              prefer: %s, failback: %s, policy: %s, onClaim: [promote], onRelease: [demote],
+             connections: {%s},
              checks: [{tcp: 5432, timeout: 7s, onFailure: %s}, {tcp: 5433, when: owner}]}
         """
             .formatted(
@@ -81,11 +97,13 @@ record MixedSettings(
                 peers,
                 GRACE_MILLIS,
                 host.drained,
+                connections ? "{drain: 1h, reset: true}" : "off",
                 host.ips.stream().map(ip -> "'" + ip.text() + "'").toList(),
                 address,
                 prefer,
                 failback,
                 unique ? "unique" : "available",
+                drains ? "drain: 1h" : "",
                 excludes ? "exclude" : "demote");
     String routes =
         """

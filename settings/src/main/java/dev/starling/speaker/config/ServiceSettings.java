@@ -59,9 +59,12 @@ public record ServiceSettings(
     return checks.stream().anyMatch(check -> check.test().owner() != null);
   }
 
-  /** Whether a node keeps its IPs during a restart. An owner's route must move. */
+  /**
+   * Whether a restart leaves its addresses and its application to the next speaker. An owner's
+   * route must move, so they then stay only for a drain.
+   */
   public boolean survivesRestart() {
-    return !announce.ownerOnly();
+    return !announce.ownerOnly() || connections.drains();
   }
 
   /** Returns the interfaces of one IP; none for the link that has {@code bind}. */

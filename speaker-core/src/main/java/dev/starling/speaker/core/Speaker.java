@@ -1,6 +1,7 @@
 package dev.starling.speaker.core;
 
 import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.membership.Problem;
@@ -42,6 +43,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -283,6 +285,13 @@ public final class Speaker {
   @Internal
   public boolean knowsOwners() {
     return isSettled() || (waitsAtStart() && restarts.isStandby());
+  }
+
+  /** Returns the IPs whose commands wait for a drain, also for one that a start may inherit. */
+  @Internal
+  public Set<ServiceIp> draining() {
+    Set<ServiceIp> open = connections.unjoined();
+    return open.isEmpty() || !knowsOwners() ? connections.status().draining().keySet() : open;
   }
 
   private boolean waitsAtStart() {

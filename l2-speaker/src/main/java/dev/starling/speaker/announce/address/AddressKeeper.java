@@ -65,6 +65,7 @@ final class AddressKeeper {
   private final LongSupplier clock;
   private final BooleanSupplier joined;
   private final Set<ServiceIp> held = new TreeSet<>();
+  private final Set<ServiceIp> prolonged = new TreeSet<>();
   private final Map<ServiceIp, Failure> failures = new HashMap<>();
 
   private @Nullable HoldAddresses request;
@@ -110,6 +111,27 @@ final class AddressKeeper {
     adopting = true;
   }
 
+  /** Gives addresses a last lifetime, which later requests leave alone. */
+  void prolong(Map<ServiceIp, Integer> seconds) {
+    try {
+      HostSnapshot now = HostSnapshot.read(host);
+      seconds.forEach(
+          (ip, time) -> {
+            if (now.leases(ip).stream().anyMatch(at -> at.device() == HostNetwork.LOOPBACK)
+                && attempt(ip, () -> host.renew(Lease.onLoopback(ip.address()), time))) {
+              prolonged.add(ip);
+            }
+          });
+    } catch (IOException e) {
+      errors.increment();
+      LOG.warn("cannot keep the addresses for their connections: {}", e.getMessage());
+    }
+  }
+
+  Set<ServiceIp> prolonged() {
+    return Set.copyOf(prolonged);
+  }
+
   /** Whether this host may have to hold an address. */
   boolean isActive() {
     return request != null && !(request.services().isEmpty() && held.isEmpty());
@@ -124,7 +146,7 @@ final class AddressKeeper {
   }
 
   /**
-   * Removes the speaker's addresses, except those that the next speaker takes over.
+   * Removes the speaker's addresses, except those that connections or the next speaker need.
    *
    * @param leftovers whether to remove those of the previous speaker too
    */
@@ -132,6 +154,8 @@ final class AddressKeeper {
     if (leftovers && request != null) {
       held.addAll(request.services().keySet());
     }
+    held.addAll(prolonged);
+    prolonged.clear();
     held.removeAll(kept);
     close();
   }
@@ -277,7 +301,8 @@ final class AddressKeeper {
     boolean changed = false;
     var places = new LeasePlaces(now, wish.cards());
     for (ServiceIp ip : List.copyOf(held)) {
-      boolean stays = wish.wanted().contains(ip) || wish.fading().contains(ip);
+      boolean stays =
+          wish.wanted().contains(ip) || wish.fading().contains(ip) || prolonged.contains(ip);
       if (!stays || obstacles.containsKey(ip)) {
         // After a failure the address expires.
         held.remove(ip);
@@ -308,6 +333,7 @@ final class AddressKeeper {
                 .findFirst()
                 .orElse(null);
         if (lease != null
+            && !prolonged.contains(ip)
             && !obstacles.containsKey(ip)
             && (due || lease.validSeconds() < wish.lifetimeSeconds())) {
           boolean renewed = attempt(ip, () -> host.renew(place, wish.lifetimeSeconds()));

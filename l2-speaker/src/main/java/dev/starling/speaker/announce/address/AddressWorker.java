@@ -9,11 +9,14 @@ import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.core.Effect.HoldAddresses;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.connections.KernelRequest.KeepAddresses;
 import dev.starling.speaker.host.AddressAudit;
 import dev.starling.speaker.host.Gateways;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,6 +53,7 @@ public final class AddressWorker {
 
   private final HostNetwork host = new Netlink();
   private final AtomicReference<@Nullable Request> pending = new AtomicReference<>();
+  private final AtomicReference<@Nullable KeepAddresses> lastLifetimes = new AtomicReference<>();
   private final AddressKeeper keeper;
   private final Thread thread;
   private final BooleanSupplier settled;
@@ -86,6 +90,14 @@ public final class AddressWorker {
     LockSupport.unpark(thread);
   }
 
+  /** Hands over the lifetimes of a stop, and ignores other requests. */
+  public void ask(KernelRequest request) {
+    if (request instanceof KeepAddresses keep && !keep.seconds().isEmpty()) {
+      lastLifetimes.set(keep);
+      LockSupport.unpark(thread);
+    }
+  }
+
   /** Has {@link #close} leave the addresses that survive a restart, until their lifetime ends. */
   public void expectRestart() {
     SpeakerSettings current = config;
@@ -116,14 +128,27 @@ public final class AddressWorker {
             this, keeper.isActive() ? POLL_NANOS : auditNanos - System.nanoTime());
       }
     }
-    keeper.closeKeeping(kept, /* leftovers= */ config.restartGrace().isPositive());
+    prolong();
+    Set<ServiceIp> staying = new HashSet<>(kept);
+    Set<ServiceIp> draining = new HashSet<>(AddressesInUse.candidates(config));
+    draining.removeAll(staying);
+    staying.addAll(AddressesInUse.among(draining, keeper.prolonged()));
+    keeper.closeKeeping(staying, /* leftovers= */ config.restartGrace().isPositive());
     if (changes != null) {
       changes.close();
     }
   }
 
+  private void prolong() {
+    KeepAddresses request = lastLifetimes.getAndSet(null);
+    if (request != null) {
+      keeper.prolong(request.seconds());
+    }
+  }
+
   private void keep() {
     Request request = pending.getAndSet(null);
+    prolong();
     if (request == null && !keeper.isActive()) {
       return;
     }
@@ -146,14 +171,14 @@ public final class AddressWorker {
     }
   }
 
-  /* With a grace, an address that moved away meanwhile would take long to expire. */
+  /* With a grace or a drain, an address that moved away meanwhile would take long to expire. */
   private void adoptLeftovers(long now) {
     if (settledNanos == null && settled.getAsBoolean()) {
       settledNanos = now;
     }
     if (!adopted && settledNanos != null && now - settledNanos >= FIRST_CLAIM_NANOS) {
       adopted = true;
-      if (config.restartGrace().isPositive()) {
+      if (config.restartGrace().isPositive() || !AddressesInUse.candidates(config).isEmpty()) {
         keeper.adoptLeftovers();
       }
     }

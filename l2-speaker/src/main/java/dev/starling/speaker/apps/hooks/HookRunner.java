@@ -1,5 +1,6 @@
 package dev.starling.speaker.apps.hooks;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.apps.exec.Exit;
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -131,8 +133,9 @@ public final class HookRunner {
   }
 
   /** Takes the owners after a change, on the loop's thread. It never blocks. */
-  public void ownersChanged(Owners latest, boolean settled, boolean standby) {
-    election.updateAndGet(last -> last.next(latest, settled, standby));
+  public void ownersChanged(
+      Owners latest, boolean settled, boolean standby, Set<ServiceIp> draining) {
+    election.updateAndGet(last -> last.next(latest, settled, standby, draining));
     LockSupport.unpark(thread);
   }
 

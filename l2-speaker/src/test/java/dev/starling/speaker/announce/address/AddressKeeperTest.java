@@ -151,6 +151,24 @@ class AddressKeeperTest {
     assertThat(host.addresses).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 0"})
+  void aProlongedAddressIsLeftAloneAndOutlastsTheStopIfItIsInUse(boolean used, int left) {
+    request(Wish.WANTED);
+    keeper.prolong(Map.of(ip, 300));
+    assertThat(request(Wish.WANTED)).containsExactly("confirm");
+    assertThat(request(Wish.STANDBY)).containsExactly("confirm");
+    keeper.closeKeeping(used ? Set.of(ip) : Set.of(), /* leftovers= */ true);
+    assertThat(host.addresses).hasSize(left).allMatch(each -> each.validSeconds() == 300);
+  }
+
+  @Test
+  void aStopGivesTheOperatorsAddressNoLifetime() {
+    host.configure(IP, HostNetwork.LOOPBACK);
+    keeper.prolong(Map.of(ip, 300));
+    assertThat(host.changes).isEmpty();
+  }
+
   @Test
   void aDeletedAddressReturnsOnlyWhileTheLoopRuns() {
     request(Wish.WANTED);

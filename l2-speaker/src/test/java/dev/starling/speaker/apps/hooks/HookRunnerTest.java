@@ -17,6 +17,7 @@ import dev.starling.speaker.status.node.ApplicationStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
@@ -210,7 +211,8 @@ class HookRunnerTest {
     var nodes = new TreeSet<>(List.of("n1", "n2"));
     var owners = new TreeMap<>(Map.of(ServiceIp.of("10.0.0.80"), node));
     Plan plan = new Plan(nodes, List.of(), "");
-    runner.ownersChanged(new Owners(owners, new TreeSet<>(), plan, nodes, false), settled, false);
+    runner.ownersChanged(
+        new Owners(owners, new TreeSet<>(), plan, nodes, false), settled, false, Set.of());
   }
 
   private @Nullable String next() throws InterruptedException {

@@ -64,14 +64,21 @@ public final class CommandScheduler<T> {
    * @param settled whether the owners are final
    * @param unsettled how often the owners were not, which reveals an eviction between two updates
    * @param standby whether the speaker still starts, in a group that keeps no IP for it
+   * @param draining the IPs whose release waits for their connections
    */
   public record Election(
-      @Nullable Owners owners, boolean settled, long unsettled, boolean standby) {
-    public static final Election NONE = new Election(null, false, 0, false);
+      @Nullable Owners owners,
+      boolean settled,
+      long unsettled,
+      boolean standby,
+      Set<ServiceIp> draining) {
+    public static final Election NONE = new Election(null, false, 0, false, Set.of());
 
     /** Returns the state after a step of the core. */
-    public Election next(Owners latest, boolean nowSettled, boolean nowStandby) {
-      return new Election(latest, nowSettled, nowSettled ? unsettled : unsettled + 1, nowStandby);
+    public Election next(
+        Owners latest, boolean nowSettled, boolean nowStandby, Set<ServiceIp> drains) {
+      return new Election(
+          latest, nowSettled, nowSettled ? unsettled : unsettled + 1, nowStandby, drains);
     }
   }
 
@@ -257,9 +264,13 @@ public final class CommandScheduler<T> {
     Owners owners = election.owners;
     var situation =
         owners == null
-            ? new ServiceTracker.Situation(Map.of(), Set.of(), false, silence)
+            ? new ServiceTracker.Situation(Map.of(), Set.of(), false, silence, Set.of())
             : new ServiceTracker.Situation(
-                owners.byIp(), owners.nodes(), election.settled, silence);
+                owners.byIp(),
+                owners.nodes(),
+                election.settled,
+                silence,
+                stopped ? Set.of() : election.draining);
     entries.forEach(
         (name, entry) -> {
           if (!restarting || !entry.service.survivesRestart) {

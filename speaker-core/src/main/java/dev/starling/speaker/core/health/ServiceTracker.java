@@ -16,12 +16,14 @@ public final class ServiceTracker {
    * @param members the nodes in the view
    * @param settled false while the speaker settles, and so names other owners for its own IPs
    * @param silence why the node serves no IP, whatever the election says; null if it may serve
+   * @param draining the lost IPs whose connections still need the application
    */
   public record Situation(
       Map<ServiceIp, String> owners,
       Set<String> members,
       boolean settled,
-      @Nullable String silence) {}
+      @Nullable String silence,
+      Set<ServiceIp> draining) {}
 
   /**
    * How long an owner waits for an IP to come back. It lets go for a moment when its only peer
@@ -78,8 +80,13 @@ public final class ServiceTracker {
   /** Records each IP whose state has changed. */
   public void update(Situation now, boolean healthy, long nowNanos) {
     String shared = together ? sharedOwner(now.owners()) : null;
+    boolean drains = together && ips.stream().anyMatch(now.draining()::contains);
     for (ServiceIp ip : ips) {
       String owner = together ? shared : now.owners().get(ip);
+      if (!node.equals(owner) && (drains || now.draining().contains(ip))) {
+        doubtedNanos.remove(ip);
+        continue;
+      }
       boolean first = transitions.owns(ip) == null;
       if (now.silence() == null && isInDoubt(ip, owner, now.settled(), nowNanos)) {
         continue;

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -97,6 +98,15 @@ class OwnerCheckTest {
     assertThat(running).hasSize(1);
   }
 
+  @Test
+  void theCheckRunsUntilTheDrainEnds() {
+    serve(100);
+    elect("b", Set.of(IP));
+    assertThat(run(5_000, CheckResult.PASSED)).isEqualTo("passing");
+    elect("b");
+    assertThat(run(100, DOWN)).isEqualTo("standby");
+  }
+
   private void assertBackOff(int seconds) {
     assertThat(run(100, DOWN)).isEqualTo("failing");
     elect("b");
@@ -116,13 +126,18 @@ class OwnerCheckTest {
   }
 
   private void elect(@Nullable String owner) {
+    elect(owner, Set.of());
+  }
+
+  private void elect(@Nullable String owner, Set<ServiceIp> draining) {
     SortedSet<String> nodes = Cast.setOf("a", "b");
     Map<ServiceIp, String> owners = owner == null ? Map.of() : Map.of(IP, owner);
     election =
         election.next(
             new Owners(new TreeMap<>(owners), new TreeSet<>(), Cast.plan(nodes), nodes, false),
             true,
-            false);
+            false,
+            draining);
   }
 
   /** Lets time pass with a run every 100 ms, and returns the state. */

@@ -18,6 +18,28 @@ class ServiceTrackerTest {
 
   private final ServiceTracker tracker = new ServiceTracker("a");
   private boolean settled = true;
+  private Set<ServiceIp> draining = Set.of();
+
+  @Test
+  void aReleaseWaitsForTheLastDrainAndAReturnRunsNothing() {
+    tracker.configure(IPS, true, 0);
+    see("aa", true, 0);
+    draining = Set.of(IPS.getLast());
+    assertThat(see("bb", true, 0)).isEmpty();
+    assertThat(see("aa", true, 0)).isEmpty();
+    assertThat(see("bb", true, 0)).isEmpty();
+    draining = Set.of();
+    assertThat(see("bb", true, 0)).containsExactly("release 2 moved b");
+  }
+
+  @Test
+  void aStartReleasesOnlyTheIpsWithoutAnInheritedDrain() {
+    tracker.configure(IPS, false, 0);
+    draining = Set.of(IPS.getLast());
+    assertThat(see("bb", true, 0)).containsExactly("release 1 start b");
+    draining = Set.of();
+    assertThat(see("bb", true, 0)).containsExactly("release 1 start b");
+  }
 
   @Test
   void togetherRunsOneCommandForEachTransition() {
@@ -92,7 +114,7 @@ class ServiceTrackerTest {
           fresh.configure(ips, false, 0);
         }
         fresh.update(
-            new ServiceTracker.Situation(owners, Set.of(), true, null),
+            new ServiceTracker.Situation(owners, Set.of(), true, null, Set.of()),
             true,
             step * ServiceTracker.DOUBT_NANOS);
         Run run =
@@ -111,7 +133,8 @@ class ServiceTrackerTest {
 
   /** {@code letters} has the owner of each IP, or a hyphen; the node c is not in the view. */
   private void update(String letters, boolean healthy, long now) {
-    var situation = new ServiceTracker.Situation(owners(letters), Set.of("a", "b"), settled, null);
+    var situation =
+        new ServiceTracker.Situation(owners(letters), Set.of("a", "b"), settled, null, draining);
     tracker.update(situation, healthy, now);
   }
 

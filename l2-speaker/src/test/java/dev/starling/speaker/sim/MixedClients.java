@@ -1,0 +1,107 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.sim.SimConnections.Connection;
+import dev.starling.speaker.sim.SimConnections.Fate;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The open connections of a mixed history, which only a failure may break. */
+final class MixedClients {
+  private final Cluster cluster;
+  private final MixedSettings settings;
+  private final List<MixedHost> hosts;
+  private final SimConnections tcp;
+
+  /** The connections that no failure has touched. */
+  private final Set<Connection> promised = new LinkedHashSet<>();
+
+  MixedClients(Cluster cluster, MixedSettings settings, List<MixedHost> hosts) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.hosts = hosts;
+    tcp = cluster.connections;
+  }
+
+  /** Connects to each host that serves an IP with a drain. */
+  void connect(@Nullable MixedHost primary) {
+    tcp.open.retainAll(promised);
+    if (settings.drains() && primary != null) {
+      primary.ips.forEach(ip -> promised.add(new Connection(ip, primary.index)));
+    }
+    if (settings.connections()) {
+      cluster
+          .router
+          .nextHops(MixedSettings.WEB)
+          .forEach(hop -> promised.add(new Connection(MixedSettings.WEB, hop)));
+    }
+    tcp.open.addAll(promised);
+  }
+
+  void excuse(MixedHost host) {
+    promised.removeIf(it -> it.host() == host.index);
+  }
+
+  void excuseAllBut(@Nullable MixedHost primary) {
+    promised.removeIf(it -> !isDatabase(it) || hosts.get(it.host()) != primary);
+  }
+
+  /** A stop runs {@code onRelease}. */
+  void excuseDatabase(MixedHost host) {
+    promised.removeIf(it -> it.host() == host.index && isDatabase(it));
+  }
+
+  /** Sends a packet of each connection on each path. */
+  void check() {
+    promised.removeIf(
+        it ->
+            hosts.get(it.host()).sick
+                || (isDatabase(it)
+                    && !hosts.stream().allMatch(host -> host.ips.contains(it.ip()))));
+    for (Connection each : promised) {
+      require(tcp.open.contains(each), each, "was woken");
+      require(cluster.addresses.has(each.host(), each.ip()), each, "lost its address");
+      require(!isDatabase(each) || hosts.get(each.host()).promoted, each, "lost its application");
+      for (int first : firstHops(each)) {
+        require(
+            tcp.send(each, first) != Fate.RESET, each, "is reset by way of " + hosts.get(first));
+      }
+    }
+  }
+
+  private Collection<Integer> firstHops(Connection connection) {
+    return isDatabase(connection)
+        ? List.of(Objects.requireNonNull(tcp.neighbours.get(connection.ip())))
+        : cluster.router.nextHops(connection.ip());
+  }
+
+  void close() {
+    promised.clear();
+    tcp.open.clear();
+  }
+
+  /** Checks that the drains have ended with their connections. */
+  void checkReleased() {
+    assertThat(hosts)
+        .as("old primaries")
+        .noneMatch(
+            host ->
+                host.retiring
+                    && (host.promoted || cluster.addresses.holdsAny(host.node(), cluster.ips)));
+  }
+
+  private static boolean isDatabase(Connection connection) {
+    return !connection.ip().equals(MixedSettings.WEB);
+  }
+
+  private static void require(boolean kept, Connection connection, String fault) {
+    if (!kept) {
+      throw new AssertionError(connection + " " + fault);
+    }
+  }
+}
