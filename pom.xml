@@ -43,6 +43,9 @@
     <maven.test.skip>false</maven.test.skip>
     <tests.simulations>**/*SimTest.java</tests.simulations>
     <tests.excluded>long</tests.excluded>
+    <!-- Most test JVMs end before the second compiler pays off. Long simulations need level 4. -->
+    <tests.jit>1</tests.jit>
+    <tests.jvm>--enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=${tests.jit}</tests.jvm>
     <!--
       The system tests: all *ITs of chaos-tests but LabIT, and those that need a real API server.
       The profile "basic" excludes this pattern and "system" includes it, so each *IT runs in one.
@@ -357,8 +360,8 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <!-- Forked: the toolchain's javac, and the -J flags that Error Prone needs. -->
-          <fork>true</fork>
+          <!-- javac runs in Maven's JVM, and so warms up once for all modules. The -J flags apply
+               where a toolchain makes it fork; otherwise those of .mvn/jvm.config do. -->
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
           <compilerArgs>
@@ -402,7 +405,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- The simulations allocate much and need no short pauses. -->
-          <argLine>--enable-native-access=ALL-UNNAMED -XX:+UseParallelGC</argLine>
+          <argLine>${tests.jvm} -XX:+UseParallelGC</argLine>
           <skipTests>${skipUnitTests}</skipTests>
           <excludedGroups>${tests.excluded}</excludedGroups>
           <!-- Tests must not lean on each other; the seed is printed with a failure. -->
@@ -424,8 +427,7 @@
             <configuration>
               <skip>${skipFuzzSeeds}</skip>
               <includes><include>**/*FuzzTest.java</include></includes>
-              <!-- This JVM ends before the second compiler would pay off. -->
-              <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+              <argLine>${tests.jvm} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC</argLine>
             </configuration>
           </execution>
         </executions>
@@ -495,6 +497,15 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
               <excludes><exclude>${tests.system}</exclude></excludes>
+              <argLine>${tests.jvm}</argLine>
+              <!-- A case with @Execution(CONCURRENT) waits beside the others of its class. -->
+              <properties>
+                <configurationParameters>
+                  junit.jupiter.execution.parallel.enabled=true
+                  junit.jupiter.execution.parallel.config.strategy=fixed
+                  junit.jupiter.execution.parallel.config.fixed.parallelism=4
+                </configurationParameters>
+              </properties>
             </configuration>
           </plugin>
         </plugins>

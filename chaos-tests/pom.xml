@@ -102,6 +102,7 @@
                 <configuration>
                   <groups>parallel</groups>
                   <forkCount>2</forkCount>
+                  <argLine>${tests.jvm}</argLine>
                   <!-- The slowest classes come early in this order. -->
                   <runOrder>alphabetical</runOrder>
                   <summaryFile>${project.build.directory}/failsafe-reports/parallel-summary.xml</summaryFile>

@@ -12,6 +12,9 @@
   <artifactId>settings</artifactId>
   <name>Starling: settings</name>
 
+  <!-- The tests of the largest files have a limit of CPU time. -->
+  <properties><tests.jit>4</tests.jit></properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -12,6 +12,9 @@
   <artifactId>speaker-core</artifactId>
   <name>Starling: speaker core</name>
 
+  <!-- For the simulations. -->
+  <properties><tests.jit>4</tests.jit></properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -91,6 +94,7 @@
   <profiles>
     <profile>
       <id>no-simulations</id>
+      <properties><tests.jit>1</tests.jit></properties>
       <build>
         <plugins>
           <plugin>

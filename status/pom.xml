@@ -12,6 +12,9 @@
   <artifactId>status</artifactId>
   <name>Starling: status model</name>
 
+  <!-- The tests of large clusters hash much. -->
+  <properties><tests.jit>4</tests.jit></properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
