@@ -6,13 +6,8 @@ import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.measure.Observed;
 import dev.starling.chaos.netns.Patience;
-import dev.starling.chaos.netns.Plan;
-import dev.starling.chaos.nodes.LogEvent;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +81,7 @@ public final class Experiment {
   }
 
   private Failover result(Family family, String ip, Moments moments) {
-    Observed observed = observe(ip, moments.fault());
+    Observed observed = lab.observed(victim, ip, moments.fault());
     String newOwner = observed.newOwner(moments.fault());
     // A restart or a stall is one act: what is lost while the speaker returns is lost by it.
     long end = fault == Fault.RESTART || fault == Fault.STALL ? moments.steady() : moments.mended();
@@ -106,20 +101,5 @@ public final class Experiment {
   private @Nullable Double joinedMillis() {
     boolean startedAnew = fault == Fault.KILL || fault == Fault.GRACE || fault == Fault.RESTART;
     return startedAnew ? lab.joinedMillis(victim) : null;
-  }
-
-  private Observed observe(String ip, long since) {
-    SortedMap<String, String> nodeOf = new TreeMap<>();
-    SortedMap<String, List<LogEvent>> events = new TreeMap<>();
-    for (String node : lab.plan().nodes()) {
-      nodeOf.put(Plan.macOf(node), node);
-      events.put(node, lab.speaker(node).log().eventsSince(since));
-    }
-    return new Observed(
-        victim,
-        nodeOf,
-        lab.capture().since(since).stream().filter(frame -> frame.ip().equals(ip)).toList(),
-        new ArrayList<>(lab.prober().log(ip).since(since)),
-        events);
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.chaos;
 
 import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.measure.Observed;
 import dev.starling.chaos.measure.Report;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
@@ -26,12 +27,14 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,6 +202,23 @@ public final class Lab implements AutoCloseable {
         Command.run(List.of("ip", "-netns", network.client().name(), "neigh", "show", ip));
     Matcher matcher = NEIGHBOUR_MAC.matcher(line);
     return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
+  }
+
+  /** What the observers and the logs have of {@code ip} since a fault of {@code victim}. */
+  @Internal
+  public Observed observed(String victim, String ip, long since) {
+    SortedMap<String, String> nodeOf = new TreeMap<>();
+    SortedMap<String, List<LogEvent>> events = new TreeMap<>();
+    for (String node : plan.nodes()) {
+      nodeOf.put(Plan.macOf(node), node);
+      events.put(node, speaker(node).log().eventsSince(since));
+    }
+    return new Observed(
+        victim,
+        nodeOf,
+        capture.since(since).stream().filter(frame -> frame.ip().equals(ip)).toList(),
+        prober.log(ip).since(since),
+        events);
   }
 
   /** Whether a speaker was ever started on a node. */

@@ -1,5 +1,6 @@
 package dev.starling.chaos;
 
+import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.Speaker;
@@ -8,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +30,7 @@ public abstract class ChaosCase {
   private static final long RELOAD_MILLIS = 100;
 
   private final Set<String> drained = new TreeSet<>();
+  private boolean steady;
 
   /** The lab, with a speaker on each node. */
   protected Lab lab;
@@ -46,12 +50,23 @@ public abstract class ChaosCase {
   /** What the lab is made of. */
   protected abstract LabSetup setup();
 
+  Lab openLab() {
+    return new Lab(setup());
+  }
+
+  /** Runs after the last test. A lab that is not {@code steady} is of no use to another class. */
+  void releaseLab(boolean steady) {
+    lab.close();
+  }
+
   @BeforeAll
   final void startSpeakers() {
-    lab = new Lab(setup());
+    lab = openLab();
     keys = new Keys(lab);
-    lab.startSpeakersInWaves(lab.plan().nodes());
-    lab.awaitJoined();
+    if (!lab.hasSpeaker(lab.plan().firstOwner())) {
+      lab.startSpeakersInWaves(lab.plan().nodes());
+      lab.awaitJoined();
+    }
     nodes = lab.plan().nodes();
     owner = lab.plan().firstOwner();
     heir = lab.plan().nextOwner();
@@ -60,12 +75,14 @@ public abstract class ChaosCase {
 
   @AfterEach
   final void isWellAgain() {
+    steady = false;
     Watch back = Watch.since(lab, lab.network().heal());
     nodes.forEach(this::startIfEnded);
     // A test that has failed halfway may have left a speaker frozen or drained.
     nodes.forEach(node -> speaker(node).signal(Posix.SIGCONT));
     List.copyOf(drained).forEach(node -> drain(node, false));
     Steadiness.await(lab);
+    steady = true;
     judgeReturn(back);
   }
 
@@ -77,7 +94,7 @@ public abstract class ChaosCase {
   @AfterAll
   final void close() {
     if (lab != null) {
-      lab.close();
+      releaseLab(steady);
     }
   }
 
@@ -96,6 +113,14 @@ public abstract class ChaosCase {
   protected final void kill(String node) {
     speaker(node).end(Posix.SIGKILL);
     speaker(node).awaitEnd(EXIT_LIMIT);
+  }
+
+  /** Cuts the cables first: otherwise the nodes' kernels would report the crash. */
+  protected final Watch cutPower(String... victims) {
+    String cables = Stream.of(victims).map(Network::cut).collect(Collectors.joining());
+    Watch watch = Watch.since(lab, lab.network().onSwitch(cables));
+    Stream.of(victims).forEach(node -> speaker(node).end(Posix.SIGKILL));
+    return watch;
   }
 
   /** Starts the speaker again if a test has ended it. */

@@ -12,23 +12,20 @@ import dev.starling.chaos.soak.Strike;
 import dev.starling.chaos.soak.Trouble;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The key is replaced, at any pace and beside any failure. */
-class KeyChaosIT extends ChaosCase {
+@Order(SharedLabCase.AFTER_OTHERS + 2)
+class KeyChaosIT extends SharedLabCase {
   /** How long a failure that moves no IP lasts once everybody who can has the new key. */
   private static final int FAILURE_MILLIS = 1_000;
 
   /** Between two nodes' new key files. */
   private static final long PACE_MILLIS = 300;
-
-  @Override
-  protected LabSetup setup() {
-    return LabSetup.of(5, Needs.lab()).withObserver();
-  }
 
   @Test
   void aNewKeyOnOneNodeAfterTheOtherChangesNothing() {

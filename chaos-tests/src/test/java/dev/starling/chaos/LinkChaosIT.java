@@ -14,17 +14,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens to the card that a speaker both talks and answers on. */
-class LinkChaosIT extends ChaosCase {
+@Order(SharedLabCase.AFTER_OTHERS + 3)
+class LinkChaosIT extends SharedLabCase {
   private static final String OTHER_MAC = "02:77:00:00:01:01";
-
-  @Override
-  protected LabSetup setup() {
-    return LabSetup.of(5, Needs.lab()).withObserver();
-  }
 
   @AfterEach
   void theCardIsAsItWas() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.starling.chaos.bgp.router.Router;
+import dev.starling.chaos.kube.Outcome;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
 
 /** What a machine must have for a lab. Without it a test is skipped, or fails where CI=true. */
 public final class Needs {
+  private static final Duration INSTALL_LIMIT = Duration.ofMinutes(30);
+
   private Needs() {}
 
   /** The project's folder, given that a lab can be built here. */
@@ -31,15 +34,18 @@ public final class Needs {
     return lab();
   }
 
-  /** FRR 10's programs. The first call downloads them, for longer than a {@link Command} may. */
-  public static Path frr10() throws IOException, InterruptedException {
-    Process script =
-        new ProcessBuilder(home().resolve("bin/lib/frr-programs").toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    boolean made = script.waitFor(Duration.ofMinutes(5)) && script.exitValue() == 0;
-    need(made, "bin/lib/frr-programs could not fetch FRR 10");
-    return Path.of(script.inputReader().readLine());
+  /** FRR 10's programs. */
+  public static Path frr10() {
+    return Path.of(install("bin/lib/frr-programs"));
+  }
+
+  /** Runs a script of the project that fetches or builds something; returns its last line. */
+  public static String install(String script, String... arguments) {
+    ProcessBuilder program = new ProcessBuilder(home().resolve(script).toString());
+    program.command().addAll(List.of(arguments));
+    Outcome outcome = Processes.run(program, INSTALL_LIMIT);
+    need(outcome.isSuccess(), program.command() + " failed: " + outcome);
+    return outcome.output().lines().reduce("", (_, last) -> last);
   }
 
   /** The project's folder. */

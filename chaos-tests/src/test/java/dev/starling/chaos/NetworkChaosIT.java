@@ -10,21 +10,18 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens to the network between five nodes. */
-class NetworkChaosIT extends ChaosCase {
+@Order(SharedLabCase.AFTER_OTHERS + 1)
+class NetworkChaosIT extends SharedLabCase {
   private static final int PROBES_A_SECOND = 200;
   private static final int FLAP_MILLIS = 300;
   private static final int FLAPS_A_MINUTE = 60_000 / (2 * FLAP_MILLIS);
-
-  @Override
-  protected LabSetup setup() {
-    return LabSetup.of(5, Needs.lab()).withObserver();
-  }
 
   @Test
   void eachSideOfASplitServesItsOwnClients() {

@@ -3,20 +3,17 @@ package dev.starling.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Steadiness.Expected;
-import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens to the owner of both service IPs, five nodes, each time from a steady state. */
-class OwnerChaosIT extends ChaosCase {
-  @Override
-  protected LabSetup setup() {
-    return LabSetup.of(5, Needs.lab()).withObserver();
-  }
+@Order(SharedLabCase.AFTER_OTHERS)
+class OwnerChaosIT extends SharedLabCase {
 
   /** Whoever comes back takes the IPs back in a planned move, whatever had happened to it. */
   @Override
@@ -26,12 +23,7 @@ class OwnerChaosIT extends ChaosCase {
 
   @Test
   void anOwnerThatLosesPowerIsReplaced() {
-    Watch watch;
-    try (Command cable = lab.network().armPorts()) {
-      watch = Watch.since(lab, cable.fire(Network.cut(owner)));
-      speaker(owner).end(Posix.SIGKILL);
-      cable.finish();
-    }
+    Watch watch = cutPower(owner);
     Steadiness.await(lab, Expected.of(others(owner)));
 
     watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
@@ -150,13 +142,7 @@ class OwnerChaosIT extends ChaosCase {
   @Test
   void theOwnerAndItsHeirMayLosePowerTogether() {
     Expected rest = Expected.of(others(owner, heir));
-    Watch watch;
-    try (Command cables = lab.network().armPorts()) {
-      watch = Watch.since(lab, cables.fire(Network.cut(owner) + Network.cut(heir)));
-      speaker(owner).end(Posix.SIGKILL);
-      speaker(heir).end(Posix.SIGKILL);
-      cables.finish();
-    }
+    Watch watch = cutPower(owner, heir);
     Steadiness.await(lab, rest);
 
     watch.oneOwner().takenOverWithin(owner, 2 * Bounds.SILENCE_MILLIS).clientEndsAtOwnersOf(rest);

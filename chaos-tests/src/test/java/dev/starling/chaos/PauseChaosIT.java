@@ -7,22 +7,19 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.NodeStatus;
 import dev.starling.chaos.nodes.SpeakerFiles;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens to the time of a speaker: it is paused, or the machine is busy. */
-class PauseChaosIT extends ChaosCase {
+@Order(SharedLabCase.AFTER_OTHERS + 4)
+class PauseChaosIT extends SharedLabCase {
   /** The observer remembers five minutes. */
   private static final int PART_SECONDS = 120;
 
   private static final int STRAIN_PARTS_MAX = 8;
-
-  @Override
-  protected LabSetup setup() {
-    return LabSetup.of(5, Needs.lab()).withObserver();
-  }
 
   /** The longer pause ends together with the stall grace. */
   @ParameterizedTest

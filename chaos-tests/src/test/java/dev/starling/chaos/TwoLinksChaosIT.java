@@ -10,9 +10,7 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Question;
-import java.net.NetworkInterface;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,14 +96,8 @@ class TwoLinksChaosIT extends ChaosCase {
     List<Question> questions =
         asker.since(watch.nanos()).stream().filter(each -> each.nanos() - newest < 0).toList();
     assertThat(questions).hasSizeGreaterThan(50);
-    assertThat(questions).extracting(Question::macs).containsOnly(List.of(macBehind(node)));
-  }
-
-  private String macBehind(String node) {
-    byte[] address =
-        lab.network()
-            .node(node)
-            .call(() -> NetworkInterface.getByName(Network.BACK_CARD).getHardwareAddress());
-    return HexFormat.ofDelimiter(":").formatHex(address);
+    assertThat(questions)
+        .extracting(Question::macs)
+        .containsOnly(List.of(lab.network().macBehind(node)));
   }
 }

@@ -3,7 +3,6 @@ package dev.starling.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Steadiness.Expected;
-import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
@@ -47,7 +46,7 @@ class WireCheckChaosIT extends ChaosCase {
 
     String dead = ownerNow(lab.plan().ipv4());
     List<String> left = others(dead);
-    Watch death = losePower(dead);
+    Watch death = cutPower(dead);
     awaitOneOwnerAmong(left);
     death.overlapAtMost(Bounds.CLAIM_MILLIS).lostAtMost((int) (Bounds.UNTOLD_DEATH_MILLIS / 5));
 
@@ -91,15 +90,6 @@ class WireCheckChaosIT extends ChaosCase {
   /** Whether datagrams between the speakers arrive; returns the moment before. */
   private long talk(boolean works) {
     return lab.network().onSwitch("link set back0 " + (works ? "up" : "down") + "\n");
-  }
-
-  private Watch losePower(String node) {
-    try (Command cables = lab.network().armPorts()) {
-      Watch watch = Watch.since(lab, cables.fire(Network.cut(node)));
-      speaker(node).end(Posix.SIGKILL);
-      cables.finish();
-      return watch;
-    }
   }
 
   /** Waits until each of {@code alive} is alone, and one of them answers for each service IP. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.Namespace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * What a speaker has counted at one moment, as its pages tell. This is the one place of the attacks
@@ -46,7 +48,13 @@ public record Ledger(SortedMap<String, Long> series, JsonNode counts) {
 
   /** The body of a page of the speaker of {@code node}. */
   public static String page(Lab lab, String node, String path) {
-    return lab.network().node(node).call(() -> get(path));
+    return page(lab.network().node(node), path);
+  }
+
+  /** The same for the speaker in any namespace. */
+  @Internal
+  public static String page(Namespace node, String path) {
+    return node.call(() -> get(path));
   }
 
   /** Datagrams refused for {@code reason}, in small letters. */

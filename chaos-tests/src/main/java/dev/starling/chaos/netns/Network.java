@@ -1,12 +1,15 @@
 package dev.starling.chaos.netns;
 
 import java.io.IOException;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * The machines and the switch between them: a bridge in a namespace of its own, a namespace for
@@ -121,6 +124,14 @@ public final class Network {
   /** The switch's port to {@code node} on the network behind. */
   public static String backPort(String node) {
     return node + "b";
+  }
+
+  /** The hardware address that the kernel gave a node's card on the network behind. */
+  @Internal
+  public String macBehind(String node) {
+    byte[] address =
+        node(node).call(() -> NetworkInterface.getByName(BACK_CARD).getHardwareAddress());
+    return HexFormat.ofDelimiter(":").formatHex(address);
   }
 
   /** Ready to pull the cable of a node: fire it with {@link #cut}. */

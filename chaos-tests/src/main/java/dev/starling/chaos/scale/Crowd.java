@@ -10,15 +10,12 @@ import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
-import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.LogEvent;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A lab with many speakers, started a few at a time. */
@@ -78,9 +75,9 @@ public final class Crowd implements AutoCloseable {
       lab.speaker(owner).end(Posix.SIGKILL);
       cable.finish();
     }
-    Patience.within(TAKEOVER_LIMIT, () -> observed(owner, ip, cause).newOwner(cause) != null);
+    Patience.within(TAKEOVER_LIMIT, () -> lab.observed(owner, ip, cause).newOwner(cause) != null);
     Patience.pause(AFTERMATH_MILLIS);
-    Observed observed = observed(owner, ip, cause);
+    Observed observed = lab.observed(owner, ip, cause);
     String heir = observed.newOwner(cause);
     Millis millis = heir == null ? Millis.NONE : observed.phases(cause, heir);
     lab.network().heal();
@@ -129,20 +126,5 @@ public final class Crowd implements AutoCloseable {
     return lab.speaker(node).log().eventsSince(since).stream()
         .map(LogEvent::members)
         .filter(members -> !members.isEmpty());
-  }
-
-  private Observed observed(String owner, String ip, long since) {
-    SortedMap<String, String> nodeOf = new TreeMap<>();
-    SortedMap<String, List<LogEvent>> events = new TreeMap<>();
-    for (String node : lab.plan().nodes()) {
-      nodeOf.put(Plan.macOf(node), node);
-      events.put(node, lab.speaker(node).log().eventsSince(since));
-    }
-    return new Observed(
-        owner,
-        nodeOf,
-        lab.capture().since(since).stream().filter(frame -> frame.ip().equals(ip)).toList(),
-        lab.prober().log(ip).since(since),
-        events);
   }
 }

@@ -1,12 +1,12 @@
 package dev.starling.chaos.bgp;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.bgp.SettingCase.Trait;
 import dev.starling.chaos.bgp.router.Client;
 import dev.starling.chaos.bgp.router.KernelTable;
@@ -18,8 +18,6 @@ import dev.starling.chaos.observe.Application;
 import dev.starling.frr.vty.Vty;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -70,34 +68,34 @@ class EverySettingIT extends BgpCase {
   private List<String> faults = List.of();
 
   @Test
-  void externalRoutesStayWhereZebraCannotRun() throws IOException, InterruptedException {
+  void externalRoutesStayWhereZebraCannotRun() throws IOException {
     check(Trait.BOTH_FAMILIES, Trait.ZEBRA_BLOCKED);
   }
 
   @Test
-  void internalRoutesStay() throws IOException, InterruptedException {
+  void internalRoutesStay() throws IOException {
     check(Trait.INTERNAL);
   }
 
   @Test
   @Tag("long")
-  void externalRoutesStay() throws IOException, InterruptedException {
+  void externalRoutesStay() throws IOException {
     check(Trait.BOTH_FAMILIES);
   }
 
   @Test
   @Tag("long")
-  void internalRoutesOfBothFamiliesStay() throws IOException, InterruptedException {
+  void internalRoutesOfBothFamiliesStay() throws IOException {
     check(Trait.INTERNAL, Trait.BOTH_FAMILIES);
   }
 
   @Test
   @Tag("long")
-  void internalRoutesStayWhereZebraCannotRun() throws IOException, InterruptedException {
+  void internalRoutesStayWhereZebraCannotRun() throws IOException {
     check(Trait.INTERNAL, Trait.BOTH_FAMILIES, Trait.ZEBRA_BLOCKED);
   }
 
-  private void check(Trait... chosen) throws IOException, InterruptedException {
+  private void check(Trait... chosen) throws IOException {
     traits = Set.of(chosen);
     cases =
         Stream.of(1, 2)
@@ -134,7 +132,7 @@ class EverySettingIT extends BgpCase {
     assertStatus("n2", "10.");
   }
 
-  private void startLab() throws IOException, InterruptedException {
+  private void startLab() throws IOException {
     long as = traits.contains(Trait.INTERNAL) ? BgpLab.ROUTER_AS : BgpLab.NODE_AS;
     Namespace router = lab.router().namespace();
     router.ip(join(cases, each -> each.routerNetwork(lab.network().node(each.node()))));
@@ -248,8 +246,8 @@ class EverySettingIT extends BgpCase {
                         + find(bfd, each.nodeAddress()).path("session-down").asLong()));
   }
 
-  private void assertStatus(String node, String version) {
-    JsonNode status = lab.network().node(node).call(() -> SettingCase.JSON.readTree(readStatus()));
+  private void assertStatus(String node, String version) throws IOException {
+    JsonNode status = SettingCase.JSON.readTree(Ledger.page(lab.network().node(node), "/status"));
     assertThat(status.at("/bgp/daemons/0/version").asText()).startsWith(version);
     List<String> expected = new ArrayList<>();
     casesOf(node).forEach(each -> expected.addAll(each.spec().findValuesAsText("problem")));
@@ -267,13 +265,6 @@ class EverySettingIT extends BgpCase {
         .as("%s", status.path("problems"))
         .filteredOn(cause -> cause.matches("(bgp|bfd|frr|fast|routes)_.*"))
         .containsExactlyInAnyOrderElementsOf(expected);
-  }
-
-  private static String readStatus() throws IOException {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), 7473)) {
-      socket.getOutputStream().write("GET /status HTTP/1.0\r\n\r\n".getBytes(UTF_8));
-      return new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2)[1];
-    }
   }
 
   private int announcers(SettingCase each) {

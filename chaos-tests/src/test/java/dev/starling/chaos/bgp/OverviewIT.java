@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.bgp.router.Router;
+import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -99,20 +99,11 @@ class OverviewIT extends BgpCase {
     return output;
   }
 
-  private JsonNode get(String node, String route) {
-    return lab.network().node(node).call(() -> read(route));
-  }
-
   /** Returns a missing node while the speaker does not listen. */
-  private static JsonNode read(String route) {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), 7473)) {
-      socket.setSoTimeout(5_000);
-      socket
-          .getOutputStream()
-          .write(("GET " + route + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.UTF_8));
-      String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return JSON.readTree(reply.substring(reply.indexOf("\r\n\r\n")));
-    } catch (IOException _) {
+  private JsonNode get(String node, String route) {
+    try {
+      return JSON.readTree(Ledger.page(lab.network().node(node), route));
+    } catch (IOException | LabException _) {
       return JSON.missingNode();
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.Processes;
 import dev.starling.chaos.kube.lab.KubeLabSetup;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
@@ -59,8 +60,8 @@ class ImageIT {
         "the list of the jars is missing: Maven makes it in l2-speaker when it is not offline");
     // The Kubernetes tests use the same file, so one of the two saves the minute of a build.
     Path shared = KubeLabSetup.imageIn(home);
-    image = OciImage.open(build(shared, folder, "--if-stale"), folder.resolve("layout"));
-    Path bare = build(folder.resolve("bare.tar"), folder, "--no-aot");
+    image = OciImage.open(build(shared, "--if-stale"), folder.resolve("layout"));
+    Path bare = build(folder.resolve("bare.tar"), "--no-aot");
     withoutCache = OciImage.open(bare, folder.resolve("bare"));
     root = folder.resolve("root");
     image.unpack(root);
@@ -184,24 +185,12 @@ class ImageIT {
     }
   }
 
-  private Path build(Path output, Path logs, String... options)
-      throws IOException, InterruptedException {
+  private Path build(Path output, String... options) {
     List<String> words = new ArrayList<>();
     words.addAll(List.of(home.resolve("bin/image").toString(), "--no-build"));
     words.addAll(List.of("--output", output.toString()));
     words.addAll(List.of(options));
-    Path printed = logs.resolve(output.getFileName() + ".log");
-    Process process =
-        new ProcessBuilder(words)
-            .redirectErrorStream(true)
-            .redirectOutput(printed.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(BUILD_LIMIT)).isTrue();
-      assertThat(process.exitValue()).as(Files.readString(printed)).isZero();
-    } finally {
-      process.destroyForcibly();
-    }
+    Processes.check(new ProcessBuilder(words), BUILD_LIMIT);
     return output;
   }
 

@@ -14,7 +14,6 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +38,8 @@ record Prometheus(Namespace namespace) {
   }
 
   /** Returns the path of {@code prometheus} or {@code promtool}, and fetches it if need be. */
-  static String program(String name) throws IOException, InterruptedException {
-    String script = Needs.home().resolve("chaos-tests/prometheus").toString();
-    Process process = new ProcessBuilder(script, name).redirectErrorStream(true).start();
-    // The script limits the time of each download.
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    Needs.need(process.waitFor(Duration.ofMinutes(1)) && process.exitValue() == 0, output);
-    return output.lines().toList().getLast();
+  static String program(String name) {
+    return Needs.install("chaos-tests/prometheus", name);
   }
 
   boolean isReady() {

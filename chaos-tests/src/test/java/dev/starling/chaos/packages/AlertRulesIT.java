@@ -1,11 +1,10 @@
 package dev.starling.chaos.packages;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,24 +22,18 @@ final class AlertRulesIT {
 
   @TempDir private Path folder;
 
-  private record Result(int status, String output) {}
-
   @Test
-  void everyRuleFiresAndClearsAsItsCasesSay() throws IOException, InterruptedException {
-    Result found = run(PackageFiles.HOME.resolve("chaos-tests/promtool").toString());
-    Needs.need(found.status == 0, found.output);
-    String promtool = found.output.lines().toList().getLast();
+  void everyRuleFiresAndClearsAsItsCasesSay() throws IOException {
+    String promtool = Needs.install("chaos-tests/promtool");
     List<JsonNode> rules = AlertRulesTest.rules();
     write(rules);
-    Result checked = run(promtool, "check", "rules", "rules.yaml");
-    assertThat(checked.status).as(checked.output).isZero();
+    run(promtool, "check", "rules", "rules.yaml");
 
     // A case would have to repeat the description, which is constant text.
     rules.forEach(rule -> ((ObjectNode) rule.path("annotations")).remove("description"));
     write(rules);
     Files.copy(AlertRulesTest.CASES, folder.resolve("cases.yaml"));
-    Result tested = run(promtool, "test", "rules", "cases.yaml");
-    assertThat(tested.status).as(tested.output).isZero();
+    run(promtool, "test", "rules", "cases.yaml");
   }
 
   /** JSON is YAML. */
@@ -49,19 +42,7 @@ final class AlertRulesIT {
     new ObjectMapper().writeValue(folder.resolve("rules.yaml").toFile(), groups);
   }
 
-  private Result run(String... command) throws IOException, InterruptedException {
-    Path output = folder.resolve("output");
-    Process process =
-        new ProcessBuilder(command)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(LIMIT)).as(command[0]).isTrue();
-      return new Result(process.exitValue(), Files.readString(output));
-    } finally {
-      process.destroyForcibly();
-    }
+  private void run(String... command) {
+    Processes.check(new ProcessBuilder(command).directory(folder.toFile()), LIMIT);
   }
 }

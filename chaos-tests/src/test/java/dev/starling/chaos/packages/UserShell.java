@@ -1,5 +1,6 @@
 package dev.starling.chaos.packages;
 
+import dev.starling.chaos.Processes;
 import dev.starling.chaos.kube.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,26 +34,10 @@ final class UserShell {
    *
    * @param path a folder of programs that come before the system's
    */
-  Outcome run(String commands, String path, Map<String, String> environment)
-      throws IOException, InterruptedException {
-    Path out = Files.createTempFile(clone, "shell", ".out");
-    Path error = Files.createTempFile(clone, "shell", ".err");
-    ProcessBuilder builder =
-        new ProcessBuilder("bash", "-c", commands)
-            .directory(clone.toFile())
-            .redirectOutput(out.toFile())
-            .redirectError(error.toFile());
+  Outcome run(String commands, String path, Map<String, String> environment) {
+    ProcessBuilder builder = new ProcessBuilder("bash", "-c", commands).directory(clone.toFile());
     builder.environment().put("PATH", path + ":" + System.getenv("PATH"));
     builder.environment().putAll(environment);
-    Process process = builder.start();
-    try {
-      process.getOutputStream().close();
-      if (!process.waitFor(LIMIT)) {
-        throw new AssertionError("no end of: " + commands);
-      }
-      return new Outcome(process.exitValue(), Files.readString(out), Files.readString(error));
-    } finally {
-      process.destroyForcibly();
-    }
+    return Processes.run(builder, LIMIT);
   }
 }

@@ -1,14 +1,12 @@
 package dev.starling.chaos.page;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
+import dev.starling.chaos.Processes;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +14,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the status page in Chromium. The assertions are in {@code status-page/test}. */
 class StatusPageChaosIT {
@@ -24,10 +21,8 @@ class StatusPageChaosIT {
   private static final String MARKUP = "'<img src=x onerror=alert(1)>'";
   private static final String MARKUP_IP = Plan.ipv4Of(100);
 
-  @TempDir private Path folder;
-
   @BeforeEach
-  void installTools() throws IOException, InterruptedException {
+  void installTools() {
     boolean onPath =
         Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
             .anyMatch(each -> Files.isExecutable(Path.of(each, "chromium")));
@@ -38,12 +33,12 @@ class StatusPageChaosIT {
   }
 
   @Test
-  void thePageShowsALargeCluster() throws IOException, InterruptedException {
+  void thePageShowsALargeCluster() {
     run(List.of(RUN, "test"));
   }
 
   @Test
-  void thePageFollowsAFailover() throws IOException, InterruptedException {
+  void thePageFollowsAFailover() {
     LabSetup setup =
         LabSetup.of(3, Needs.lab())
             .with(
@@ -85,18 +80,7 @@ class StatusPageChaosIT {
     }
   }
 
-  private void run(List<String> command) throws IOException, InterruptedException {
-    Path log = folder.resolve("output");
-    Process process =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    try {
-      boolean ended = process.waitFor(Duration.ofMinutes(5));
-      assertThat(ended && process.exitValue() == 0)
-          .as("%s passes:%n%s", command, Files.readString(log))
-          .isTrue();
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-    }
+  private static void run(List<String> command) {
+    Processes.check(new ProcessBuilder(command), Duration.ofMinutes(5));
   }
 }

@@ -12,7 +12,6 @@ import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
-import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.membership.MemberId;
@@ -114,12 +113,7 @@ class MixedRingIT extends ChaosCase {
   }
 
   private void cutTheOwnersPower() {
-    Watch cut;
-    try (Command cables = lab.network().armPorts()) {
-      cut = Watch.since(lab, cables.fire(Network.cut(owner)));
-      cables.finish();
-      kill(owner);
-    }
+    Watch cut = cutPower(owner);
     Steadiness.await(lab, Steadiness.Expected.of(others(owner)));
     cut.oneOwner().clientEndsAt(heir).takenOverWithin(owner, 2 * Bounds.SILENCE_MILLIS);
     lab.network().heal();

@@ -13,8 +13,6 @@ import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.measure.Millis;
-import dev.starling.chaos.netns.Command;
-import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Connections;
@@ -161,13 +159,7 @@ class RollingUpgradeIT extends ChaosCase {
   }
 
   private void cutTheOwnersPower() {
-    Watch cut;
-    try (Command cables = lab.network().armPorts()) {
-      cut = Watch.since(lab, cables.fire(Network.cut(owner)));
-      // Only after the cable is cut: else the node's kernel would report the crash.
-      cables.finish();
-      kill(owner);
-    }
+    Watch cut = cutPower(owner);
     finishStep(others(owner)).oneOwner();
     cut.takenOverWithin(owner, TAKEOVER_MILLIS);
     for (String ip : lab.plan().serviceIps()) {

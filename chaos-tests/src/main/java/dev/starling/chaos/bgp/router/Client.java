@@ -13,11 +13,6 @@ import java.util.TreeMap;
 
 /** A machine on a network of its own behind a router. */
 public record Client(Namespace namespace) {
-  /** The client's IPv4 network. Each node needs a route to it through the router. */
-  public static final String IPV4_NETWORK = "10.79.0.0/24";
-
-  /** The client's IPv6 network. */
-  public static final String IPV6_NETWORK = "fd79::/64";
 
   /** Stands for the answer to a TCP request that failed. */
   public static final String FAILED = "failed";

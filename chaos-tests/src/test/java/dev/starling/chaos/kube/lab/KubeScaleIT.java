@@ -4,20 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.image.ImageLauncher;
 import dev.starling.chaos.measure.Distribution;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.LabException;
-import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Capture;
 import dev.starling.chaos.observe.WireFrame;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -290,23 +287,11 @@ class KubeScaleIT extends SpeakersCase {
   }
 
   private long requests(String node, Predicate<String> counted) {
-    return page(lab.network().node(node))
+    return Ledger.page(lab, node, "/metrics")
         .lines()
         .filter(line -> line.startsWith("starling_kubernetes_requests_total"))
         .filter(counted)
         .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
         .sum();
-  }
-
-  private static String page(Namespace namespace) {
-    return namespace.call(
-        () -> {
-          try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), 7473)) {
-            socket
-                .getOutputStream()
-                .write("GET /metrics HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-          }
-        });
   }
 }

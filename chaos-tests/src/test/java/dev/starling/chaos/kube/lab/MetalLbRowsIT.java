@@ -11,8 +11,6 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Question;
-import java.net.NetworkInterface;
-import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -120,7 +118,7 @@ class MetalLbRowsIT extends SpeakersCase {
 
   /** Waits until each speaker says that a node is the owner, and it alone answers behind. */
   private void awaitAnsweredBehind(Asker asker, String node) {
-    String mac = macBehind(node);
+    String mac = lab.network().macBehind(node);
     Patience.await(
         node + " alone answers on the network behind",
         LIMIT,
@@ -141,14 +139,6 @@ class MetalLbRowsIT extends SpeakersCase {
     return questions.size() > 1
         && questions.subList(0, questions.size() - 1).stream()
             .allMatch(question -> question.macs().equals(List.of(mac)));
-  }
-
-  private String macBehind(String node) {
-    byte[] address =
-        lab.network()
-            .node(node)
-            .call(() -> NetworkInterface.getByName(Network.BACK_CARD).getHardwareAddress());
-    return HexFormat.ofDelimiter(":").formatHex(address);
   }
 
   @Test

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -134,7 +133,8 @@ class MetalLbSwapIT extends SwapCase {
     long end = System.nanoTime();
     metalLb.stopSpeakers();
     Patience.pause(AFTERMATH_MILLIS);
-    tell("where MetalLB's speakers ended, answers from elsewhere: %s", foreign(end, before));
+    SpeakersCase.tell(
+        "where MetalLB's speakers ended, answers from elsewhere: %s", foreign(end, before));
     assertThat(lately()).as("without MetalLB's speakers").isEqualTo(before);
     whole.nothingLost().clientEndsAt(owner);
     assertThat(statusNodes()).as("nodes of the ServiceL2Status").containsOnly(owner);
@@ -395,10 +395,5 @@ class MetalLbSwapIT extends SwapCase {
 
   private static List<String> nodesOf(Collection<SortedSet<String>> all) {
     return all.stream().flatMap(Set::stream).distinct().toList();
-  }
-
-  @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency of ours
-  private static void tell(String format, Object... values) {
-    System.out.println("figures: " + String.format(Locale.ROOT, format, values));
   }
 }
