@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 class ApiConnectionIT {
   private static final String PATH = "/api/v1/nodes";
@@ -103,6 +105,7 @@ class ApiConnectionIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aWatchMayLastLongerThanAnAnswerMayTake() throws IOException {
     try (InputStream in = api.get(PATH + "?watch=true", 10_000, 0)) {
       await().until(() -> server.watching(PATH) == 1);
@@ -136,6 +139,7 @@ class ApiConnectionIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void whoDoesNotAnswerIsAnErrorOfOneLine() {
     server.answer(PATH, server.silence());
     assertThatThrownBy(() -> read(PATH))

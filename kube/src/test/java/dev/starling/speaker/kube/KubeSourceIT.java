@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Against an API server that misbehaves. */
 class KubeSourceIT {
@@ -200,6 +202,7 @@ class KubeSourceIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aSilentWatchIsBegunAgainAndNothingIsWithdrawn() {
     begin();
     int before = server.requests(SERVICES + "?watch").size();
@@ -211,6 +214,7 @@ class KubeSourceIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aFrozenServerIsNoticedAndWhatIsKnownStays() {
     begin();
     server.answer(SERVICES, server.silence());
@@ -274,6 +278,7 @@ class KubeSourceIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aListThatDripsIsGivenUpAndAskedForAgain() {
     server.answer(
         NODES,

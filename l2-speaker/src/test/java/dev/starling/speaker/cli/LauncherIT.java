@@ -200,6 +200,7 @@ class LauncherIT {
   }
 
   @Test
+  @SuppressWarnings("try") // closes the socket early
   void javaTakesItsPlace() throws IOException, InterruptedException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       Process process = start(LAUNCHER, "status", "-a", "127.0.0.1:" + silent.getLocalPort());
@@ -208,6 +209,8 @@ class LauncherIT {
         Socket asked = silent.accept();
         assertThat(process.info().command())
             .hasValueSatisfying(c -> assertThat(c).endsWith("/java"));
+        // Otherwise the client would connect again, and wait for its timeout.
+        silent.close();
         asked.close();
         assertThat(process.waitFor(Duration.ofSeconds(30))).isTrue();
         assertThat(process.exitValue()).isEqualTo(1);

@@ -5,10 +5,11 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.membership.QuorumDemand;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -30,7 +31,16 @@ final class DetectorNet {
       boolean byFaultless,
       boolean silent) {}
 
-  private record Event(long nanos, long order, Runnable action) {}
+  private record Event(long nanos, long order, Runnable action) implements Comparable<Event> {
+    @Override
+    public int compareTo(Event other) {
+      return nanos != other.nanos
+          ? Long.compare(nanos, other.nanos)
+          : Long.compare(order, other.order);
+    }
+  }
+
+  private record Timer(MemberId member, long nanos) {}
 
   final List<MemberId> members = new ArrayList<>();
   final List<Suspicion> suspicions = new ArrayList<>();
@@ -64,8 +74,8 @@ final class DetectorNet {
   long permitsCutShort;
 
   private final SortedMap<MemberId, Detector> detectors = new TreeMap<>();
-  private final PriorityQueue<Event> queue =
-      new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
+  private final PriorityQueue<Event> queue = new PriorityQueue<>();
+  private final Set<Timer> timers = new HashSet<>();
   private final SortedMap<MemberId, Long> readUntilNanos = new TreeMap<>();
   private final SortedMap<MemberId, List<Long>> hostReplies = new TreeMap<>();
   private final SplittableRandom random;
@@ -163,15 +173,17 @@ final class DetectorNet {
     nowNanos = endNanos;
   }
 
-  /* The real adapter has one timer, set anew after each call; doubled wake-ups do no harm. */
+  /* The real adapter has one timer, set anew after each call; here each deadline gets one. */
   private void schedule(MemberId member) {
     long deadline = of(member).nextDeadlineNanos();
-    if (deadline == Long.MAX_VALUE) {
+    var timer = new Timer(member, deadline);
+    if (deadline == Long.MAX_VALUE || !timers.add(timer)) {
       return;
     }
     at(
         Math.max(0, deadline - nowNanos),
         () -> {
+          timers.remove(timer);
           if (deadline != of(member).nextDeadlineNanos()) {
             return;
           }

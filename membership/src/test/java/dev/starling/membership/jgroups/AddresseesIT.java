@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** To whom messages go, and to whom no more. */
 final class AddresseesIT {
@@ -16,6 +18,7 @@ final class AddresseesIT {
   private static final int LONG_BYTES = 1_000;
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aMessageIsNotRepeatedToWhoeverIsOutAndSilentButComesWhenItIsBack() {
     try (Cluster cluster = Cluster.of("silent", 3)) {
       Speaker sender = cluster.speakers.getFirst();
@@ -54,6 +57,7 @@ final class AddresseesIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aListThatIsAheadOfAMembersMoveDoesNotCutItOff() {
     try (Cluster cluster = Cluster.of("ahead", 3)) {
       cluster.speakers.forEach(each -> each.membership.expect(withThirdElsewhere(cluster)));

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 final class HealingIT {
   /** Two groups that have never met merge within about the collecting window. */
@@ -34,6 +36,7 @@ final class HealingIT {
 
   /** Each of them is greeted every two and a half seconds, and a proof is good for less. */
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void groupsMergeAlsoWhereAHundredOthersAreAbsent() {
     try (Cluster cluster = Cluster.expecting("absent", 104)) {
       List<Speaker> left = List.of(prepare(cluster, 1), prepare(cluster, 2));

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Cuts one speaker off after each of the first datagrams of a join, a merge and a leave. Both sides
@@ -52,6 +54,7 @@ final class InterruptionIT {
 
   /** The coordinator has admitted the joiner and exchanges heartbeats with it. */
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aJoinerWhoseAnswerComesAfterItsDeadlineStillGetsIn() {
     try (Cluster cluster = Cluster.expecting("late-answer", 2)) {
       Speaker coordinator = cluster.start(1, Cluster.KEYS);

@@ -7,6 +7,8 @@ import dev.starling.membership.detect.DetectorSettings;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The path between the coordinator and one member is broken. */
 class ViewRelayIT {
@@ -42,6 +44,7 @@ class ViewRelayIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void theMemberIsInTheViewAfterAMerge() {
     try (Cluster cluster = Cluster.of("relayed-merge", 4)) {
       Speaker away = cluster.speakers.getLast();

@@ -320,8 +320,8 @@ final class FrameTest {
     byte[] old = seal();
     assertThat(open(old)).isInstanceOf(Opened.Frame.class);
     long nowNanos = 0;
-    for (int i = 0; i < 3 * Sessions.KEPT_MAX; i++) {
-      nowNanos += 4_000_000;
+    for (int i = 0; i < Sessions.KEPT_MAX + 500; i++) {
+      nowNanos += 12_000_000;
       byte[] other = new Sealer(1000L + i, "blue").seal(KEY, 0, NOW, ROUTE, DATA, 0, DATA.length);
       opener.open(RING, ROUTE, other, 0, other.length, NOW, nowNanos);
     }

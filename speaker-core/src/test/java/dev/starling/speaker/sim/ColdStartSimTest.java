@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -21,10 +23,13 @@ class ColdStartSimTest {
 
   private static void start(long seed) {
     var random = new SplittableRandom(seed);
+    Map<ServiceIp, String> owners = new HashMap<>();
     AtomicReference<Cluster> made = new AtomicReference<>();
     Cluster cluster =
-        new Cluster(2 + random.nextInt(8), random.nextLong(), () -> check(made.get()));
+        new Cluster(2 + random.nextInt(8), random.nextLong(), () -> check(made.get(), owners));
     made.set(cluster);
+    List<String> names = cluster.nodes.stream().map(node -> node.name).toList();
+    cluster.ips.forEach(ip -> owners.put(ip, Rendezvous.order(ip, names).getFirst()));
     cluster.timing = SimNode.Timing.standard().withSettle(MINUTE_NANOS);
     cluster.delayMaxNanos = random.nextLong(MS, 60 * MS);
     for (int index = 0; index < cluster.nodes.size(); index++) {
@@ -34,22 +39,18 @@ class ColdStartSimTest {
     cluster.runMillis(8_000);
 
     for (ServiceIp ip : cluster.ips) {
-      assertThat(answering(cluster, ip)).as("%s", ip).containsExactly(first(cluster, ip));
+      assertThat(answering(cluster, ip)).as("%s", ip).containsExactly(owners.get(ip));
     }
   }
 
-  private static void check(Cluster cluster) {
-    for (ServiceIp ip : cluster.ips) {
-      List<String> answering = answering(cluster, ip);
-      if (!answering.isEmpty() && !answering.equals(List.of(first(cluster, ip)))) {
-        throw new AssertionError(answering + " answer for " + ip + "\n" + cluster.story());
+  private static void check(Cluster cluster, Map<ServiceIp, String> owners) {
+    for (SimNode node : cluster.nodes) {
+      for (ServiceIp ip : node.published()) {
+        if (!node.name.equals(owners.get(ip)) && node.answers(ip, cluster.nowNanos())) {
+          throw new AssertionError(node.name + " answers for " + ip + "\n" + cluster.story());
+        }
       }
     }
-  }
-
-  private static String first(Cluster cluster, ServiceIp ip) {
-    List<String> names = cluster.nodes.stream().map(node -> node.name).toList();
-    return Rendezvous.order(ip, names).getFirst();
   }
 
   private static List<String> answering(Cluster cluster, ServiceIp ip) {

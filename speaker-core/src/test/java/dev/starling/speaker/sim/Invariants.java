@@ -182,12 +182,12 @@ final class Invariants {
     }
   }
 
+  /* Only for i < j, the order in which pairs are checked. */
   private void noteConnections(long now) {
     for (int i = 0; i < connectedSinceNanos.length; i++) {
-      for (int j = 0; j < connectedSinceNanos.length; j++) {
-        if (!cluster.faults.shareSegment(i, j)
-            || !cluster.nodes.get(i).isAwake(now)
-            || !cluster.nodes.get(j).isAwake(now)) {
+      boolean awake = cluster.nodes.get(i).isAwake(now);
+      for (int j = i + 1; j < connectedSinceNanos.length; j++) {
+        if (!awake || !cluster.nodes.get(j).isAwake(now) || !cluster.faults.shareSegment(i, j)) {
           connectedSinceNanos[i][j] = now;
         }
       }
