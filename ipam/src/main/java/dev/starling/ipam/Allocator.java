@@ -142,6 +142,7 @@ public final class Allocator {
     return new AllocatorStatus(
         role,
         role == Role.NONE ? "" : waitingFor(),
+        /* metallbRuns= */ false,
         current == null ? Collections.emptySortedMap() : current.usage(),
         current == null ? Collections.emptySortedMap() : current.poolFaults(),
         current == null ? List.of() : current.findings(),

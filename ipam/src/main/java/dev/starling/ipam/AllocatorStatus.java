@@ -9,6 +9,7 @@ import java.util.SortedMap;
  * The state of one speaker's allocator. Only the leader has pools and findings.
  *
  * @param waitingFor why an allocator with a role does not act, as a clause; empty if it does
+ * @param metallbRuns whether it waits because MetalLB's controller runs
  * @param poolFaults what is wrong with each faulty pool, by name
  * @param findings sorted by Service; at most one for each
  * @param assigned writes that gave a Service an IP
@@ -18,6 +19,7 @@ import java.util.SortedMap;
 public record AllocatorStatus(
     Role role,
     String waitingFor,
+    boolean metallbRuns,
     SortedMap<String, Usage> pools,
     SortedMap<String, String> poolFaults,
     List<Finding> findings,

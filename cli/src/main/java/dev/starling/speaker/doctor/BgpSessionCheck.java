@@ -4,7 +4,6 @@ import dev.starling.election.ServiceIp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /** Judges the BGP sessions, or without a speaker what they will need. */
 public final class BgpSessionCheck {
@@ -42,12 +41,8 @@ public final class BgpSessionCheck {
     return found;
   }
 
-  /**
-   * Judges the sessions of the running speaker.
-   *
-   * @param explained the speaker's own problems, which appear some seconds after a session fails
-   */
-  public static List<Finding> ofSpeaker(SpeakerView view, List<Finding> explained) {
+  /** Judges the sessions of the running speaker. */
+  public static List<Finding> ofSpeaker(SpeakerView view) {
     var bgp = view.report().bgp();
     if (bgp == null || bgp.sessionCount() == 0) {
       return List.of(Topic.BGP.skipped("This node has no BGP peer."));
@@ -60,11 +55,7 @@ public final class BgpSessionCheck {
       boolean bfdDown = !List.of("", "up").contains(session.bfd().toLowerCase(Locale.ROOT));
       boolean bad = !session.established() || bfdDown;
       good &= !bad;
-      Pattern named = Pattern.compile(Pattern.quote(address) + "\\b");
-      if (bad
-          && explained.stream()
-              .noneMatch(
-                  each -> each.check() == Topic.BGP && named.matcher(each.message()).find())) {
+      if (bad && !isExplained(address, view)) {
         String state = session.established() ? "without BFD" : session.state();
         found.add(
             Topic.BGP.failure(
@@ -74,5 +65,11 @@ public final class BgpSessionCheck {
       }
     }
     return good ? List.of(Topic.BGP.pass("Every session is established (" + count + ").")) : found;
+  }
+
+  /** The speaker's own problem appears some seconds after a session fails. */
+  private static boolean isExplained(String address, SpeakerView view) {
+    return view.report().problems().stream()
+        .anyMatch(it -> it.peer().equals(address) && MemberCheck.topicOf(it.cause()) == Topic.BGP);
   }
 }

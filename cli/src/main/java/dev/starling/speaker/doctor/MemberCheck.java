@@ -65,7 +65,7 @@ public final class MemberCheck {
     return found;
   }
 
-  private static Topic topicOf(String cause) {
+  static Topic topicOf(String cause) {
     return switch (cause) {
       case "peer_silent", "udp_blocked_inbound", "udp_blocked_outbound", "peer_not_joined" ->
           Topic.PEER_PATH;

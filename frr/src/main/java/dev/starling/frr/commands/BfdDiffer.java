@@ -25,8 +25,6 @@ public final class BfdDiffer implements Differ {
     @Nullable ServiceIp towards(ServiceIp peer);
   }
 
-  static final String NO_ROUTE = "no multihop BFD with ";
-
   private static final String GATE = "gate";
   private static final String CLOSED = "shutdown";
   private static final String OPEN = "no shutdown";
@@ -157,7 +155,8 @@ public final class BfdDiffer implements Differ {
     if (source == null && peer.multihop()) {
       source = foundSources.computeIfAbsent(key, _ -> sources.towards(peer.address().ip()));
       if (source == null) {
-        omissions.add(NO_ROUTE + peer.address().text() + ": this node has no route to it");
+        omissions.add(
+            "no multihop BFD with " + peer.address().text() + ": this node has no route to it");
         return null;
       }
     }

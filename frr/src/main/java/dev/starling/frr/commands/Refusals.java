@@ -62,11 +62,6 @@ public final class Refusals {
     return refusals.values().stream().map(Refusal::message).toList();
   }
 
-  /** Whether a message is one of {@link Differ#omissions}, for which no command was sent. */
-  public static boolean isOmission(String message) {
-    return message.startsWith(BfdDiffer.NO_ROUTE) || message.contains(RouteClasses.OVER_LIMIT);
-  }
-
   private static List<List<String>> key(Step step) {
     return List.of(step.context(), step.commands());
   }

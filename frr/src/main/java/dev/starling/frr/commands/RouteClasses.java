@@ -30,8 +30,6 @@ final class RouteClasses {
   /** Unused classes that stay, so that a service that recovers needs only one command. */
   static final int SPARE_MAX = 16;
 
-  static final String OVER_LIMIT = " and the prefixes like it are not announced: more than ";
-
   private static final int SEQUENCE_MAX = 65_535;
 
   /** Always present, so that no outbound map is ever empty. */
@@ -64,7 +62,7 @@ final class RouteClasses {
           if (chosen.contains(exports)) {
             return;
           }
-          String what = prefix + OVER_LIMIT;
+          String what = prefix + " and the prefixes like it are not announced: more than ";
           if (!Policy.fits(exports)) {
             omitted.add(what + Policy.COMMUNITIES_MAX + " communities of one kind");
           } else if (chosen.size() >= CLASSES_MAX) {

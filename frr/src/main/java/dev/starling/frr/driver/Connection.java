@@ -4,6 +4,7 @@ import dev.starling.frr.commands.Differ;
 import dev.starling.frr.commands.Refusals;
 import dev.starling.frr.commands.Step;
 import dev.starling.frr.model.Routing;
+import dev.starling.frr.state.FrrState;
 import dev.starling.frr.vty.Vty;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -54,8 +55,11 @@ final class Connection {
     return idle && planned == desired;
   }
 
-  List<String> problems() {
-    return Stream.concat(refusals.messages().stream(), differ.omissions().stream()).toList();
+  List<FrrState.Refusal> problems() {
+    return Stream.concat(
+            refusals.messages().stream().map(it -> new FrrState.Refusal(it, false)),
+            differ.omissions().stream().map(it -> new FrrState.Refusal(it, true)))
+        .toList();
   }
 
   /** Sends the most urgent batch, and returns whether there was one. */

@@ -267,7 +267,7 @@ public final class FrrDriver {
   private FrrState state(Router asked, Routing routing) {
     Set<Daemon> needed = Needs.of(asked, bgpd.version());
     List<FrrState.DaemonState> states = new ArrayList<>();
-    List<String> refused = new ArrayList<>();
+    List<FrrState.Refusal> refused = new ArrayList<>();
     boolean converged = true;
     long errors = 0;
     for (DaemonLink link : links) {

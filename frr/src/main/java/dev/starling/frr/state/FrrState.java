@@ -18,7 +18,7 @@ public record FrrState(
     List<DaemonState> daemons,
     Map<String, SessionState> sessions,
     Map<String, BfdState> bfd,
-    List<String> refused,
+    List<Refusal> refused,
     boolean converged,
     long errors) {
   /** The state without BGP. */
@@ -29,6 +29,9 @@ public record FrrState(
   public FrrState behind() {
     return new FrrState(daemons, sessions, bfd, refused, false, errors);
   }
+
+  /** A refused command, or an {@code omitted} part of the settings, for which none was sent. */
+  public record Refusal(String message, boolean omitted) {}
 
   /**
    * One daemon.

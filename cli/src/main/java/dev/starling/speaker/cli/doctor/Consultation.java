@@ -71,7 +71,7 @@ final class Consultation {
     }
     if (view != null) {
       found.addAll(MemberCheck.judge(view, config != null, faults));
-      found.addAll(BgpSessionCheck.ofSpeaker(view, List.copyOf(found)));
+      found.addAll(BgpSessionCheck.ofSpeaker(view));
     }
     if (config == null) {
       return withoutSettings(view, unreadable);

@@ -148,7 +148,7 @@ public final class Assigner implements AutoCloseable {
         } catch (RuntimeException e) {
           // Every speaker would meet the same error in turn, so it must not end the process.
           LOG.error("the allocator has failed, and restarts in {} ms", RESTART_MILLIS, e);
-          session.publish(status, "the allocator has failed: " + ApiConnection.reason(e));
+          session.publish(status, "the allocator has failed: " + ApiConnection.reason(e), false);
         } finally {
           session.close();
         }
@@ -212,7 +212,8 @@ public final class Assigner implements AutoCloseable {
       }
       AllocatorStatus own = allocator.status();
       boolean acts = open != null && own.waitingFor().isEmpty();
-      publish(total(own), acts ? calls.missingRight(now) : own.waitingFor());
+      String waitingFor = acts ? calls.missingRight(now) : own.waitingFor();
+      publish(total(own), waitingFor, open != null && open.waitsForMetallb());
       long poll = open == null ? Long.MAX_VALUE : acts ? POLL_NANOS : SUSPENDED_POLL_NANOS;
       long deadline = allocator.deadlineNanos();
       return deadline == Long.MAX_VALUE ? poll : Math.min(poll, deadline - System.nanoTime());
@@ -261,6 +262,7 @@ public final class Assigner implements AutoCloseable {
       return new AllocatorStatus(
           own.role(),
           own.waitingFor(),
+          own.metallbRuns(),
           own.pools(),
           own.poolFaults(),
           own.findings(),
@@ -269,11 +271,12 @@ public final class Assigner implements AutoCloseable {
           before.failed() + own.failed());
     }
 
-    void publish(AllocatorStatus next, String waitingFor) {
+    void publish(AllocatorStatus next, String waitingFor, boolean metallbRuns) {
       status =
           new AllocatorStatus(
               held,
               waitingFor,
+              metallbRuns,
               next.pools(),
               next.poolFaults(),
               next.findings(),

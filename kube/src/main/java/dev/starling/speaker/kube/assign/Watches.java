@@ -49,6 +49,8 @@ final class Watches {
   /** The reason that the allocator was last given; empty while it has the Services. */
   private @Nullable String suspension;
 
+  private boolean waitsForMetallb;
+
   Watches(ApiConnection api, AssignOptions options, ReentrantLock lock, Runnable wakeUp) {
     this.api = api;
     this.options = options;
@@ -105,6 +107,11 @@ final class Watches {
     suspension = problem;
   }
 
+  /** Whether MetalLB's controller is the reason that the allocator was last given. */
+  boolean waitsForMetallb() {
+    return waitsForMetallb;
+  }
+
   private boolean isSuspended() {
     return !"".equals(suspension);
   }
@@ -120,6 +127,7 @@ final class Watches {
   private String followControllers() {
     String problem = "";
     boolean news = false;
+    waitsForMetallb = false;
     for (KindWatch<ObjectName> watch : controllers) {
       news |= watch.takeNews().any();
       String found =
@@ -128,6 +136,7 @@ final class Watches {
               .map(pod -> "MetalLB's controller runs as the Pod " + pod)
               .orElse("");
       problem = firstOf(problem, watch.problem(), found);
+      waitsForMetallb |= !found.isEmpty() && problem.equals(found);
     }
     // News without a Pod means that one has come and gone, or may have.
     if (services != null && (news || !problem.isEmpty())) {

@@ -38,6 +38,6 @@ class AssignLogTest {
 
   private static AllocatorStatus status(String waitingFor) {
     return new AllocatorStatus(
-        Role.LEADER, waitingFor, new TreeMap<>(), new TreeMap<>(), List.of(), 0, 0, 0);
+        Role.LEADER, waitingFor, false, new TreeMap<>(), new TreeMap<>(), List.of(), 0, 0, 0);
   }
 }

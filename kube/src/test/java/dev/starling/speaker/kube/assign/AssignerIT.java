@@ -379,6 +379,7 @@ class AssignerIT {
         """
             .formatted(labels));
     speaker.awaitWaiting("MetalLB's controller", "kube-system/controller");
+    assertThat(speaker.assigner.status().metallbRuns()).isTrue();
     cluster.createService("ours");
     cluster.createService("theirs");
     cluster.server.delete(PODS + "/controller");

@@ -85,10 +85,7 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
               "assign_waiting",
               "",
               sentence("This speaker assigns no IPs: " + status.waitingFor()),
-              status.waitingFor().contains("MetalLB's controller runs")
-                  ? "Remove MetalLB's controller."
-                  : "Check the API server, and that the speakers have the rights of the component"
-                      + " assign."));
+              status.metallbRuns() ? "Remove MetalLB's controller." : Kind.FAILING.remedy));
     }
     status.poolFaults().entrySet().stream()
         .limit(POOLS_MAX)

@@ -148,6 +148,7 @@ final class AssignFeed implements AutoCloseable {
         : new AllocatorStatus(
             role(),
             "the speaker has no connection to the API server",
+            /* metallbRuns= */ false,
             Collections.emptySortedMap(),
             Collections.emptySortedMap(),
             List.of(),

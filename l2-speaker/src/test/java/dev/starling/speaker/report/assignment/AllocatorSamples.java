@@ -19,6 +19,7 @@ public final class AllocatorSamples {
     return new AllocatorStatus(
         Role.LEADER,
         "",
+        false,
         new TreeMap<>(
             Map.of(
                 "dual", new Usage(3, 2, 7, Long.MAX_VALUE - 2),
@@ -36,12 +37,16 @@ public final class AllocatorSamples {
   /** A leader without pools. */
   public static AllocatorStatus leader(List<Finding> findings) {
     return new AllocatorStatus(
-        Role.LEADER, "", new TreeMap<>(), new TreeMap<>(), findings, 0, 0, 0);
+        Role.LEADER, "", false, new TreeMap<>(), new TreeMap<>(), findings, 0, 0, 0);
   }
 
   public static AllocatorStatus idle(Role role, String waitingFor) {
+    return idle(role, waitingFor, false);
+  }
+
+  static AllocatorStatus idle(Role role, String waitingFor, boolean metallbRuns) {
     return new AllocatorStatus(
-        role, waitingFor, new TreeMap<>(), new TreeMap<>(), List.of(), 0, 0, 0);
+        role, waitingFor, metallbRuns, new TreeMap<>(), new TreeMap<>(), List.of(), 0, 0, 0);
   }
 
   public static Finding finding(String name, Cause cause, boolean pending, String text) {

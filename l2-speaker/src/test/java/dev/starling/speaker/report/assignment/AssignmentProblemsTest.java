@@ -44,12 +44,12 @@ class AssignmentProblemsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "MetalLB's controller runs as the Pod a/b, Remove MetalLB",
-    "no connection, Check the API server"
-  })
-  void theRemedyFitsTheWait(String waitingFor, String remedy) {
-    assertThat(lasting(AllocatorSamples.idle(Role.LEADER, waitingFor)).getFirst().remedy())
+  @CsvSource({"true, Remove MetalLB", "false, Check the API server"})
+  void theRemedyFitsTheWait(boolean metallbRuns, String remedy) {
+    assertThat(
+            lasting(AllocatorSamples.idle(Role.LEADER, "any words", metallbRuns))
+                .getFirst()
+                .remedy())
         .startsWith(remedy);
   }
 

@@ -59,7 +59,7 @@ public final class BgpFields {
         peered ? router.id().text() : null,
         router.listenPort(),
         report.frr().converged(),
-        report.frr().refused(),
+        report.frr().refused().stream().map(FrrState.Refusal::message).toList(),
         report.frr().daemons().stream().map(BgpFields::daemon).toList(),
         peering.peers().stream().map(peer -> peer(peer, router)).toList(),
         report.routing().serving(),

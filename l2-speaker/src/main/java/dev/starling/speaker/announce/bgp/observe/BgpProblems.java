@@ -1,7 +1,6 @@
 package dev.starling.speaker.announce.bgp.observe;
 
 import dev.starling.frr.commands.Needs;
-import dev.starling.frr.commands.Refusals;
 import dev.starling.frr.model.BfdProfile;
 import dev.starling.frr.model.Daemon;
 import dev.starling.frr.model.Neighbor;
@@ -101,8 +100,8 @@ final class BgpProblems {
       }
     }
     if (!frr.refused().isEmpty()) {
-      String first = frr.refused().getFirst();
-      boolean omitted = Refusals.isOmission(first);
+      String first = frr.refused().getFirst().message();
+      boolean omitted = frr.refused().getFirst().omitted();
       out.add(
           new Problem(
               "frr_command_refused",

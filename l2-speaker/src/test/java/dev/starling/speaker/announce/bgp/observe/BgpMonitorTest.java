@@ -130,7 +130,8 @@ class BgpMonitorTest {
     bgp.session(TOR, "Established", 0, 0, "");
     bgp.bfd.put(TOR, new FrrState.BfdState("down", 0, "", 0, 0, 9, 0, true, false));
     assertThat(lasting().getFirst().remedy()).contains("4784", "minimumTtl").doesNotContain("3784");
-    bgp.refused.add("no multihop BFD with 192.0.2.1: this node has no route to it");
+    bgp.refused.add(
+        new FrrState.Refusal("no multihop BFD with 192.0.2.1: this node has no route to it", true));
     assertThat(lasting().getFirst().remedy()).contains("Add the missing route");
   }
 
@@ -159,7 +160,7 @@ class BgpMonitorTest {
   void faultsOfTheConfigurationAreProblems() {
     bgp.session(TOR, "Established", 0, 0, "");
     bgp.bfd(TOR, "up", 0);
-    bgp.refused.add("bgp listen: unknown command");
+    bgp.refused.add(new FrrState.Refusal("bgp listen: unknown command", false));
     bgp.route("web", "2001:db8:1::1", "");
     bgp.route("web", "2001:db8:1::2", "");
     bgp.waitingFor = List.of("n2");

@@ -42,7 +42,7 @@ public final class BgpSamples {
   final List<BgpStatus.Route> routes = new ArrayList<>();
   final Map<String, FrrState.SessionState> sessions = new TreeMap<>();
   final Map<String, FrrState.BfdState> bfd = new TreeMap<>();
-  final List<String> refused = new ArrayList<>();
+  final List<FrrState.Refusal> refused = new ArrayList<>();
   FrrState.DaemonState bgpd = new FrrState.DaemonState(Daemon.BGPD, true, "8.4.4", "", 0);
   List<String> waitingFor = List.of();
   Duration announceDelay = Duration.ZERO;
