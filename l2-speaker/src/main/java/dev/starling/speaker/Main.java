@@ -25,6 +25,9 @@ public final class Main {
     boolean plugin = Boolean.getBoolean("starling.plugin");
     if (!plugin && arguments.length > 0 && arguments[0].equals("speaker")) {
       SpeakerRun.prepare();
+    } else {
+      // Reflection would generate classes for each record of a reply: a fifth of a command's time.
+      System.setProperty("jdk.reflect.useNativeAccessorOnly", "true");
     }
     Console console =
         new Console(

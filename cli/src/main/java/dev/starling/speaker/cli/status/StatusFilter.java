@@ -1,16 +1,14 @@
 package dev.starling.speaker.cli.status;
 
 import dev.starling.speaker.cli.client.Parsed;
-import dev.starling.speaker.status.json.Json;
-import dev.starling.speaker.status.node.ApplicationStatus.Check;
-import dev.starling.speaker.status.node.ApplicationStatus.Command;
 import dev.starling.speaker.status.node.NodeStatus;
-import dev.starling.speaker.status.node.NodeStatus.Ip;
 import dev.starling.speaker.status.node.RoutingStatus.Route;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Selects the IPs, routes, checks and commands of a status. An empty name selects all.
@@ -18,6 +16,8 @@ import java.util.function.Predicate;
  * @param node the owner of an IP; the other rows are those of the asked speaker
  */
 public record StatusFilter(String service, String node, boolean problems) {
+  private static final Pattern KIND = Pattern.compile("^(svc|services?)/");
+
   /** Whether the filter selects everything. */
   public boolean isEmpty() {
     return service.isEmpty() && node.isEmpty() && !problems;
@@ -28,19 +28,27 @@ public record StatusFilter(String service, String node, boolean problems) {
     if (isEmpty()) {
       return status;
     }
-    boolean own = node.isEmpty() || node.equals(status.value().node());
+    NodeStatus all = status.value();
+    boolean own = node.isEmpty() || node.equals(all.node());
     Map<Object, Object> kept = new LinkedHashMap<>(status.json());
     keep(
         kept,
         "ips",
-        Ip.class,
+        all.ips(),
         it -> (node.isEmpty() || node.equals(it.owner())) && selects(it.service(), it.isSilent()));
-    keep(kept, "checks", Check.class, it -> own && selects(it.service(), it.isFailing()));
     keep(
-        kept, "commands", Command.class, it -> own && selects(it.service(), !it.error().isEmpty()));
+        kept,
+        "checks",
+        all.applications().checks(),
+        it -> own && selects(it.service(), it.isFailing()));
+    keep(
+        kept,
+        "commands",
+        all.applications().commands(),
+        it -> own && selects(it.service(), !it.error().isEmpty()));
     if (kept.get("bgp") instanceof Map<?, ?> whole) {
       Map<Object, Object> bgp = new LinkedHashMap<>(whole);
-      keep(bgp, "routes", Route.class, it -> own && selects(it.service(), isUnsent(it)));
+      keep(bgp, "routes", all.routes(), it -> own && selects(it.service(), isUnsent(it)));
       bgp.put("filtered", true);
       kept.put("bgp", bgp);
     }
@@ -52,10 +60,14 @@ public record StatusFilter(String service, String node, boolean problems) {
   }
 
   /** Filters the JSON and not the records, so that a row keeps the fields of a newer speaker. */
-  private static <T extends Record> void keep(
-      Map<Object, Object> parent, String name, Class<T> type, Predicate<T> wanted) {
+  private static <T> void keep(
+      Map<Object, Object> parent, String name, List<T> records, Predicate<T> wanted) {
     if (parent.get(name) instanceof List<?> rows) {
-      parent.put(name, rows.stream().filter(row -> wanted.test(Json.convert(row, type))).toList());
+      // The codec has made one record of each object, in order.
+      Iterator<T> read = records.iterator();
+      parent.put(
+          name,
+          rows.stream().filter(row -> row instanceof Map && wanted.test(read.next())).toList());
     }
   }
 
@@ -66,7 +78,7 @@ public record StatusFilter(String service, String node, boolean problems) {
   /* Services that share an IP stand in one field, separated by spaces. */
   boolean isOfService(String services) {
     String names = " " + services + " ";
-    String bare = service.replaceFirst("^(svc|services?)/", "");
+    String bare = KIND.matcher(service).replaceFirst("");
     return service.isEmpty()
         || names.contains(" " + service + " ")
         || names.contains(" " + bare + " ")

@@ -22,9 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps records to JSON objects and back. A component is a field of the same name, in the same
- * order. Its type is a string, boolean, int, long, double, {@link Word} enum, record, list, sorted
- * set of strings, map with string keys, or {@code Object} for a value that passes through as {@link
- * #parse} returns it.
+ * order. Its type is a string, boolean, int, long, double, record, list, sorted set of strings, map
+ * with string keys, or {@code Object} for a value that passes through as {@link #parse} returns it.
  *
  * <p>An older or newer speaker may have written the input. Reading therefore ignores unknown
  * fields. A field that is absent or has another type becomes null if its component is {@code
@@ -75,14 +74,6 @@ public final class Json {
     String value();
   }
 
-  /**
-   * An enum that JSON has as a string. An unknown word counts as absent, and the last constant is
-   * the empty value. A word that a client must print even if it is unknown belongs in a string.
-   */
-  public interface Word {
-    String word();
-  }
-
   private Json() {}
 
   /** Returns a generator that leaves {@code out} open. */
@@ -105,7 +96,6 @@ public final class Json {
       case Boolean flag -> json.writeBoolean(flag);
       case Double number -> json.writeNumber(number);
       case Number number -> json.writeNumber(number.longValue());
-      case Word word -> json.writeString(word.word());
       case Record record -> {
         json.writeStartObject();
         writeFields(json, record);

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON fields of one record class. It builds the record from parsed JSON. */
@@ -138,11 +137,6 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
       return value;
     } else if (value instanceof Number number) {
       return number(number, plain);
-    } else if (plain.isEnum()) {
-      return Stream.of(plain.getEnumConstants())
-          .filter(constant -> ((Json.Word) constant).word().equals(value))
-          .findFirst()
-          .orElse(null);
     }
     return plain.isRecord() && value instanceof Map<?, ?> object ? of(plain).read(object) : null;
   }
@@ -157,9 +151,17 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
   }
 
   private static @Nullable List<?> list(Object value, Type element) {
-    return value instanceof List<?> items
-        ? items.stream().map(item -> convert(item, element)).filter(Objects::nonNull).toList()
-        : null;
+    if (!(value instanceof List<?> items)) {
+      return null;
+    }
+    List<Object> list = new ArrayList<>(items.size());
+    for (Object item : items) {
+      Object converted = convert(item, element);
+      if (converted != null) {
+        list.add(converted);
+      }
+    }
+    return List.copyOf(list);
   }
 
   private static @Nullable Object map(Object value, Type element) {
@@ -173,7 +175,8 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
         map.put(field.getKey(), converted);
       }
     }
-    return Collections.unmodifiableMap(map);
+    // Sharing the parsed map saves a copy for each of thousands of IPs.
+    return Collections.unmodifiableMap(map.equals(object) ? object : map);
   }
 
   private static Object empty(Class<?> type) {
@@ -189,8 +192,6 @@ record RecordType(Constructor<?> constructor, List<Field> fields) {
       return Map.of();
     } else if (type.isRecord()) {
       return of(type).read(Map.of());
-    } else if (type.isEnum()) {
-      return List.of(type.getEnumConstants()).getLast();
     }
     return Objects.requireNonNull(number(0, type), type.getName());
   }

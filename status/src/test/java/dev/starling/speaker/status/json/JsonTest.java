@@ -12,22 +12,11 @@ import org.junit.jupiter.api.Test;
 
 class JsonTest {
 
-  private enum Role implements Json.Word {
-    LEADER,
-    NONE;
-
-    @Override
-    public String word() {
-      return this == LEADER ? "leader" : "none";
-    }
-  }
-
   private record Part(int count, double share) {}
 
   private record Whole(
       String name,
       @Json.Name("static") boolean fixed,
-      Role role,
       @Nullable Long age,
       @Json.OmitNull JsonTest.@Nullable Part part,
       @Json.OmitEmpty List<Part> parts,
@@ -35,18 +24,16 @@ class JsonTest {
       @Json.Inline @Nullable Part inlined,
       @Json.Ignore long hidden) {}
 
-  private static final Whole EMPTY =
-      new Whole("", false, Role.NONE, null, null, List.of(), Map.of(), null, 0);
+  private static final Whole EMPTY = new Whole("", false, null, null, List.of(), Map.of(), null, 0);
 
   @Test
   void fieldsAreWrittenInTheOrderOfTheComponentsAndReadBack() throws IOException {
     Part part = new Part(1, 0.5);
     var links = Map.of("a", List.of("eth0"));
-    var whole =
-        new Whole("ä", true, Role.LEADER, Long.MAX_VALUE, part, List.of(part), links, part, 0);
+    var whole = new Whole("ä", true, Long.MAX_VALUE, part, List.of(part), links, part, 0);
     String json =
         """
-        {"name":"ä","static":true,"role":"leader","age":9223372036854775807,\
+        {"name":"ä","static":true,"age":9223372036854775807,\
         "part":{"count":1,"share":0.5},"parts":[{"count":1,"share":0.5}],\
         "links":{"a":["eth0"]},"count":1,"share":0.5}""";
 
@@ -57,14 +44,14 @@ class JsonTest {
   @Test
   void nullIsWrittenUnlessTheComponentOmitsIt() {
     assertThat(Json.text(EMPTY).replace('"', '\''))
-        .isEqualTo("{'name':'','static':false,'role':'none','age':null,'links':{}}");
+        .isEqualTo("{'name':'','static':false,'age':null,'links':{}}");
   }
 
   @Test
   void whatIsAbsentUnknownOrOfAnotherTypeIsNullOrEmpty() throws IOException {
     assertThat(read("{}")).isEqualTo(EMPTY);
     assertThat(read("[1]")).isEqualTo(EMPTY);
-    assertThat(read("{'later':{'name':'x'},'role':'arbiter','hidden':1}")).isEqualTo(EMPTY);
+    assertThat(read("{'later':{'name':'x'},'hidden':1}")).isEqualTo(EMPTY);
     assertThat(read("{'static':1,'age':'1','part':[],'parts':[1,null],'links':{'a':true}}"))
         .isEqualTo(EMPTY);
   }
