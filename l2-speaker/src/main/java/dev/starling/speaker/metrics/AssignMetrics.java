@@ -1,8 +1,5 @@
 package dev.starling.speaker.metrics;
 
-import static dev.starling.speaker.metrics.Metric.counter;
-import static dev.starling.speaker.metrics.Metric.gauge;
-
 import dev.starling.ipam.Role;
 import dev.starling.ipam.model.Finding;
 import dev.starling.speaker.report.assignment.AssignmentReport;
@@ -15,61 +12,51 @@ import org.jspecify.annotations.Nullable;
 
 /** The metrics of the allocator. A speaker without {@code kubernetes.assign} has none of them. */
 final class AssignMetrics {
+  static final MetricTable TABLE = new MetricTable();
+
   private static final Metric ROLE =
-      gauge(
+      TABLE.gauge(
           "starling_allocator_role",
           "1 for this speaker's role in assigning IPs: leader, standby or none.",
           "role");
   private static final Metric ACTIVE =
-      gauge("starling_allocator_active", "1 while this speaker leads and waits for nothing.");
+      TABLE.gauge("starling_allocator_active", "1 while this speaker leads and waits for nothing.");
   private static final Metric ASSIGNMENTS =
-      counter("starling_allocator_assignments_total", "Writes that gave a Service an IP.");
+      TABLE.counter("starling_allocator_assignments_total", "Writes that gave a Service an IP.");
   private static final Metric WITHDRAWALS =
-      counter("starling_allocator_withdrawals_total", "Writes that took an IP from a Service.");
+      TABLE.counter(
+          "starling_allocator_withdrawals_total", "Writes that took an IP from a Service.");
   private static final Metric FAILED =
-      counter(
+      TABLE.counter(
           "starling_allocator_failed_requests_total",
           "Requests of the allocator that the API server refused or did not answer.");
   private static final Metric FINDINGS =
-      gauge(
+      TABLE.gauge(
           "starling_allocator_findings",
           "Services that do not have the IPs that they should, by cause. Only the leader has it.",
           "cause");
   private static final Metric PENDING =
-      gauge(
+      TABLE.gauge(
           "starling_allocator_pending_services",
           "Those of these Services that have no IP. Only the leader has it.",
           "cause");
   private static final Metric ADDRESSES =
-      gauge(
+      TABLE.gauge(
           "starling_pool_addresses",
           "Addresses of the pool, by family: ipv4 or ipv6. Only the leader has it.",
           "pool",
           "family");
   private static final Metric IN_USE =
-      gauge(
+      TABLE.gauge(
           "starling_pool_addresses_in_use",
           "Addresses of the pool that a Service has; a shared one counts once. Only the leader has it.",
           "pool",
           "family");
   private static final Metric FAULTY =
-      gauge(
+      TABLE.gauge(
           "starling_pool_faulty",
           "1 while a fault keeps the pool from giving out IPs. Only the leader has it.",
           "pool");
-
-  static final List<Metric> ALL =
-      List.of(
-          ROLE,
-          ACTIVE,
-          ASSIGNMENTS,
-          WITHDRAWALS,
-          FAILED,
-          FINDINGS,
-          PENDING,
-          ADDRESSES,
-          IN_USE,
-          FAULTY);
 
   private AssignMetrics() {}
 

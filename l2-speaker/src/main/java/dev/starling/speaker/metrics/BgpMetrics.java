@@ -1,107 +1,88 @@
 package dev.starling.speaker.metrics;
 
-import static dev.starling.speaker.metrics.Metric.counter;
-import static dev.starling.speaker.metrics.Metric.gauge;
-
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.status.node.RoutingStatus;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics of BGP and BFD. A speaker without them has no such series. */
 final class BgpMetrics {
+  static final MetricTable TABLE = new MetricTable();
+
   private static final Metric SESSION_UP =
-      gauge(
+      TABLE.gauge(
           "starling_bgp_session_up",
           "1 while the BGP session is established. `peer` is its address or interface.",
           "peer");
   private static final Metric SESSION_DROPS =
-      counter(
+      TABLE.counter(
           "starling_bgp_session_drops_total", "Times that the established session ended.", "peer");
   private static final Metric PREFIXES =
-      gauge("starling_bgp_prefixes_sent", "Prefixes that the peer has from this node.", "peer");
+      TABLE.gauge(
+          "starling_bgp_prefixes_sent", "Prefixes that the peer has from this node.", "peer");
   private static final Metric MESSAGES =
-      counter(
+      TABLE.counter(
           "starling_bgp_messages_total",
           "BGP messages sent or received: open, update, keepalive, notification or route_refresh.",
           "peer",
           "direction",
           "type");
   private static final Metric ANNOUNCED =
-      gauge("starling_bgp_routes_announced", "Service IPs that this node announces to routers.");
+      TABLE.gauge(
+          "starling_bgp_routes_announced", "Service IPs that this node announces to routers.");
   private static final Metric WITHHELD =
-      gauge(
+      TABLE.gauge(
           "starling_bgp_routes_withheld",
           "Service IPs that this node does not announce to routers, by reason.",
           "reason");
   private static final Metric IP_ANNOUNCED =
-      gauge(
+      TABLE.gauge(
           "starling_bgp_ip_announced",
           "1 while this node announces the IP over a BGP or static BFD session that is up; 4096 IPs at most.",
           "service",
           "ip");
   private static final Metric MED =
-      gauge(
+      TABLE.gauge(
           "starling_bgp_med",
           "The MED of this node's routes; 0 while fast withdrawal is inactive.");
   private static final Metric REJECTED =
-      gauge(
+      TABLE.gauge(
           "starling_bgp_rejected",
           "Faulty peers and objects that have no effect, by reason.",
           "reason");
   private static final Metric BFD_UP =
-      gauge("starling_bfd_session_up", "1 while the BFD session is up.", "peer");
+      TABLE.gauge("starling_bfd_session_up", "1 while the BFD session is up.", "peer");
   private static final Metric BFD_SHUTDOWN =
-      gauge(
+      TABLE.gauge(
           "starling_bfd_session_shutdown",
           "1 while this node keeps a static BFD session down, because it does not serve.",
           "peer");
   private static final Metric BFD_CHANGES =
-      counter(
+      TABLE.counter(
           "starling_bfd_session_changes_total",
           "Times that the BFD session went up or down.",
           "peer",
           "to");
   private static final Metric BFD_PACKETS =
-      counter(
+      TABLE.counter(
           "starling_bfd_packets_total",
           "BFD control packets sent or received.",
           "peer",
           "direction");
   private static final Metric DAEMON_UP =
-      gauge(
+      TABLE.gauge(
           "starling_frr_daemon_up",
           "1 while the speaker is connected to a daemon of FRR that it needs.",
           "daemon");
   private static final Metric DAEMON_RESTARTS =
-      counter(
+      TABLE.counter(
           "starling_frr_daemon_restarts_total",
           "Times that the connection to the daemon was lost.",
           "daemon");
   private static final Metric ERRORS =
-      counter("starling_frr_errors_total", "Commands and connections to FRR that failed.");
-
-  static final List<Metric> ALL =
-      List.of(
-          SESSION_UP,
-          SESSION_DROPS,
-          PREFIXES,
-          MESSAGES,
-          ANNOUNCED,
-          WITHHELD,
-          IP_ANNOUNCED,
-          MED,
-          REJECTED,
-          BFD_UP,
-          BFD_SHUTDOWN,
-          BFD_CHANGES,
-          BFD_PACKETS,
-          DAEMON_UP,
-          DAEMON_RESTARTS,
-          ERRORS);
+      TABLE.counter("starling_frr_errors_total", "Commands and connections to FRR that failed.");
 
   /** Such a Service is its owner's matter, and raises no alert on layer 2 either. */
   private static final String NO_ENDPOINT = "noEndpoints";

@@ -1,41 +1,38 @@
 package dev.starling.speaker.metrics;
 
-import static dev.starling.speaker.metrics.Metric.counter;
-import static dev.starling.speaker.metrics.Metric.gauge;
-
 import dev.starling.speaker.kube.deadnode.rules.Guard;
 import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
 import dev.starling.speaker.kube.deadnode.rules.WriteResult;
 import java.util.EnumSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics of {@code kubernetes.deadNodes}. A speaker that ignores dead nodes has none. */
 final class DeadNodeMetrics {
+  static final MetricTable TABLE = new MetricTable();
+
   private static final Metric WRITES =
-      counter(
+      TABLE.counter(
           "starling_dead_node_writes_total",
           "Attempts to mark a Pod of a dead node, by result: marked, logged, gone, refused or failed.",
           "result");
   private static final Metric SKIPS =
-      counter(
+      TABLE.counter(
           "starling_dead_node_skips_total",
           "Absences of a speaker in which a guard held marks back. Only the leader counts them.",
           "reason");
   private static final Metric TAKEN_BACK =
-      counter("starling_dead_node_marks_taken_back_total", "Marked Pods that became ready again.");
+      TABLE.counter(
+          "starling_dead_node_marks_taken_back_total", "Marked Pods that became ready again.");
   private static final Metric MARKS =
-      gauge(
+      TABLE.gauge(
           "starling_dead_node_marks",
           "Marked Pods of that node that are still not ready. One speaker has it.",
           "peer");
   private static final Metric AFTER_RETURN =
-      gauge(
+      TABLE.gauge(
           "starling_dead_node_marks_after_return",
           "The same while that node's speaker is a member again, and 0 before.",
           "peer");
-
-  static final List<Metric> ALL = List.of(WRITES, SKIPS, TAKEN_BACK, MARKS, AFTER_RETURN);
 
   private DeadNodeMetrics() {}
 

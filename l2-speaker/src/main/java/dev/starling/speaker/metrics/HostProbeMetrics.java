@@ -1,44 +1,40 @@
 package dev.starling.speaker.metrics;
 
-import static dev.starling.speaker.metrics.Metric.counter;
-import static dev.starling.speaker.metrics.Metric.gauge;
-
 import dev.starling.membership.HostProbeStatus.Kernel;
 import dev.starling.membership.HostProbeStatus.State;
 import dev.starling.speaker.status.node.GroupStatus;
 import java.util.Collections;
-import java.util.List;
 
 /**
  * The metrics of the host probe. A speaker without {@code detection.hostProbe} has none of them.
  */
 final class HostProbeMetrics {
+  static final MetricTable TABLE = new MetricTable();
+
   private static final Metric ACTIVE =
-      gauge(
+      TABLE.gauge(
           "starling_host_probe_active",
           "1 while the host probe is in use: every member has the setting, and there are"
               + " three or more.");
   private static final Metric HOSTS =
-      gauge(
+      TABLE.gauge(
           "starling_host_probe_hosts",
           "Observed members, by the state of their kernels: answers, testing or unanswered.",
           "state");
   private static final Metric PROBES =
-      counter("starling_host_probes_total", "Echo requests that the host probe has sent.");
+      TABLE.counter("starling_host_probes_total", "Echo requests that the host probe has sent.");
   private static final Metric CHECKS =
-      counter(
+      TABLE.counter(
           "starling_host_probe_checks_total",
           "Times that a kernel was probed because a heartbeat was late.");
   private static final Metric REPORTS =
-      counter(
+      TABLE.counter(
           "starling_host_probe_reports_total",
           "Checks in which this speaker found a kernel silent.");
   private static final Metric SUSPICIONS =
-      counter(
+      TABLE.counter(
           "starling_host_probe_suspicions_total",
           "Those of `starling_suspicions_total` that a silent kernel caused before the timeout.");
-
-  static final List<Metric> ALL = List.of(ACTIVE, HOSTS, PROBES, CHECKS, REPORTS, SUSPICIONS);
 
   private HostProbeMetrics() {}
 

@@ -26,14 +26,6 @@ public record Metric(String title, Type type, List<String> labels, String doc) {
     HISTOGRAM
   }
 
-  static Metric gauge(String title, String doc, String... labels) {
-    return new Metric(title, Metric.Type.GAUGE, List.of(labels), doc);
-  }
-
-  static Metric counter(String title, String doc, String... labels) {
-    return new Metric(title, Metric.Type.COUNTER, List.of(labels), doc);
-  }
-
   /** The name as Micrometer takes it: without what it adds for the kind and the unit. */
   String base() {
     String suffix =

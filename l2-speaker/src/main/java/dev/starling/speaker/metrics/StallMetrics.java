@@ -1,21 +1,18 @@
 package dev.starling.speaker.metrics;
 
-import static dev.starling.speaker.metrics.Metric.counter;
-
 import dev.starling.speaker.core.Note;
-import java.util.List;
 
 /** The metrics of {@code detection.stallGrace}. */
 final class StallMetrics {
+  static final MetricTable TABLE = new MetricTable();
+
   static final Metric ENDED =
-      counter(
+      TABLE.counter(
           "starling_stalls_total",
           "Stalls of observed peers that have ended, by outcome. After any but `resumed` the IPs may move.",
           "outcome");
   static final Metric SECONDS =
-      counter("starling_stall_seconds_total", "The total length of those stalls.", "outcome");
-
-  static final List<Metric> ALL = List.of(ENDED, SECONDS);
+      TABLE.counter("starling_stall_seconds_total", "The total length of those stalls.", "outcome");
 
   private StallMetrics() {}
 
