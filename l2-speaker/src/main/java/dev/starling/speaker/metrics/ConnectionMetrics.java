@@ -1,7 +1,5 @@
 package dev.starling.speaker.metrics;
 
-import static dev.starling.speaker.metrics.Metric.counter;
-import static dev.starling.speaker.metrics.Metric.gauge;
 
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.status.node.ConnectionsStatus;
@@ -9,18 +7,19 @@ import java.util.List;
 
 /** The metrics of the setting {@code connections}. Without it they have no series. */
 final class ConnectionMetrics {
+  static final MetricTable TABLE = new MetricTable();
+
   private static final Metric OPEN =
-      gauge(
+      TABLE.gauge(
           "starling_draining_connections",
           "Open connections to an IP that this node drains.",
           "service",
           "ip");
   private static final Metric ENDED =
-      counter(
+      TABLE.counter(
           "starling_connection_drains_total",
           "Ended connection drains, one for each IP.",
           "reason");
-  static final List<Metric> ALL = List.of(OPEN, ENDED);
 
   private ConnectionMetrics() {}
 
