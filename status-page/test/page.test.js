@@ -37,6 +37,15 @@ test("troubled nodes come first, and healthy ones are compact", async () => {
   assert.ok((await page.locator("*").count()) < 2000);
 });
 
+test("a connection drain shows at its node and at its IP", async () => {
+  Object.assign(state.cluster.nodes[6] ?? {}, { connections: { ips: 1, open: 1200 } });
+  Object.assign(state.cluster.nodes[41] ?? {}, { connections: { ips: 2, open: null } });
+  Object.assign(state.ips[3] ?? {}, { drainedBy: ["worker-7", "worker-42"] });
+  await sees(page, "#nodes tbody", /worker-7.*drains 1,200 connections to 1 IP/);
+  await sees(page, "#nodes tbody", /worker-42.*drains connections to 2 IPs/);
+  await sees(page, ROWS, "draining on worker-7, worker-42");
+});
+
 test("the records of one event share a row", async () => {
   const events = await page.locator("#failovers .disclosure").allTextContents();
   assert.deepEqual(

@@ -29,6 +29,7 @@
  *
  * @typedef {{name: string, self: boolean, member: boolean, state: string, key: string,
  *   lastHeardMillis: number | null, owned: number, usableLinks: string[],
+ *   connections?: {ips: number, open: number | null},
  *   excluded?: boolean, reports: boolean, report: Report | null}} ClusterNode
  * @typedef {{name: string, millis: number}} Phase
  * @typedef {{id: string, cause: string, from: string | null, to: string | null, ips: string[],
@@ -42,7 +43,7 @@
  * @typedef {{ip: string, service: string, policy: string, elected: boolean, routed: boolean,
  *   owner: string | null, problem: boolean, sinceMillis: number | null, candidates: string[],
  *   candidateCount: number, excludedCount: number, routedBy: string[],
- *   routedByCount: number}} Ip
+ *   routedByCount: number, drainedBy?: string[]}} Ip
  * @typedef {{total: number, matching: number, offset: number, ips: Ip[]}} IpPage
  * @typedef {{node: string, rank: number | null, text: string}} Standing
  * @typedef {{summary: string, sentences: string[], remedies: string[],

@@ -46,7 +46,7 @@ function cells(ip) {
   const standby = next.length > 0 ? list(next, 3, total) : muted(ip.elected ? "no node" : "");
   return [
     cell("", ip.service, ip.policy === "unique" && muted(" unique")),
-    cell("By", announcer(ip)),
+    cell("By", announcer(ip), ip.drainedBy && muted(` (draining on ${list(ip.drainedBy, 2)})`)),
     ip.sinceMillis === null ? cell("") : cell("For", age(ip.sinceMillis)),
     cell(
       ip.elected ? "Next" : "",

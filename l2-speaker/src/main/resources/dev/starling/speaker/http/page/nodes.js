@@ -142,11 +142,19 @@ function row(node, level, open, bgp) {
       cell(
         "Owns",
         node.owned ? button("node", name, owned, { class: "link", title }) : muted("none"),
+        draining(node),
       ),
       cells,
     ),
     open && detailRow(columns, nodeDetail(node)),
   );
+}
+
+/** @param {ClusterNode} node */
+function draining({ connections }) {
+  if (!connections) return false;
+  const open = connections.open === null ? "connections" : count(connections.open, "connection");
+  return muted(` (drains ${open} to ${count(connections.ips, "IP")})`);
 }
 
 /** @param {ClusterNode} node */
