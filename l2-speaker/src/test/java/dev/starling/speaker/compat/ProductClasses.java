@@ -2,6 +2,7 @@ package dev.starling.speaker.compat;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.constantpool.PoolEntry;
@@ -37,10 +38,15 @@ final class ProductClasses {
     return classes;
   }
 
-  /** Every string constant of these classes. */
+  /** Every string constant of these classes, and the fields of the records that become JSON. */
   static Set<String> strings() throws IOException {
     Set<String> strings = new HashSet<>();
     for (ClassModel model : all()) {
+      if (model.thisClass().asInternalName().matches(".*/speaker/(status|cli|doctor)/.*")) {
+        model.findAttribute(Attributes.record()).stream()
+            .flatMap(record -> record.components().stream())
+            .forEach(component -> strings.add(component.name().stringValue()));
+      }
       for (PoolEntry entry : model.constantPool()) {
         if (entry instanceof StringEntry string) {
           strings.add(string.stringValue());
