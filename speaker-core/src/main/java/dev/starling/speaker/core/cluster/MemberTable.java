@@ -42,6 +42,8 @@ public final class MemberTable {
   private final SortedMap<MemberId, Long> rejoined = new TreeMap<>();
   private final Deque<ViewId> past = new ArrayDeque<>();
   private final SortedMap<MemberId, SortedMap<Integer, List<Byte>>> fields = new TreeMap<>();
+  private List<MemberId> others = List.of();
+  private int expectedMembers;
   private long revision;
   private @Nullable View view;
 
@@ -61,6 +63,7 @@ public final class MemberTable {
     nodes.clear();
     nodes.put(self.node(), selfNode);
     expected.forEach(node -> nodes.put(MemberId.hash(node), node));
+    countExpected();
   }
 
   /** The name of the member's node, or null if nobody expects that node. */
@@ -83,12 +86,17 @@ public final class MemberTable {
   }
 
   public List<MemberId> others() {
-    return members().stream().filter(member -> !member.equals(self)).toList();
+    return others;
   }
 
   /** How many expected nodes have a member. */
   public int expectedMembers() {
-    return (int) members().stream().map(this::nodeOf).filter(n -> n != null).distinct().count();
+    return expectedMembers;
+  }
+
+  private void countExpected() {
+    expectedMembers =
+        (int) members().stream().map(this::nodeOf).filter(n -> n != null).distinct().count();
   }
 
   /** How many expected nodes have a member that has described itself in this view. */
@@ -148,6 +156,8 @@ public final class MemberTable {
       }
     }
     view = next;
+    others = members().stream().filter(member -> !member.equals(self)).toList();
+    countExpected();
     return lost;
   }
 
