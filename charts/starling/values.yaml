@@ -20,6 +20,11 @@ loadBalancerClass: ""
 # breaks. It must cover the pull of a new image. 0s: the IPs move at once.
 restartGrace: 30s
 
+connections:
+  # Keep open connections for 5m when their IP moves, and reset those of a dead node
+  # (docs/guides/connections.md). The speakers get NET_ADMIN. `settings.connections` overrides both.
+  enabled: false
+
 # Pods on a dead node (docs/guides/dead-nodes.md).
 deadNodes:
   # ignore, log or mark. `mark` needs Kubernetes 1.30.

@@ -118,6 +118,11 @@
     {{- fail (printf "The chart sets settings.%s itself. Use the value `%s`." $setting $value) }}
   {{- end }}
 {{- end }}
+{{- range $key, $value := $settings }}
+  {{- if and $value (ne (toString $value) "off") (regexMatch `^connections(\.|$)` $key) (not ($.Values.connections).enabled) }}
+    {{- fail (printf "settings.%s needs connections.enabled=true, which grants NET_ADMIN." $key) }}
+  {{- end }}
+{{- end }}
 {{- if not (.Values.bgp).enabled }}
   {{- range $key, $value := $settings }}
     {{- if and $value (regexMatch `^bgp(\.|$)` $key) }}

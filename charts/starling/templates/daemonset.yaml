@@ -64,6 +64,10 @@ spec:
             {{- if ne ((.Values.deadNodes).mode | default "ignore") "ignore" }}
             - {name: STARLING_DEAD_NODES, value: {{ .Values.deadNodes.mode | quote }}}
             {{- end }}
+            {{- if (.Values.connections).enabled }}
+            - {name: STARLING_CONNECTIONS_DRAIN, value: 5m}
+            - {name: STARLING_CONNECTIONS_RESET, value: "true"}
+            {{- end }}
             {{- if not $key.existingSecret }}
             - {name: STARLING_GENERATE_KEY, value: "true"}
             {{- end }}
@@ -93,7 +97,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              add: [NET_RAW]
+              add: [NET_RAW{{ if (.Values.connections).enabled }}, NET_ADMIN{{ end }}]
           resources:
             {{- .Values.resources | default dict | toYaml | nindent 12 }}
           startupProbe:

@@ -70,6 +70,10 @@ final class ChartIT {
           {deadNodes: {mode: mark}}              | assign generate-key dead-nodes
           {bgp: {enabled: true}}                 | assign generate-key bgp
           {bgp: {enabled: true, bfd: true}}      | assign generate-key bgp bfd
+          {connections: {enabled: true}}         | assign generate-key connections
+          {assign: false, connections: {enabled: true}, bgp: {enabled: true, bfd: true}} \
+                                                 | generate-key bgp connections bfd
+          {connections: ~}                       | assign generate-key
           {key: ~, bgp: ~, monitoring: ~, pools: ~, settings: ~} | assign generate-key
           """)
   void eachFeatureEqualsItsComponents(String values, String components) throws IOException {
@@ -179,6 +183,7 @@ final class ChartIT {
           {pools: [{name: a, addresses: 192.0.2.1, announce: bgp}]} | needs bgp.enabled
           {bgp: {bfd: true}}                             | needs bgp.enabled
           {settings: {bgp: {localAs: 1}}}                | needs bgp.enabled
+          {settings: {connections: {drain: 1m}}}         | needs connections.enabled
           {settings: {kubernetes: {pools: []}}}          | Use the value `pools`
           {settings: {http.port: 80}}                    | Use the value `httpPort`
           {settings: {kubernetes: true}}                 | must be a map
@@ -292,7 +297,7 @@ final class ChartIT {
     assertThat(omitted).contains("kubernetes.pools", "bgp.peers", "drain");
     for (String key : omitted) {
       assertThat(Settings.ALL)
-          .filteredOn(setting -> setting.key().equals(key) || setting.key().startsWith(key + "["))
+          .filteredOn(setting -> setting.key().matches(Pattern.quote(key) + "([.\\[].*)?"))
           .as(key)
           .isNotEmpty()
           .allMatch(Setting::live);

@@ -36,15 +36,26 @@ final class ComponentsIT {
   private static final Map<String, Map<String, String>> VARIABLES =
       new TreeMap<>(
           Map.of(
-              "assign", Map.of("STARLING_ASSIGN", "true"),
-              "auto-rotate", Map.of(),
-              "bfd", Map.of(),
-              "bgp", Map.of("STARLING_FRR_SOCKETS", "/run/starling-frr"),
-              "dead-nodes", Map.of("STARLING_DEAD_NODES", "mark"),
-              "expose-metrics", Map.of("STARLING_HTTP_ADDRESS", "0.0.0.0"),
-              "generate-key", Map.of("STARLING_GENERATE_KEY", "true"),
-              "monitoring", Map.of(),
-              "rotate-daily", Map.of("STARLING_AUTO_ROTATE", "24h")));
+              "assign",
+              Map.of("STARLING_ASSIGN", "true"),
+              "auto-rotate",
+              Map.of(),
+              "bfd",
+              Map.of(),
+              "bgp",
+              Map.of("STARLING_FRR_SOCKETS", "/run/starling-frr"),
+              "connections",
+              Map.of("STARLING_CONNECTIONS_DRAIN", "5m", "STARLING_CONNECTIONS_RESET", "true"),
+              "dead-nodes",
+              Map.of("STARLING_DEAD_NODES", "mark"),
+              "expose-metrics",
+              Map.of("STARLING_HTTP_ADDRESS", "0.0.0.0"),
+              "generate-key",
+              Map.of("STARLING_GENERATE_KEY", "true"),
+              "monitoring",
+              Map.of(),
+              "rotate-daily",
+              Map.of("STARLING_AUTO_ROTATE", "24h")));
 
   private KubeTools tools;
   private Path copy;
