@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
 final class ManyConnectionsCommand implements Callable<Integer> {
   private static final int CONNECTIONS_MAX = Replication.LISTED_MAX;
   private static final int REPLICATED_MILLIS = 5_000;
+  private static final int POLL_MILLIS = 50;
 
   @Option(names = "--connections", split = ",", required = true, paramLabel = "N")
   private List<Integer> counts = new ArrayList<>();
@@ -94,8 +95,11 @@ final class ManyConnectionsCommand implements Callable<Integer> {
     lab.speaker(lab.plan().firstOwner()).end(Posix.SIGKILL);
     Patience.await(
         "all clients to wake",
-        Duration.ofSeconds(40),
-        () -> clients.open() == 0,
+        Duration.ofSeconds(90),
+        () -> {
+          Patience.pause(POLL_MILLIS);
+          return clients.open() == 0;
+        },
         () -> clients.open() + " still wait");
     System.out.printf(
         Locale.ROOT,

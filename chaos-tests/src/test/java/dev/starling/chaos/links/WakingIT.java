@@ -16,9 +16,9 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.netfilter.wake.ReplyCapture;
 import dev.starling.netfilter.wake.Segments;
-import dev.starling.speaker.connections.reset.ResetStatus;
 import dev.starling.speaker.connections.reset.ResetWorker;
 import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -122,7 +122,10 @@ class WakingIT {
     List<Connection> early = connect(owner, 20_000);
     List<Connection> late = connect(owner, 20_010);
     worker(owner).ask(new KernelRequest.Replicate(Map.of(id(heir), Set.copyOf(IPS))));
-    await().atMost(LIMIT).until(() -> worker(heir).status().replicated() == 4);
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> new ConnectionsStatus.Reset(0, 4, 0, 0).equals(worker(heir).status().counts()));
     lab.network().onSwitch(Network.cut(owner));
     worker(heir).onView(List.of(id(heir)));
     routeTo(heir);
@@ -141,13 +144,19 @@ class WakingIT {
     for (Connection each : again) {
       each.assertAlive();
     }
-    assertThat(worker(heir).status()).isEqualTo(new ResetStatus(0, 0, 0, 2, ""));
+    assertThat(worker(heir).status().counts()).isEqualTo(new ConnectionsStatus.Reset(0, 0, 0, 2));
   }
 
   @Test
   void aTickleAloneMakesTheNewOwnersKernelResetTheConnection() throws IOException {
     List<Connection> waiting = connect(owner, 20_000);
     nft(host(heir), "flush chain inet proxy strict");
+    // The old owner reaches the client only by a rule for the source address.
+    for (ServiceIp ip : IPS) {
+      Command.run(
+          host(owner).command(List.of("ip", ip.isIpv6() ? "-6" : "-4", "-batch", "-")),
+          "rule add pref 1 from " + ip + " lookup main\nrule add pref 2 prohibit\n");
+    }
     routeTo(heir);
     worker(owner).ask(new KernelRequest.Wake(Set.copyOf(IPS)));
     waiting.forEach(Connection::assertReset);

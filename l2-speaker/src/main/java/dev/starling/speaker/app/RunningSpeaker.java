@@ -341,6 +341,7 @@ final class RunningSpeaker {
             links,
             addresses,
             bgp,
+            resets,
             applications,
             plans,
             problems);

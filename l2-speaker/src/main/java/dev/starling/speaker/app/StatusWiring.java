@@ -9,6 +9,7 @@ import dev.starling.speaker.announce.link.LinkWorker;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.connections.reset.ResetWorker;
 import dev.starling.speaker.core.Diagnosis;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.SpeakerStatus;
@@ -59,6 +60,7 @@ record StatusWiring(
     LinkWorker links,
     AddressWorker addresses,
     BgpWorker bgp,
+    ResetWorker resets,
     Applications applications,
     PlanSource plans,
     ProblemMonitor problems) {
@@ -130,6 +132,7 @@ record StatusWiring(
         .process(identity.version(), uptimeMillis, Instant.now(), scheduling.get())
         .problems(problems.current())
         .diagnosis(diagnosis)
+        .reset(resets.status().counts())
         .applications(applications.status())
         .config(reloader.status())
         .membership(

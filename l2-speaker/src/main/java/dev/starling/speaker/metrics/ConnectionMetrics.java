@@ -1,6 +1,5 @@
 package dev.starling.speaker.metrics;
 
-
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.util.List;
@@ -20,6 +19,16 @@ final class ConnectionMetrics {
           "starling_connection_drains_total",
           "Ended connection drains, one for each IP.",
           "reason");
+  private static final Metric LISTED =
+      TABLE.gauge(
+          "starling_connections_listed", "Connections that this node lists for its successors.");
+  private static final Metric REPLICATED =
+      TABLE.gauge("starling_connections_replicated", "Connections in the lists from peers.");
+  private static final Metric OVERFLOW =
+      TABLE.gauge("starling_connections_overflow", "Connections that did not fit into a list.");
+  private static final Metric WOKEN =
+      TABLE.counter(
+          "starling_connections_woken_total", "Connections whose clients this node has prompted.");
 
   private ConnectionMetrics() {}
 
@@ -34,6 +43,13 @@ final class ConnectionMetrics {
   }
 
   static void sample(ConnectionsStatus status, Sample sample) {
+    ConnectionsStatus.Reset reset = status.reset();
+    if (reset != null) {
+      sample.set(LISTED, reset.listed());
+      sample.set(REPLICATED, reset.replicated());
+      sample.set(OVERFLOW, reset.overflow());
+      sample.set(WOKEN, reset.woken());
+    }
     for (ConnectionsStatus.Drain drain : status.drains()) {
       ConnectionsStatus.Progress own = drain.progress();
       if (own != null && own.open() != null) {

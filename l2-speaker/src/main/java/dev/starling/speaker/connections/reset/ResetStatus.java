@@ -2,24 +2,23 @@ package dev.starling.speaker.connections.reset;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.reset.Replication;
+import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Counts of connections.
+ * What the thread has last published.
  *
- * @param listed in this node's own list
- * @param replicated in the lists that this node keeps for others
- * @param overflow missing from either for want of room
- * @param woken tickled since the start
+ * @param counts null before the thread starts
  * @param failure why the last listing failed, or empty
  */
-public record ResetStatus(int listed, int replicated, int overflow, long woken, String failure) {
-  static final ResetStatus NONE = new ResetStatus(0, 0, 0, 0, "");
+public record ResetStatus(ConnectionsStatus.@Nullable Reset counts, String failure) {
+  static final ResetStatus NONE = new ResetStatus(null, "");
 
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>();
-    if (overflow > 0) {
+    if (counts != null && counts.overflow() > 0) {
       problems.add(
           new Problem(
               "connections_list_full",

@@ -8,6 +8,7 @@ import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.reset.Replication;
 import dev.starling.speaker.core.reset.Waking;
 import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -94,7 +95,9 @@ final class Resets implements AutoCloseable {
 
   ResetStatus status() {
     return new ResetStatus(
-        replication.listed(), replication.replicated(), replication.overflow(), woken, failure);
+        new ConnectionsStatus.Reset(
+            replication.listed(), replication.replicated(), replication.overflow(), woken),
+        failure);
   }
 
   @Override

@@ -41,6 +41,7 @@ public final class StatusAssembler {
   private NodeStatus.Config config = new NodeStatus.Config("", "", List.of());
   private @Nullable GroupStatus membership;
   private @Nullable RoutingStatus bgp;
+  private ConnectionsStatus.@Nullable Reset reset;
   private @Nullable AssignmentStatus assignment;
   private @Nullable KubernetesStatus kubernetes;
 
@@ -91,6 +92,11 @@ public final class StatusAssembler {
     return this;
   }
 
+  public StatusAssembler reset(ConnectionsStatus.@Nullable Reset reset) {
+    this.reset = reset;
+    return this;
+  }
+
   public StatusAssembler bgp(@Nullable RoutingStatus bgp) {
     this.bgp = bgp;
     return this;
@@ -125,7 +131,7 @@ public final class StatusAssembler {
         diagnosis.graces().stream().map(this::restart).toList(),
         core.links().stream().map(this::link).toList(),
         new MappedList<>(core.ips(), this::ip),
-        new ConnectionsStatus(drains()),
+        new ConnectionsStatus(drains(), reset),
         bgp,
         assignment,
         applications,

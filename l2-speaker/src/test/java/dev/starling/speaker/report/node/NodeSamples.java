@@ -34,6 +34,7 @@ import dev.starling.speaker.report.assignment.AllocatorSamples;
 import dev.starling.speaker.report.assignment.AssignmentReport;
 import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.speaker.status.node.ConnectionsStatus;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.time.Instant;
 import java.util.List;
@@ -139,6 +140,7 @@ public final class NodeSamples {
         .problems(PROBLEMS)
         .diagnosis(DIAGNOSIS)
         .addresses(ADDRESSES)
+        .reset(new ConnectionsStatus.Reset(3, 5, 1, 7))
         .applications(ApplicationSamples.failing())
         .bgp(BgpFields.of(BgpSamples.full()))
         .build();

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  * What the setting {@code connections} does at the moment.
  *
  * @param drains this node's first, then by IP
+ * @param reset null until this node sends or receives a list
  */
-public record ConnectionsStatus(List<Drain> drains) {
+public record ConnectionsStatus(List<Drain> drains, @Json.OmitNull @Nullable Reset reset) {
   /** Returns the drains of this node. */
   public List<Progress> own() {
     return drains.stream().map(Drain::progress).filter(Objects::nonNull).toList();
@@ -27,4 +28,14 @@ public record ConnectionsStatus(List<Drain> drains) {
 
   /** The {@code open} connections are null before the first count. */
   public record Progress(String service, @Nullable Integer open, long remainingMillis) {}
+
+  /**
+   * Counts of connections.
+   *
+   * @param listed in this node's own list
+   * @param replicated in the lists that this node keeps for others
+   * @param overflow missing from either for want of room
+   * @param woken whose clients this speaker has prompted since its start
+   */
+  public record Reset(int listed, int replicated, int overflow, long woken) {}
 }
