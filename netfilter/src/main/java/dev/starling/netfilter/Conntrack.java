@@ -40,6 +40,7 @@ public final class Conntrack implements AutoCloseable {
   private static final int IPS_SEEN_REPLY = 0x2;
   private static final byte TCP = 6;
   private static final int DELETIONS_MAX = 65_536;
+  private static final int DELETIONS_PER_TURN = 256;
   private static final List<State> STATES = List.of(State.values());
 
   /** The states of conntrack, in the kernel's order. */
@@ -86,8 +87,10 @@ public final class Conntrack implements AutoCloseable {
   }
 
   /** Deletes the entries of closed connections, which would capture a client's reused port. */
+  @SuppressWarnings("ThreadPriorityCheck")
   public void deleteClosed(Set<ServiceIp> ips) throws IOException {
-    record Closed(boolean ipv6, ByteBuffer tuple, int zone, int id) {}
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Closed(boolean ipv6, byte[] tuple, int zone, int id) {}
     List<Closed> closed = new ArrayList<>();
     dump(
         ips,
@@ -96,15 +99,20 @@ public final class Conntrack implements AutoCloseable {
           closed.add(
               new Closed(
                   connection.service.isIpv6(),
-                  ByteBuffer.wrap(entry.bytes(entry.find(CTA_TUPLE_ORIG))),
+                  entry.bytes(entry.find(CTA_TUPLE_ORIG)),
                   entry.number(entry.find(CTA_ZONE)),
                   entry.number(entry.find(CTA_ID))));
           return closed.size() < DELETIONS_MAX;
         });
+    int deleted = 0;
     for (Closed each : closed) {
+      if (++deleted % DELETIONS_PER_TURN == 0) {
+        // With real-time priority, this loop would keep the heartbeats off its core.
+        Thread.yield();
+      }
       // The ID spares a new connection with the same ports.
       Request request = new Request().message(CT_DELETE, 0, Request.family(each.ipv6));
-      request.bytes(CTA_TUPLE_ORIG, each.tuple.array()).u32(CTA_ID, each.id);
+      request.bytes(CTA_TUPLE_ORIG, each.tuple).u32(CTA_ID, each.id);
       netlink.ifPresent(each.zone == 0 ? request : request.u16(CTA_ZONE, each.zone), _ -> true);
     }
   }

@@ -123,7 +123,8 @@ class KernelWorkerIT {
   }
 
   @Test
-  void theRulesOutliveTheirSpeakerReturnAfterAFlushAndExpire() throws Exception {
+  void theRulesOutliveTheirSpeakerReturnAfterAFlushAndExpire()
+      throws IOException, InterruptedException {
     KernelHost old = start("n1");
     KernelHost first = start("n2");
     List<Stream> streams = connect(old);

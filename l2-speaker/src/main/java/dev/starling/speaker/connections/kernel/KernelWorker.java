@@ -56,7 +56,8 @@ public final class KernelWorker {
       inspector.start();
       prober.start();
     }
-    if (parts instanceof Parts running) {
+    Parts running = parts;
+    if (running != null) {
       running.inspector.plan(plan);
     }
   }
@@ -66,14 +67,16 @@ public final class KernelWorker {
    */
   public void begin() {
     hasPort = true;
-    if (parts instanceof Parts running) {
+    Parts running = parts;
+    if (running != null) {
       running.forwarder.routine.wake();
     }
   }
 
   /** Hands a request over. */
   public void ask(KernelRequest request) {
-    if (parts instanceof Parts running) {
+    Parts running = parts;
+    if (running != null) {
       if (request instanceof KernelRequest.Forward forward) {
         running.forwarder.forward(forward);
       } else if (request instanceof KernelRequest.Watch watch) {
@@ -90,7 +93,8 @@ public final class KernelWorker {
   }
 
   public List<Problem> problems() {
-    return parts instanceof Parts running
+    Parts running = parts;
+    return running != null
         ? Stream.concat(
                 running.inspector.problems().stream(), running.forwarder.problems().stream())
             .toList()
@@ -100,7 +104,8 @@ public final class KernelWorker {
   /** Applies the last rules, and leaves them to expire. */
   public synchronized void close() throws InterruptedException {
     closed = true;
-    if (parts instanceof Parts running) {
+    Parts running = parts;
+    if (running != null) {
       running.forwarder.routine.stop();
       running.prober.routine.stop();
       running.inspector.routine.stop();
