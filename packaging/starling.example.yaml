@@ -8,6 +8,10 @@ keyFile: key
 # The systemd unit sets 30s; 0s turns it off.
 # restartGrace: 30s
 
+# Open connections stay with a host that loses their IP, and those of a dead host are reset
+# (docs/guides/connections.md). Two hosts serve at once during a drain: omit it for a database.
+connections: {drain: 5m, reset: true}
+
 # Every host. Each finds its own entry by its host name.
 peers:
   - {name: n1, address: 192.0.2.11}

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A cluster's table in nf_tables, once for each family. It turns conntrack on, and holds the {@link
@@ -18,6 +19,7 @@ import java.util.Set;
  * ever replaced, because kernels before 6.17 can miss it meanwhile.
  */
 public final class ForwardingTable implements AutoCloseable {
+  private static final String PREFIX = "starling-";
   private static final String HOOK_CHAIN = "unknown";
   private static final int HOOK_RULES = 2;
   private static final int PREROUTING = 0;
@@ -51,7 +53,7 @@ public final class ForwardingTable implements AutoCloseable {
   private final String name;
 
   public ForwardingTable(String cluster) {
-    name = "starling-" + cluster.substring(0, Math.min(cluster.length(), CLUSTER_CHARS_MAX));
+    name = PREFIX + cluster.substring(0, Math.min(cluster.length(), CLUSTER_CHARS_MAX));
   }
 
   public String name() {
@@ -191,6 +193,27 @@ public final class ForwardingTable implements AutoCloseable {
       batch.delete(Batch.DELETE_TABLE, family);
       batch.commit();
     }
+  }
+
+  /** Deletes the tables of all clusters, but no other with such a name, and returns their names. */
+  public static Set<String> removeAll() throws IOException {
+    Set<String> removed = new TreeSet<>();
+    try (var any = new ForwardingTable("")) {
+      for (Family family : Family.values()) {
+        Request all = new Request().message(Batch.GET_TABLE, Request.DUMP, family.number);
+        for (String found : any.names(all, Batch.TABLE)) {
+          if (found.startsWith(PREFIX)) {
+            try (var table = new ForwardingTable(found.substring(PREFIX.length()))) {
+              if (table.isInstalled(family)) {
+                table.remove(family);
+                removed.add(found);
+              }
+            }
+          }
+        }
+      }
+    }
+    return removed;
   }
 
   private Request query(int type, Family family) {

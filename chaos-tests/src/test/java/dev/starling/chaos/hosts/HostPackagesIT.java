@@ -253,6 +253,10 @@ class HostPackagesIT {
     deb.run("systemctl stop starling");
     awaitServedBy(plan.nextOwner());
     assertThat(archive.attempt("starling drain").code()).as("the last node").isEqualTo(3);
+    assertThat(archive.run("starling status -o json | jq .problems"))
+        .doesNotContain("connections_");
+    archive.run("nft flush ruleset");
+    archive.await("nft list tables | grep starling");
     archive.run("starling drain --force; systemctl restart starling");
     assertThat(archive.run("starling status")).contains("DRAINING", "starling drain");
     archive.run("test -s /var/lib/starling/drain-*");
@@ -347,7 +351,10 @@ class HostPackagesIT {
   @Order(12)
   void removalAndPurgeHandOverAndKeepTheFiles() {
     String files = deb.run(FILES);
-    deb.run("dpkg --remove starling");
+    deb.run("dpkg --install /tmp/next.deb; nft add table ip starling-of-the-operator");
+    assertThat(deb.attempt("starling cleanup").output()).contains("a speaker runs");
+    assertThat(deb.run("dpkg --remove starling")).contains("removed the nftables table");
+    assertThat(deb.run("nft list tables")).isEqualTo("table ip starling-of-the-operator");
     assertThat(deb.unit("MainPID")).isEqualTo("0");
     assertThat(deb.run("ip address")).doesNotContain(plan.ipv4() + "/");
     awaitServedBy(plan.nextOwner());

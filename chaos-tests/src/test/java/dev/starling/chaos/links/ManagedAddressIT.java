@@ -16,6 +16,7 @@ import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.observe.EchoServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -77,8 +78,7 @@ class ManagedAddressIT extends ServedCase {
     assertReaches(heir, owner);
     Steadiness.await(lab);
 
-    speaker(owner).end(Posix.SIGTERM);
-    speaker(owner).awaitEnd(EXIT_LIMIT);
+    stopOwner();
     assertThat(addresses(owner)).isEmpty();
     awaitServedBy(heir);
     watch.nothingLost();
@@ -118,8 +118,7 @@ class ManagedAddressIT extends ServedCase {
       assertThat(awaitProblem(owner, "address_unsafe")).contains("all.arp_ignore is 4");
       awaitServedBy(heir);
     } finally {
-      speaker(owner).end(Posix.SIGTERM);
-      speaker(owner).awaitEnd(EXIT_LIMIT);
+      stopOwner();
       sysctl(owner, "arp_ignore", 0);
     }
     speaker(owner).startAgain(launcher);
@@ -131,10 +130,65 @@ class ManagedAddressIT extends ServedCase {
       assertThat(run(owner, "sh", "-c", "\"$0\" check \"$1\" 2>&1", launcher.toString(), file))
           .contains("warning: address:", "lacks CAP_NET_ADMIN");
     } finally {
-      speaker(owner).end(Posix.SIGTERM);
-      speaker(owner).awaitEnd(EXIT_LIMIT);
+      stopOwner();
       speaker(owner).startAgain(setup().launcher());
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aStopLeavesOnlyAnAddressWithConnectionsUntilTheNextSpeakerOrACleanup() throws IOException {
+    String ip = lab.plan().ipv4();
+    nodes.forEach(node -> setMode(node, "healthy, connections: {drain: 5m}"));
+    for (String node : nodes) {
+      Patience.await(
+          "the table of " + node,
+          EXPIRY,
+          () -> run(node, "nft", "list", "tables").contains("starling"),
+          speaker(node).log()::lastLines);
+    }
+    try (ServerSocket server = lab.network().node(owner).call(() -> new ServerSocket(0));
+        Socket client = lab.network().client().call(() -> new Socket(ip, server.getLocalPort()));
+        Socket accepted = server.accept()) {
+      accepted.setSoTimeout(5_000);
+      stopOwner();
+      awaitServedBy(heir);
+      Watch watch = Watch.start(lab);
+      Patience.pause(EXPIRY.toMillis());
+      watch.onlyFrom(heir);
+      assertThat(addresses(owner))
+          .singleElement()
+          .asString()
+          .contains(ip)
+          .containsPattern("valid_lft 2\\d\\dsec");
+      client.getOutputStream().write(1);
+      assertThat(accepted.getInputStream().read()).isEqualTo(1);
+
+      lab.files()
+          .configure(
+              owner,
+              withMode(lab.files().settings(owner), "owner, connections: {drain: 5m}")
+                  .withDrain(true));
+      startIfEnded(owner);
+      Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
+      Patience.pause(EXPIRY.toMillis());
+      client.getOutputStream().write(2);
+      assertThat(accepted.getInputStream().read()).as("an inherited drain").isEqualTo(2);
+
+      stopOwner();
+      assertThat(run(owner, setup().launcher().toString(), "cleanup"))
+          .contains("address " + ip, "table starling-lab");
+      assertThat(addresses(owner)).isEmpty();
+      assertThat(run(owner, "nft", "list", "tables")).doesNotContain("starling-lab");
+    } finally {
+      lab.files().configure(owner, withMode(lab.files().settings(owner), "owner").withDrain(false));
+      others(owner).forEach(node -> setMode(node, "owner"));
+    }
+  }
+
+  private void stopOwner() {
+    speaker(owner).end(Posix.SIGTERM);
+    speaker(owner).awaitEnd(EXIT_LIMIT);
   }
 
   @Test

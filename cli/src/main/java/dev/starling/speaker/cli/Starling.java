@@ -57,6 +57,7 @@ public final class Starling {
             new DrainCommand(/* drain= */ true),
             new DrainCommand(/* drain= */ false),
             new DoctorCommand(defaultFile),
+            new CleanupCommand(),
             new VersionCommand(),
             new HelpCommand());
   }

@@ -1,0 +1,75 @@
+package dev.starling.speaker.cli;
+
+import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.ForwardingTable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code starling cleanup}. */
+final class CleanupCommand implements Command {
+  /** A table needs conntrack. Without it, a request would only load nf_tables. */
+  private static final Path CONNTRACK = Path.of("/proc/sys/net/netfilter/nf_conntrack_max");
+
+  @Override
+  public String name() {
+    return "cleanup";
+  }
+
+  @Override
+  public void describe(CommandSpec spec) {
+    spec.usageMessage()
+        .header("Remove the addresses and nftables tables that stopped speakers have left.")
+        .description(
+            "Needs root, and refuses while a speaker runs. Connections that still drain break.");
+  }
+
+  @Override
+  public int run(ParseResult arguments, Console console) {
+    ProcessHandle speaker =
+        ProcessHandle.allProcesses().filter(CleanupCommand::isSpeakerHere).findAny().orElse(null);
+    if (speaker != null) {
+      throw new Failure("a speaker runs as process " + speaker.pid() + "; stop it first");
+    }
+    HostNetwork host = new Netlink();
+    try {
+      if (!host.mayChange()) {
+        throw new Failure("this process lacks CAP_NET_ADMIN; run it as root");
+      }
+      for (HostNetwork.Address at : host.addresses()) {
+        if (at.leased()) {
+          host.remove(
+              new HostNetwork.Lease(
+                  at.ip(), at.prefixLength(), at.device(), /* preferred= */ false));
+          console.out().println("removed the address " + new ServiceIp(at.ip()).text());
+        }
+      }
+      if (Files.exists(CONNTRACK)) {
+        ForwardingTable.removeAll()
+            .forEach(name -> console.out().println("removed the nftables table " + name));
+      }
+    } catch (IOException e) {
+      throw new Failure("cannot change the host's addresses or tables: " + e.getMessage());
+    }
+    return ExitCode.OK;
+  }
+
+  private static boolean isSpeakerHere(ProcessHandle process) {
+    Path folder = Path.of("/proc", Long.toString(process.pid()));
+    try {
+      String line = Files.readString(folder.resolve("cmdline"), StandardCharsets.ISO_8859_1);
+      return line.contains("\0dev.starling.speaker.Main\0")
+          && line.contains("\0speaker\0")
+          && Files.isSameFile(folder.resolve("ns/net"), Path.of("/proc/self/ns/net"));
+    } catch (IOException _) {
+      // It has ended, or it belongs to a user whom only root may inspect.
+      return false;
+    }
+  }
+}
