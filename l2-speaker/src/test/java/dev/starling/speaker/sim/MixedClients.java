@@ -60,7 +60,7 @@ final class MixedClients {
   void check() {
     promised.removeIf(
         it ->
-            hosts.get(it.host()).sick
+            isFailing(hosts.get(it.host()))
                 || (isDatabase(it)
                     && !hosts.stream().allMatch(host -> host.ips.contains(it.ip()))));
     for (Connection each : promised) {
@@ -72,6 +72,11 @@ final class MixedClients {
             tcp.send(each, first) != Fate.RESET, each, "is reset by way of " + hosts.get(first));
       }
     }
+  }
+
+  /** A host with a failing check is not drained to, whatever the check's weight. */
+  private boolean isFailing(MixedHost host) {
+    return host.sick || settings.minorCheckFails();
   }
 
   private Collection<Integer> firstHops(Connection connection) {

@@ -87,8 +87,7 @@ final class MixedInvariants {
 
   /** An old primary may serve its open connections; {@link MixedClients} checks for how long. */
   private boolean isPrimary(MixedHost host) {
-    return host.promoted
-        && (!host.retiring || host == primary || serving(cluster.ips).contains(host));
+    return host.promoted && (!host.retiring || host == primary);
   }
 
   /** A speaker that starts during another's grace waits for its end. */

@@ -187,6 +187,29 @@ class ConnectionsSimTest {
         });
   }
 
+  @Test
+  void aNodeWhoseDrainEndsStaysInTheRingOfAHostWithoutASpeaker() {
+    RoutedCluster.simulate(
+        500,
+        3,
+        3,
+        routed -> {
+          Cluster cluster = routed.cluster;
+          var open = new Connection(RoutedCluster.WEB, 2);
+          cluster.configuration.connections =
+              Map.of(open.ip(), new ConnectionRule("web-bgp", DRAIN, true, true));
+          routed.startAll();
+          cluster.nodes.forEach(cluster.connections::start);
+          cluster.runMillis(100);
+          cluster.drain(1, true);
+          cluster.runMillis(3_000);
+          cluster.kill(0);
+          cluster.runMillis(3_500);
+          assertThat(cluster.nodes.get(1).speaker.draining()).isEmpty();
+          assertThat(cluster.connections.send(open, 0)).isEqualTo(Fate.DELIVERED);
+        });
+  }
+
   /** The rule that a stopped speaker leaves cannot change, so it leads to one other host only. */
   private static boolean mayStop(Cluster cluster) {
     return cluster.nodes.stream().filter(node -> !node.alive).count() < 2;

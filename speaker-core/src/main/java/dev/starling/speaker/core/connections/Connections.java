@@ -288,7 +288,7 @@ public final class Connections {
 
     for (KeptIp ip : ips.values()) {
       boolean own = serving.contains(ip.ip()) || drains.all().containsKey(ip.ip());
-      if (isForwarded(ip) && (own || drains.passesOn(ip.ip()))) {
+      if (isForwarded(ip) && (own || drains.passesOn(ip.ip()) || isHopOfAbsent(ip))) {
         next.add(ip, own, cutOff ? replicas.successor(ip, lastMajority) : null);
       }
     }
@@ -309,6 +309,12 @@ public final class Connections {
     }
     updateNanos = Instants.earlier(updateNanos, viewNanos + CUT_OFF_NANOS);
     return true;
+  }
+
+  /** The rule of a host without a speaker cannot change, and may still lead here. */
+  private boolean isHopOfAbsent(KeptIp ip) {
+    return forwarding.covers(ip.ip())
+        && peers.absent().stream().anyMatch(it -> it.held.containsKey(ip.key()));
   }
 
   private void watchHosts(long nowNanos, StepEffects out) {

@@ -72,6 +72,10 @@ final class Forwarding {
             gate.request(forwarded), Objects.requireNonNullElse(rules, Map.of()), seconds));
   }
 
+  boolean covers(ServiceIp ip) {
+    return forwarded.contains(ip);
+  }
+
   boolean hasTail() {
     return rules != null && rules.keySet().stream().anyMatch(hop -> hop.tail() != null);
   }
