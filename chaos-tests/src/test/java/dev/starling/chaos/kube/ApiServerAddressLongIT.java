@@ -10,6 +10,8 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.nodes.NodeStatus;
 import dev.starling.chaos.nodes.StatusPage;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,8 +97,48 @@ class ApiServerAddressLongIT {
     System.out.println("figures: power cut to kubectl's success, ms: " + cut);
   }
 
-  private ControlNodes coldStart(ControlPlaneSetup setup) throws IOException, InterruptedException {
-    ControlNodes lab = ControlNodes.prepare(setup);
+  /** Prints the times from a power cut to the end of a watch. The last round has no reset. */
+  @Test
+  void measureWatches() throws IOException, InterruptedException {
+    ControlNodes lab =
+        coldStart(ControlPlaneSetup.of(KubeNeeds.assumeNodes()), "--keep-connections");
+    List<Long> reset = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      String victim = awaitSteadyOwner(lab);
+      reset.add(millisUntilAWatchEnds(lab, victim));
+      System.out.println("figures: power cut to the end of a watch with reset, ms: " + reset);
+      lab.boot(victim);
+      lab.apiServer(victim).start();
+    }
+    for (String node : NODES) {
+      Path file = lab.file(node, "kubernetes/starling/starling.yaml");
+      Files.writeString(file, Files.readString(file).replaceAll("(?m)^connections:.*", ""));
+    }
+    long plain = millisUntilAWatchEnds(lab, awaitSteadyOwner(lab));
+    System.out.println("figures: the same without reset, ms: " + plain);
+    assertThat(reset).allMatch(millis -> millis < plain / 2);
+  }
+
+  private static long millisUntilAWatchEnds(ControlNodes lab, String owner) {
+    var ended =
+        CompletableFuture.supplyAsync(
+            () -> {
+              assertThat(
+                      lab.plane().kubectl().attempt(List.of("get", "ns", "--watch"), "").output())
+                  .contains("kube-system");
+              return System.nanoTime();
+            });
+    // kubectl starts, and the successor learns of the connection within 5 s.
+    Patience.pause(8_000);
+    assertThat(ended).isNotDone();
+    long cutNanos = lab.cut(owner);
+    lab.powerOff(owner);
+    return Duration.ofNanos(ended.join() - cutNanos).toMillis();
+  }
+
+  private ControlNodes coldStart(ControlPlaneSetup setup, String... options)
+      throws IOException, InterruptedException {
+    ControlNodes lab = ControlNodes.prepare(setup, List.of(options), List.of());
     started = lab;
     lab.plane().etcd().start();
     NODES.forEach(lab::boot);
