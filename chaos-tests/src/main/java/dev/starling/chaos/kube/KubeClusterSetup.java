@@ -14,12 +14,19 @@ import java.util.List;
  */
 public record KubeClusterSetup(
     int nodes, String prefix, ControlPlaneSetup plane, List<Path> images) {
-  /** kube-proxy ignores flags beside a configuration file, so NodeFiles translates this one. */
+  /** kube-proxy ignores flags beside a configuration file, so NodeFiles translates these. */
   static final String DEFAULT_PACE = "--iptables-min-sync-period=1s";
+
+  static final String IPTABLES = "--proxy-mode=iptables";
 
   /** Copies the list. */
   public KubeClusterSetup {
     images = List.copyOf(images);
+  }
+
+  /** The same with kube-proxy in mode iptables instead of nftables. */
+  public KubeClusterSetup withIptables() {
+    return new KubeClusterSetup(nodes, prefix, plane.withFlag("kube-proxy", IPTABLES), images);
   }
 
   /** A cluster with Kubernetes' defaults for the node's grace period and for kube-proxy's pace. */

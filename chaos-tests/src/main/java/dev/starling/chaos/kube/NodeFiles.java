@@ -168,19 +168,20 @@ final class NodeFiles {
   }
 
   private String proxy() {
-    boolean defaultPace =
-        plane.setup().flagsOf("kube-proxy").contains(KubeClusterSetup.DEFAULT_PACE);
+    List<String> flags = plane.setup().flagsOf("kube-proxy");
+    String pace = flags.contains(KubeClusterSetup.DEFAULT_PACE) ? "1s" : "50ms";
+    String mode = flags.contains(KubeClusterSetup.IPTABLES) ? "iptables" : "nftables";
     return """
         apiVersion: kubeproxy.config.k8s.io/v1alpha1
         kind: KubeProxyConfiguration
-        mode: nftables
+        mode: %s
         hostnameOverride: %s
         clientConnection: {kubeconfig: %s/kube-proxy.kubeconfig}
         clusterCIDR: %s
         # The kernel's limits are the test's machine's.
         conntrack: {maxPerCore: 0, min: 0, tcpEstablishedTimeout: 0s, tcpCloseWaitTimeout: 0s}
-        nftables: {syncPeriod: 30s, minSyncPeriod: %s}
+        %s: {syncPeriod: 30s, minSyncPeriod: %s}
         """
-        .formatted(setup.name(), folder, POD_RANGES, defaultPace ? "1s" : "50ms");
+        .formatted(mode, setup.name(), folder, POD_RANGES, mode, pace);
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.chaos.kube.lab;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -9,6 +10,8 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The workload of the lab's Services, in a Pod: sends each datagram back with a name, and tells the
@@ -20,6 +23,7 @@ public final class Echo {
 
   private static final int PORT = 7777;
   private static final int DATAGRAM_BYTES = 128;
+  private static final AtomicInteger STREAMS = new AtomicInteger();
 
   private Echo() {}
 
@@ -30,6 +34,7 @@ public final class Echo {
     serveStreams(new ServerSocket(STREAM_PORT, 256));
     ServerSocket connections = new ServerSocket(PORT);
     Thread.ofPlatform().start(() -> tell(connections, name));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> finishStreams(connections)));
     ByteBuffer buffer = ByteBuffer.allocateDirect(DATAGRAM_BYTES);
     while (true) {
       try {
@@ -60,18 +65,33 @@ public final class Echo {
             });
   }
 
+  /** Stops gracefully: the readiness probe fails, and open streams go on until SIGKILL. */
+  private static void finishStreams(ServerSocket probed) {
+    try {
+      probed.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    while (STREAMS.get() > 0) {
+      LockSupport.parkNanos(100_000_000L);
+    }
+  }
+
   private static void echo(Socket client) {
+    STREAMS.incrementAndGet();
     try (client) {
       for (int next; (next = client.getInputStream().read()) >= 0; ) {
         client.getOutputStream().write(next);
       }
     } catch (IOException e) {
       // The client counts its broken connections.
+    } finally {
+      STREAMS.decrementAndGet();
     }
   }
 
   private static void tell(ServerSocket connections, byte[] name) {
-    while (true) {
+    while (!connections.isClosed()) {
       try (Socket client = connections.accept();
           OutputStream out = client.getOutputStream()) {
         out.write(name);

@@ -8,6 +8,7 @@ import dev.starling.chaos.netns.LabException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class Installation {
   private final Path home;
   private final Path copy;
   private final List<String> components = new ArrayList<>();
+  private final List<String> settings = new ArrayList<>();
 
   /** Installs nothing yet. */
   Installation(ControlPlane plane) {
@@ -39,6 +41,11 @@ final class Installation {
   /** Adds a kustomize component to what {@link #apply} installs. */
   void addComponent(String name) {
     components.add(name);
+  }
+
+  /** Adds a line to the settings that {@link #apply} installs. */
+  void addSetting(String line) {
+    settings.add(line);
   }
 
   /**
@@ -61,6 +68,7 @@ final class Installation {
       } else {
         Files.writeString(overlay.resolve("starling.yaml"), Workload.settingsWithPool(addresses));
       }
+      Files.write(overlay.resolve("starling.yaml"), settings, StandardOpenOption.APPEND);
     } catch (IOException e) {
       throw new LabException("cannot prepare the pool", e);
     }

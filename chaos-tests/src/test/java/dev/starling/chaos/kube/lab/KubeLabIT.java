@@ -62,6 +62,8 @@ class KubeLabIT {
     SpeakerImage.assumeMade();
     lab = KubeLab.start(KubeLabSetup.find(Needs.home()));
     started = lab;
+    lab.installation().addComponent("connections");
+    lab.installation().addSetting("connections: off");
     lab.install();
     lab.deployEcho();
     assigned = lab.assign();
@@ -137,6 +139,23 @@ class KubeLabIT {
     assertThat(balanced.failed()).isBetween(1, balanced.connections() - 1);
     assertThat(requireNonNull(balanced.lastFailed()) - requireNonNull(balanced.notReady()))
         .isLessThan(12_000);
+  }
+
+  @Test
+  void annotatedServicesKeepTheirConnectionsThroughADrainAndTheFailback() {
+    new KeptConnections(lab).annotated(KeptConnections::surviveADrainAndTheFailback);
+  }
+
+  @Test
+  @Tag("long")
+  void aTerminatingPodKeepsItsConnections() {
+    new KeptConnections(lab).annotated(KeptConnections::stayWithATerminatingPod);
+  }
+
+  @Test
+  @Tag("long")
+  void waitingClientsAreWokenAfterAPowerCut() {
+    new KeptConnections(lab).annotated(KeptConnections::areResetAfterAPowerCut);
   }
 
   @Test
