@@ -30,6 +30,10 @@ keep_ips_in_restarts() {
 # Prints further lines of the settings file.
 settings() { :; }
 
+keep_connections() {
+  [[ -z ${BENCH_CONNECTIONS:-} ]] || echo 'connections: {drain: 5m, reset: true}'
+}
+
 health_check() { echo "    checks: [{tcp: $BENCH_APP_PORT}]"; }
 
 prepare() {
@@ -54,6 +58,7 @@ prepare() {
     # A real node has a default gateway; here the client stands for it.
     echo "witness: [$BENCH_WITNESS]"
     settings
+    keep_connections
     [[ -z ${STARLING_SETTINGS:-} ]] || echo "$STARLING_SETTINGS"
   } >"$BENCH_FOLDER/starling.yaml"
 }

@@ -34,7 +34,9 @@ public final class Bed implements AutoCloseable {
     /** Faults, rest, load, a rollout or starts. */
     PLAIN,
     /** The fault {@code app}: the product runs a health check of the application. */
-    CHECKS
+    CHECKS,
+    /** The trials of open connections: the product keeps them if it has a setting for that. */
+    CONNECTIONS
   }
 
   private final Plan plan;

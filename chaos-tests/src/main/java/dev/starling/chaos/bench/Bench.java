@@ -74,6 +74,7 @@ public final class Bench implements AutoCloseable {
   private final List<Resets> stalls = new CopyOnWriteArrayList<>();
   private final List<Resets> rollouts = new CopyOnWriteArrayList<>();
   private final List<ColdStart> starts = new CopyOnWriteArrayList<>();
+  private final List<ConnectionTrial.Count> counts = new CopyOnWriteArrayList<>();
   private final SequencedMap<String, String> titles = new LinkedHashMap<>();
   private volatile Duration steadyLimit = Steady.LIMIT;
   private volatile @Nullable Path logs;
@@ -210,6 +211,29 @@ public final class Bench implements AutoCloseable {
     } finally {
       all.values().forEach(this::remove);
     }
+  }
+
+  /** Runs each trial of open connections once, in a new bed. A failure ends only this product's. */
+  void connections(Product product, Purpose purpose) {
+    attempt(
+        product.name() + ", connections",
+        () -> {
+          Bed bed = start(product, purpose);
+          try {
+            for (ConnectionTrial trial : ConnectionTrial.values()) {
+              ConnectionTrial.Count count = trial.run(bed, product.name());
+              counts.add(count);
+              say.accept(
+                  "  %-65s%4s of %s".formatted(trial.title, count.count(), count.connections()));
+            }
+          } finally {
+            remove(bed);
+          }
+        });
+  }
+
+  List<ConnectionTrial.Count> connectionCounts() {
+    return List.copyOf(counts);
   }
 
   /** Everything measured so far. */

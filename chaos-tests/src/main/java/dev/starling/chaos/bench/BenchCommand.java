@@ -108,6 +108,11 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean headline;
 
   @Option(
+      names = "--connections",
+      description = "Measure only what moves do to open TCP connections, once with each product.")
+  private boolean connections;
+
+  @Option(
       names = "--limit-minutes",
       defaultValue = "15",
       paramLabel = "M",
@@ -154,6 +159,10 @@ public final class BenchCommand implements Callable<Integer> {
               + " those of rest and load; see bin/bench --help");
       return 2;
     }
+    if (connections && (headline || !faults.isEmpty())) {
+      System.err.println("--connections takes no --headline and no --fault; see bin/bench --help");
+      return 2;
+    }
     try {
       earlier = merge && json != null ? EarlierResults.read(json, nodes) : null;
       // A missing mark is to fail now, not after the measurements.
@@ -172,7 +181,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private List<Product> products() {
-    if (names.isEmpty() && !headline) {
+    if (names.isEmpty() && !headline && !connections) {
       return Product.usual(home);
     }
     return (names.isEmpty() ? Headline.PRODUCTS : names)
@@ -190,6 +199,12 @@ public final class BenchCommand implements Callable<Integer> {
         if (headline) {
           exitAfter(course().limit());
           course().run(bench, home, products, () -> save(bench));
+        } else if (connections) {
+          for (Product product : products) {
+            say(product.title(home));
+            bench.connections(product, Bed.Purpose.CONNECTIONS);
+            save(bench);
+          }
         } else {
           rounds(bench);
         }
@@ -200,7 +215,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
       }
       boolean incomplete =
-          headline
+          (headline || connections)
               ? !bench.results().failures().isEmpty()
               : !merge && bench.results().costs().size() < products.size();
       return incomplete ? 1 : 0;
@@ -234,7 +249,7 @@ public final class BenchCommand implements Callable<Integer> {
             });
   }
 
-  private static void say(String line) {
+  static void say(String line) {
     System.out.println(line);
   }
 
@@ -270,9 +285,10 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private void finish(Bench bench) {
-    Results results = bench.results();
-    System.out.println();
-    ResultsText.lines(results).forEach(System.out::println);
+    if (!connections) {
+      System.out.println();
+      ResultsText.lines(bench.results()).forEach(System.out::println);
+    }
     save(bench);
   }
 
@@ -280,6 +296,9 @@ public final class BenchCommand implements Callable<Integer> {
     EarlierResults kept = earlier;
     ObjectNode latest = ResultsJson.tree(bench.results()).put("headline", headline);
     bench.titles().forEach(latest.putObject("titles")::put);
+    if (connections) {
+      ResultsJson.put(latest, bench.connectionCounts());
+    }
     ObjectNode all = kept == null ? latest : kept.with(latest);
     if (json != null) {
       TextFile.write(json, TextFile.json(all));

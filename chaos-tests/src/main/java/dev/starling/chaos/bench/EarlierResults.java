@@ -38,10 +38,20 @@ final class EarlierResults {
    */
   ObjectNode with(ObjectNode latest) {
     ObjectNode merged = root.deepCopy();
+    merge("cells", latest, merged);
+    if (latest.has("connections")) {
+      merge("connections", latest, merged);
+    }
+    ArrayNode failures = merged.withArrayProperty("failures");
+    latest.path("failures").forEach(failures::add);
+    return merged;
+  }
+
+  private void merge(String list, ObjectNode latest, ObjectNode merged) {
     ObjectNode versions = merged.withObjectProperty("versions");
     Map<String, JsonNode> cells = new LinkedHashMap<>();
-    root.path("cells").forEach(cell -> cells.put(key(cell), cell));
-    for (JsonNode each : latest.path("cells")) {
+    root.path(list).forEach(cell -> cells.put(key(cell), cell));
+    for (JsonNode each : latest.path(list)) {
       ObjectNode cell = each.deepCopy();
       String product = cell.path("product").asText();
       JsonNode version = latest.path("versions").path(product);
@@ -54,13 +64,13 @@ final class EarlierResults {
       }
       cells.put(key(cell), cell);
     }
-    merged.putArray("cells").addAll(cells.values());
-    ArrayNode failures = merged.withArrayProperty("failures");
-    latest.path("failures").forEach(failures::add);
-    return merged;
+    merged.putArray(list).addAll(cells.values());
   }
 
   private static String key(JsonNode cell) {
-    return cell.path("product").asText() + " " + cell.path("fault").asText();
+    return cell.path("product").asText()
+        + " "
+        + cell.path("fault").asText()
+        + cell.path("trial").asText();
   }
 }

@@ -57,6 +57,15 @@ final class HeadlineTable {
     times("crash of the daemon: client's wait, ms", BenchFault.KILL, "waitMillis");
     resets("owner's daemon stalls for 1 s", "stalls");
     resets("restart of every daemon", "rollouts");
+    for (ConnectionTrial trial : ConnectionTrial.values()) {
+      row(
+          trial.title + " †",
+          name ->
+              entries("connections", name)
+                  .filter(each -> each.path("trial").asText().equals(trial.word))
+                  .findAny(),
+          each -> each.path("count").asText() + " of " + each.path("connections").asText());
+    }
     row(
         "false failovers in %s minutes of full load".formatted(first("fullLoad", "minutes")),
         name -> entries("fullLoad", name).findFirst(),
@@ -84,6 +93,10 @@ final class HeadlineTable {
                 + " Machine: %s.\n\n",
             results.path("nodes").asInt(),
             results.path("machine").asText()));
+    if (!results.path("connections").isEmpty()) {
+      out.append(
+          "† A separate run, with Starling's optional `" + ConnectionTrial.SETTING + "`.\n\n");
+    }
     return out.toString();
   }
 

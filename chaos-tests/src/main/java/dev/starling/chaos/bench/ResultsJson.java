@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.measure.Distribution;
 import dev.starling.chaos.observe.Prober;
 import dev.starling.chaos.show.TextFile;
+import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,17 @@ final class ResultsJson {
     ArrayNode failures = root.putArray("failures");
     results.failures().forEach(failures::add);
     return root;
+  }
+
+  static void put(ObjectNode root, List<ConnectionTrial.Count> counts) {
+    ArrayNode all = root.putArray("connections");
+    counts.forEach(
+        each ->
+            all.addObject()
+                .put("product", each.product())
+                .put("trial", each.trial())
+                .put("count", each.count())
+                .put("connections", each.connections()));
   }
 
   private static void put(ObjectNode object, Cell cell) {

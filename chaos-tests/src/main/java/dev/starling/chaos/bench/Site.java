@@ -5,6 +5,7 @@ import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Priority;
 import dev.starling.chaos.observe.Application;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ public record Site(
   }
 
   private Process start(String action) {
-    List<String> words = new ArrayList<>(List.of("setsid"));
+    List<String> words = new ArrayList<>(Priority.newSession());
     words.addAll(inside(action));
     try {
       return new ProcessBuilder(words)
@@ -127,6 +128,9 @@ public record Site(
     all.put("BENCH_SHARED", shared.toString());
     if (purpose == Bed.Purpose.CHECKS) {
       all.put("BENCH_APP_PORT", String.valueOf(Application.PORT));
+    }
+    if (purpose == Bed.Purpose.CONNECTIONS) {
+      all.put("BENCH_CONNECTIONS", "keep");
     }
     return all;
   }

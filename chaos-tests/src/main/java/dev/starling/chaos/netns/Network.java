@@ -248,6 +248,17 @@ public final class Network {
     rule("delete table netdev twice\n");
   }
 
+  /** The port of {@code node} keeps its carrier, but passes nothing while {@code wait} runs. */
+  @Internal
+  public void silence(String node, Runnable wait) {
+    try (Command end = armRules()) {
+      rule(mute(node) + deafen(node));
+      wait.run();
+      end.fire(FLUSH);
+      end.finish();
+    }
+  }
+
   /** Puts every cable back and takes every rule away; returns the moment before. */
   public long heal() {
     try (Command ports = armPorts();

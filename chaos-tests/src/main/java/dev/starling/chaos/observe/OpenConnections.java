@@ -9,12 +9,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
  * TCP connections that stay open between a client and one server. Each carries a byte every 100 ms,
@@ -24,7 +27,7 @@ public final class OpenConnections implements AutoCloseable {
   /** The time between two bytes of one connection. */
   public static final int INTERVAL_MILLIS = 100;
 
-  private static final int PORT = 7781;
+  private static final int PORT = 7783;
   private static final int CONNECT_MILLIS = 5_000;
 
   /** Covers TCP's retransmission after an outage of some seconds. */
@@ -37,19 +40,37 @@ public final class OpenConnections implements AutoCloseable {
 
   /** Opens {@code count} connections to {@code ip}, which {@code server} must serve now. */
   public OpenConnections(Namespace client, Namespace server, String ip, int count) {
-    try {
+    this(client, List.of(server), ip, count, count);
+  }
+
+  /** Opens connections that any of {@code servers} may get. All but {@code busy} stay idle. */
+  @Internal
+  public OpenConnections(
+      Namespace client, List<Namespace> servers, String ip, int count, int busy) {
+    try (Selector listeners = Selector.open()) {
       InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral(ip), PORT);
-      ServerSocketChannel listener = server.call(() -> ServerSocketChannel.open().bind(address));
-      sockets.add(listener);
-      listener.socket().setSoTimeout(CONNECT_MILLIS);
+      for (Namespace server : servers) {
+        ServerSocketChannel listener = server.call(() -> ServerSocketChannel.open().bind(address));
+        sockets.add(listener);
+        listener.configureBlocking(false).register(listeners, SelectionKey.OP_ACCEPT);
+      }
       for (int i = 0; i < count; i++) {
-        connections.add(connect(client.call(SocketChannel::open), listener, address));
+        connections.add(connect(client.call(SocketChannel::open), listeners, address));
+      }
+      for (SelectionKey listener : listeners.keys()) {
+        listener.channel().close();
       }
     } catch (IOException e) {
       closeSockets();
       throw new LabException("cannot open a connection to " + ip, e);
     }
-    sender = Thread.ofPlatform().name("open-connections").daemon().start(this::send);
+    sender = Thread.ofPlatform().name("open-connections").daemon().start(() -> send(busy));
+  }
+
+  /** Counts the clients whose wait for an answer has ended with an error. It sends nothing. */
+  @Internal
+  public int woken() {
+    return (int) connections.stream().filter(Connection::isWoken).count();
   }
 
   /** Sends a last byte on each connection, and counts those that failed to deliver every byte. */
@@ -68,23 +89,30 @@ public final class OpenConnections implements AutoCloseable {
     closeSockets();
   }
 
-  private Connection connect(
-      SocketChannel client, ServerSocketChannel listener, InetSocketAddress address)
+  private Connection connect(SocketChannel client, Selector listeners, InetSocketAddress address)
       throws IOException {
     sockets.add(client);
     client.setOption(StandardSocketOptions.TCP_NODELAY, true);
     client.socket().connect(address, CONNECT_MILLIS);
-    SocketChannel server = listener.socket().accept().getChannel();
+    listeners.selectedKeys().clear();
+    if (listeners.select(CONNECT_MILLIS) == 0) {
+      throw new IOException("none of the servers got it");
+    }
+    SocketChannel server =
+        ((ServerSocketChannel) listeners.selectedKeys().iterator().next().channel()).accept();
     sockets.add(server);
     client.configureBlocking(false);
     server.configureBlocking(false);
     return new Connection(client, server);
   }
 
-  private void send() {
-    long step = Duration.ofMillis(INTERVAL_MILLIS).toNanos() / connections.size();
+  private void send(int busy) {
+    if (busy == 0) {
+      return;
+    }
+    long step = Duration.ofMillis(INTERVAL_MILLIS).toNanos() / busy;
     long due = System.nanoTime();
-    for (int next = 0; sending; next = (next + 1) % connections.size()) {
+    for (int next = 0; sending; next = (next + 1) % busy) {
       connections.get(next).send();
       due += step;
       LockSupport.parkNanos(due - System.nanoTime());
@@ -127,6 +155,14 @@ public final class OpenConnections implements AutoCloseable {
         underWay += reset ? 0 : client.write(ByteBuffer.allocate(1));
       } catch (IOException _) {
         reset = true;
+      }
+    }
+
+    boolean isWoken() {
+      try {
+        return client.read(ByteBuffer.allocate(1)) < 0;
+      } catch (IOException _) {
+        return true;
       }
     }
 

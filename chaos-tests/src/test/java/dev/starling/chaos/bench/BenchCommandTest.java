@@ -49,6 +49,8 @@ class BenchCommandTest {
         "--load-minutes=61",
         "--load-minutes=-1",
         "--merge",
+        "--connections --headline",
+        "--connections --fault=cut",
         "--headline --fault=cut",
         "--headline --limit-minutes=11",
         "--colour"

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.starling.chaos.bench.ConnectionTrial.Count;
 import dev.starling.chaos.show.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,6 +51,25 @@ class EarlierResultsTest {
     assertThat(merged.path("idle")).isEqualTo(before.path("idle"));
     assertThat(ResultsSvg.of(merged)).contains("app: the application", "260 ms", "183 ms");
     assertThatThrownBy(() -> EarlierResults.read(file, 3)).hasMessageContaining("of 3 nodes");
+  }
+
+  @Test
+  void aMergedCountReplacesOnlyItsOwnCellOfTheTable() throws IOException {
+    ObjectNode before = ResultsJson.tree(SampleResults.some());
+    before.putObject("titles").put("starling", "Starling").put("other", "Other");
+    ResultsJson.put(
+        before,
+        List.of(new Count("starling", "move", 7, 100), new Count("starling", "silence", 3, 50)));
+    Path file = Files.writeString(folder.resolve("b.json"), TextFile.json(before));
+    ObjectNode latest = ResultsJson.tree(SampleResults.some());
+    ResultsJson.put(latest, List.of(new Count("starling", "move", 0, 100)));
+
+    assertThat(HeadlineTable.of(EarlierResults.read(file, 5).with(latest)))
+        .contains(
+            "fails back: TCP connections reset † | 0 of 100 | not measured |",
+            "0.5 s: TCP connections reset † | 3 of 50 | not measured |",
+            ConnectionTrial.SETTING);
+    assertThat(Path.of("../bench/starling.sh")).content().contains(ConnectionTrial.SETTING);
   }
 
   @ParameterizedTest
