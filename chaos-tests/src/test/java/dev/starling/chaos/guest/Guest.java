@@ -36,14 +36,29 @@ final class Guest {
         rootflags=/ ro init=/bin/sh -- $PWD/init 2>&1 | cat >console
       """;
 
+  /** Software emulation needs no KVM, but is ten times slower. */
+  private static final String EMULATE =
+      """
+      share=security_model=none,multidevs=remap
+      tap=tap,model=virtio-net-pci,script=no,downscript=no
+      qemu-system-x86_64 -accel tcg -cpu Westmere -m 768 -nodefaults -display none -no-reboot \\
+        -serial stdio -kernel tools/vmlinuz -initrd tools/initrd \\
+        -append "console=ttyS0 quiet panic=-1 mitigations=off -- $PWD/init" \\
+        -virtfs local,path=/,mount_tag=host,readonly=on,$share \\
+        -virtfs local,path=$PWD,mount_tag=lab,$share \\
+        -nic $tap,ifname=guest0 -nic $tap,ifname=guest1 2>&1 | cat >console
+      """;
+
   private final Path folder;
   private final Process kernel;
   private int commands;
 
-  Guest(Network network, Path folder) throws IOException, InterruptedException {
+  /** Boots the guest; with {@code stock}, Debian's own kernel in QEMU instead. */
+  Guest(Network network, Path folder, boolean stock) throws IOException, InterruptedException {
     this.folder = folder;
     Path scripts = Needs.home().resolve("chaos-tests/guest");
-    Files.createSymbolicLink(folder.resolve("tools"), unpack(scripts.resolve("kernel")));
+    Files.createSymbolicLink(
+        folder.resolve("tools"), unpack(scripts.resolve(stock ? "stock-kernel" : "kernel")));
     Files.copy(scripts.resolve("init"), folder.resolve("init"));
     network.onSwitch(
         """
@@ -53,7 +68,7 @@ final class Guest {
         link set guest1 master back0 up
         """);
     List<String> words = new ArrayList<>(Priority.newSession());
-    words.addAll(network.switchNamespace().command(List.of("sh", "-ec", BOOT)));
+    words.addAll(network.switchNamespace().command(List.of("sh", "-ec", stock ? EMULATE : BOOT)));
     kernel =
         new ProcessBuilder(words)
             .directory(folder.toFile())

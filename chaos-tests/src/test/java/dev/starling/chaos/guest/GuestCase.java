@@ -61,6 +61,10 @@ abstract class GuestCase {
     return "{timeout: 1s, interval: 250ms, stallGrace: 8s}";
   }
 
+  boolean hasStockKernel() {
+    return false;
+  }
+
   @BeforeAll
   final void boot() throws IOException, InterruptedException {
     String prefix = "stl" + ProcessHandle.current().pid();
@@ -74,7 +78,7 @@ abstract class GuestCase {
     files = new SpeakerFiles(remains.folder(), Plan.of(2), settings("owner"));
     server = new TcpNameServer(network.node(PEER), PEER);
     peer = new Speaker(PEER, network.node(PEER), Needs.home().resolve("bin/starling"), files);
-    guest = new Guest(network, remains.folder());
+    guest = new Guest(network, remains.folder(), hasStockKernel());
     guest.sh("echo 1 >/proc/sys/net/ipv4/tcp_l3mdev_accept");
     guest.sh("busybox nc -ll -p " + EchoServer.PORT + " -e busybox printf " + GUEST + " &");
     rack = new Rack(guest);
@@ -93,7 +97,7 @@ abstract class GuestCase {
     }
   }
 
-  private SpeakerSettings settings(String address) {
+  SpeakerSettings settings(String address) {
     return SpeakerSettings.standard(Plan.of(2))
         .withoutServices()
         .withService("untagged", UNTAGGED, "address: " + address)
@@ -137,6 +141,12 @@ abstract class GuestCase {
         echo $!
         """
                 .formatted(System.getProperty("java.home"), wrapper, Needs.home()));
+  }
+
+  /** Tells the guest's speaker to hand everything over, or to take part again. */
+  final void drain(boolean drain) {
+    files.configure(GUEST, files.settings(GUEST).withDrain(drain));
+    guest.sh("kill -HUP " + speakerId);
   }
 
   /** Ends the guest's speaker, if it runs. */
@@ -230,6 +240,9 @@ abstract class GuestCase {
           return reached.getAsBoolean();
         };
     Patience.await(
-        what, LIMIT, gently, () -> status() + "\n" + new SpeakerLog(files.log(GUEST)).lastLines());
+        what,
+        LIMIT.multipliedBy(hasStockKernel() ? 4 : 1),
+        gently,
+        () -> status() + "\n" + new SpeakerLog(files.log(GUEST)).lastLines());
   }
 }

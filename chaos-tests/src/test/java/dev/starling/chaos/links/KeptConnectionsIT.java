@@ -1,0 +1,212 @@
+package dev.starling.chaos.links;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Clients;
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.Steadiness.Expected;
+import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What open TCP connections see of a move, on hosts whose speakers manage the addresses. */
+class KeptConnectionsIT extends ConnectionsCase {
+  private static final String FIREWALL =
+      """
+      table inet firewall {
+        chain forward { type filter hook forward priority 0; policy drop; }
+        chain input { type filter hook input priority 0; tcp dport 23 drop; }
+      }
+      """;
+
+  /** The successor's list is at most this old. */
+  private static final int LIST_MILLIS = 5_000;
+
+  /** Three times the target. */
+  private static final Duration WAKE_LIMIT = Duration.ofSeconds(9);
+
+  private final Map<String, String> firewalls = new HashMap<>();
+
+  @Override
+  protected LabSetup setup() {
+    return super.setup()
+        .with(
+            all ->
+                all.withoutServices()
+                    .withService("web", Plan.of(NODES).serviceIps(), "address: owner")
+                    .with("restartGrace", "15s"));
+  }
+
+  @BeforeAll
+  void removeTheManualSetUp() {
+    for (String node : nodes) {
+      lab.network().node(node).ip("address flush dev lo scope global\n");
+      load(node, FIREWALL);
+    }
+    await(
+        "managed addresses",
+        () ->
+            hasAddresses(owner)
+                && nodes.stream().allMatch(node -> problem(node, "address_permanent").isEmpty()));
+    Steadiness.await(lab);
+  }
+
+  @AfterEach
+  void theFirewallIsUntouched() {
+    firewalls.forEach((node, loaded) -> assertThat(firewall(node)).isEqualTo(loaded));
+  }
+
+  @Test
+  void downloadsAndConnectionsSurviveADrainAStopAndEachFailBack()
+      throws ExecutionException, IOException, InterruptedException, TimeoutException {
+    Nginx nginx = new Nginx(lab);
+    try (var ipv4 = nginx.download(lab.plan().ipv4());
+        var ipv6 = nginx.download(lab.plan().ipv6());
+        Clients first = clientsOf(owner)) {
+      drain(owner, true);
+      awaitMoveTo(heir);
+      try (var late = nginx.download(lab.plan().ipv6());
+          Clients second = clientsOf(heir)) {
+        drain(owner, false);
+        awaitMoveTo(owner);
+        stop(owner);
+        awaitMoveTo(heir);
+        ipv4.assertCompletes();
+        assertThat(first.broken()).as("on the stopped node").containsOnly(0);
+        startIfEnded(owner);
+        Steadiness.await(lab);
+        ipv6.assertCompletes();
+        late.assertCompletes();
+        assertThat(second.broken()).as("after the fail-back").containsOnly(0);
+      }
+    }
+    await("the end of the drain", () -> !hasAddresses(heir) && !forwards(owner));
+  }
+
+  @Test
+  void aPortThatPassesNothingForHalfASecondMovesTheIpsAndBreaksNothing() {
+    try (Clients clients = clientsOf(owner)) {
+      lab.network()
+          .silence(
+              owner,
+              () -> {
+                Patience.pause(500);
+                awaitServedBy(heir);
+              });
+      Steadiness.await(lab);
+      assertThat(clients.broken()).containsOnly(0);
+    }
+  }
+
+  @Test
+  void theRulesReturnAfterAFirewallFlushesThemInMidDrain() {
+    try (Clients clients = idleClientsOf(owner)) {
+      drain(owner, true);
+      awaitServedBy(heir);
+      nodes.forEach(node -> load(node, "flush ruleset\n" + FIREWALL));
+      await("the restored rules", () -> forwards(owner) && forwards(heir));
+      assertThat(clients.broken()).containsOnly(0);
+    }
+  }
+
+  @Test
+  void aDrainSurvivesACrashOfEitherSpeaker() {
+    try (Clients clients = clientsOf(owner)) {
+      drain(owner, true);
+      awaitMoveTo(heir);
+      for (String node : List.of(owner, heir)) {
+        restart(node, Posix.SIGKILL);
+        Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
+      }
+      assertThat(clients.broken()).containsOnly(0);
+    }
+  }
+
+  @Test
+  void aPowerCutWakesTheWaitingClientsAndSparesTheNewOnes() {
+    try (Clients waiting = idleClientsOf(owner)) {
+      Patience.pause(LIST_MILLIS);
+      long cut = lab.network().onSwitch(Network.cut(owner));
+      kill(owner);
+      awaitServedBy(heir);
+      try (Clients fresh = clientsOf(heir)) {
+        waiting.awaitWoken(WAKE_LIMIT);
+        System.out.println("all woken after " + Millis.between(cut, System.nanoTime()) + " ms");
+        assertThat(fresh.broken()).containsOnly(0);
+      }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aStoppedNodeServesBeyondTheLifetimeOfItsRules() {
+    try (Clients clients = clientsOf(owner)) {
+      stop(owner);
+      awaitMoveTo(heir);
+      Patience.pause(30_000);
+      assertThat(clients.broken()).containsOnly(0);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aSpeakerThatStaysDeadLeavesNoRulesAndNoHangingClients() {
+    try (Clients clients = idleClientsOf(owner)) {
+      drain(owner, true);
+      await("the rules", () -> forwards(owner) && forwards(heir));
+      kill(owner);
+      await("their expiry", () -> !forwards(owner) && !forwards(heir) && !hasAddresses(owner));
+      awaitServedBy(heir);
+      assertThat(clients.broken()).containsOnly(Clients.EACH);
+      clients.awaitWoken(WAKE_LIMIT);
+    }
+    startIfEnded(owner);
+    Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
+  }
+
+  private void load(String node, String rules) {
+    Command.run(lab.network().node(node).command(List.of("nft", "-f", "-")), rules);
+    firewalls.put(node, firewall(node));
+  }
+
+  private String firewall(String node) {
+    return run(node, "nft", "--handle", "list table inet firewall");
+  }
+
+  private boolean forwards(String node) {
+    return hasIps(run(node, "nft", "list ruleset"));
+  }
+
+  private boolean hasAddresses(String node) {
+    return hasIps(run(node, "ip", "address"));
+  }
+
+  private boolean hasIps(String text) {
+    return lab.plan().serviceIps().stream().allMatch(text::contains);
+  }
+
+  private String run(String node, String... words) {
+    return Command.run(lab.network().node(node).command(List.of(words)));
+  }
+
+  private static void await(String what, Callable<Boolean> reached) {
+    Awaitility.await(what).atMost(LIMIT).until(reached);
+  }
+}
