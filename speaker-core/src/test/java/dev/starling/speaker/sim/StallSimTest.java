@@ -89,6 +89,27 @@ class StallSimTest {
   }
 
   @Test
+  void noObserverNamesTheOldOwnerAfterTheSuccessorHasClaimed() {
+    simulate(
+        3,
+        run -> {
+          ServiceIp ip = run.cluster.ips.getFirst();
+          run.cluster.afterStep =
+              run.cluster.afterStep.andThen(
+                  (_, _) -> assertThat(run.cluster.segment.given(ip)).hasSizeLessThan(2));
+          run.cluster.pause(run.victim, 5_000);
+          run.expectUnmoved(1_000);
+          if (run.random.nextBoolean()) {
+            run.cluster.faults.cut(run.victim);
+            run.expectMovedAfter(230);
+          } else {
+            run.expectServed(GRACE_MILLIS - 1_100);
+            run.expectMovedAfter(250);
+          }
+        });
+  }
+
+  @Test
   void aPowerCutTakesOneTimeoutAlsoDuringAStall() {
     simulate(
         3,

@@ -67,6 +67,11 @@ public final class HostMonitor {
     return unanswered >= limit && Instants.hasCome(dueNanos, nowNanos);
   }
 
+  /** Returns how many probes have been sent since the last reply. */
+  public int unanswered() {
+    return unanswered;
+  }
+
   public void probe(long nowNanos, StepEffects out) {
     if (Instants.hasCome(dueNanos, nowNanos)) {
       unanswered++;

@@ -28,6 +28,12 @@ final class SilentPeer {
 
   boolean revoked;
 
+  /** One timeout before its grace expires; never once that time has come. */
+  long lastTimeoutNanos = Instants.NEVER;
+
+  /** Whether the other observers may evict it at any moment. */
+  boolean nearEviction;
+
   /** Whether it runs, and is silent only because it has evicted this speaker. */
   boolean inOtherView;
 
@@ -38,6 +44,22 @@ final class SilentPeer {
     this.member = member;
     this.node = node;
     this.knownOwners = knownOwners;
+  }
+
+  /** Updates {@link #nearEviction}, and returns whether it has changed. */
+  boolean foreseeEviction(int misses, long nowNanos) {
+    if (Instants.hasCome(lastTimeoutNanos, nowNanos)) {
+      lastTimeoutNanos = Instants.NEVER;
+    }
+    boolean before = nearEviction;
+    nearEviction =
+        lastTimeoutNanos == Instants.NEVER
+            || monitors.entrySet().stream()
+                .anyMatch(
+                    on ->
+                        servedLinks.contains(on.getKey())
+                            && on.getValue().unanswered() > misses / 2);
+    return nearEviction != before;
   }
 
   boolean hasSilentLink(int misses, long listeningNanos) {

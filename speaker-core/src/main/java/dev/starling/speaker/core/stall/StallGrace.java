@@ -165,6 +165,7 @@ public final class StallGrace implements Advertiser {
     if (stall.phase() == Stall.Phase.LATE || stall.phase() == Stall.Phase.STALLED) {
       peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos, nowNanos));
       peer.stalled = stall.phase() == Stall.Phase.STALLED;
+      peer.lastTimeoutNanos = sinceNanos + policy.graceNanos() - timeoutNanos;
     } else {
       peer = silent.remove(stall.member());
     }
@@ -296,6 +297,7 @@ public final class StallGrace implements Advertiser {
         out.frame(new Effect.JudgeStall(peer.member, false));
       }
       peer.monitors.values().forEach(monitor -> monitor.probe(listeningNanos, out));
+      input = peer.foreseeEviction(misses, nowNanos) ? null : input;
     }
   }
 
@@ -318,12 +320,7 @@ public final class StallGrace implements Advertiser {
       } else if (uniqueRoutes.contains(want.ip())) {
         neededNanos = nowNanos;
       } else if (peer.node.equals(before)) {
-        // Only the successor knows that no other node has claimed a unique IP.
-        boolean mayAnswer =
-            !want.service().unique()
-                || (now.holdsUnique
-                    && node.equals(Election.owner(want.demand(), want.order(), others)));
-        holdOnLinks(peer, want, now, mayAnswer);
+        holdOnLinks(peer, want, now, mayAnswer(peer, want, now, others));
       } else if (before != null) {
         neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
       }
@@ -332,6 +329,22 @@ public final class StallGrace implements Advertiser {
         neededNanos == Instants.NEVER
             ? neededNanos
             : Instants.earlier(peer.neededNanos, neededNanos);
+  }
+
+  /*
+   * Only the successor knows that no node has claimed the IP. Another observer may get the next
+   * view later, and its reply would send a client back to the old owner.
+   */
+  private boolean mayAnswer(
+      SilentPeer peer, OwnerTable.Wanted want, Input now, SortedMap<String, NodeFacts> others) {
+    boolean unique = want.service().unique();
+    if (!unique && !peer.nearEviction) {
+      return true;
+    }
+    String successor = Election.owner(want.demand(), want.order(), others);
+    return unique
+        ? now.holdsUnique && node.equals(successor)
+        : successor == null || node.equals(successor);
   }
 
   private void holdOnLinks(SilentPeer peer, OwnerTable.Wanted want, Input now, boolean mayAnswer) {
@@ -368,6 +381,7 @@ public final class StallGrace implements Advertiser {
     long next = Instants.NEVER;
     for (SilentPeer peer : silent.values()) {
       next = Instants.earlier(next, peer.neededNanos);
+      next = Instants.earlier(next, peer.lastTimeoutNanos);
       for (HostMonitor monitor : peer.monitors.values()) {
         next = Instants.earlier(next, listening.when(monitor.deadlineNanos()));
       }
