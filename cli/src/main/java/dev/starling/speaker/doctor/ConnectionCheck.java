@@ -18,6 +18,11 @@ public final class ConnectionCheck {
         : config.services().stream().anyMatch(it -> it.connections().isOn());
   }
 
+  /** Whether the speaker drains an IP, which on Kubernetes an annotation may ask for. */
+  public static boolean applies(SpeakerView view) {
+    return view.self().drainCoverage() != null;
+  }
+
   /** Judges what the doctor's own process has found, in place of a speaker. */
   public static Finding ofKernel(@Nullable Obstacle obstacle) {
     if (obstacle == null) {

@@ -6,6 +6,7 @@ import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.Drain;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -202,7 +203,7 @@ public final class MemberCheck {
     } else if (report == null) {
       results.skip(topic, node.reports() ? "No report yet" : "Too old to report", name);
     } else if (topic == Topic.SETTINGS) {
-      settings(name, report.content().settings().values());
+      settings(name, values(node));
     } else if (report.clockOffsetMillis() != null) {
       results.clock(name, Math.round(report.clockOffsetMillis() / 1e3));
     } else {
@@ -233,8 +234,14 @@ public final class MemberCheck {
     }
   }
 
+  private static Map<String, String> values(ClusterStatus.Node node) {
+    var values = new LinkedHashMap<>(node.reported().settings().values());
+    values.put("connections.drain", node.drainCoverage() == null ? "off" : "on");
+    return values;
+  }
+
   private void settings(String name, Map<String, String> theirs) {
-    var ours = view.report().settings().values();
+    var ours = values(view.self());
     List<String> differences =
         ours.keySet().stream()
             .filter(key -> theirs.containsKey(key) && !theirs.get(key).equals(ours.get(key)))

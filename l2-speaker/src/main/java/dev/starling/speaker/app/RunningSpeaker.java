@@ -402,7 +402,7 @@ final class RunningSpeaker {
   }
 
   private void warmUp() {
-    WarmUps.failover(loop::isCalm, heap);
+    WarmUps.failover(loop::isCalm, kernel.isUsed() || inForce.connections().isOn(), heap);
   }
 
   private boolean isKeySettled(ConfigReloader reloading) {

@@ -26,7 +26,12 @@ import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.Speaker;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.bgp.plan.BgpPlan;
+import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.connections.KernelReport;
+import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.l2.LinkAddresses;
+import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.FramePermit;
@@ -34,11 +39,15 @@ import dev.starling.speaker.loop.Loop;
 import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.loop.NotificationDispatcher;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -62,11 +71,13 @@ final class FailoverWarmUp {
   private final MembershipEvents events;
   private final Loop loop;
   private final InMemoryLink link;
+  private final boolean connections;
   private @Nullable Throwable broken;
   private long views;
   private long now;
 
-  private FailoverWarmUp(NotificationDispatcher notifications) {
+  private FailoverWarmUp(NotificationDispatcher notifications, boolean connections) {
+    this.connections = connections;
     queue = new EventQueue(this::now, cause -> broken = cause);
     events = new MembershipEvents(queue);
     FramePermit permit = new FramePermit(membership::permitUntilNanos, now);
@@ -86,15 +97,10 @@ final class FailoverWarmUp {
     Speaker core =
         new Speaker(
             members.getFirst(), NODES.getFirst(), new Speaker.Patience(SETTLE_NANOS, 0), 1, now);
-    loop =
-        new Loop(
-            queue,
-            core,
-            new EffectExecutor(
-                ports, _ -> {}, membership, notifications, () -> {}, _ -> {}, this::now),
-            this::now,
-            permit,
-            cause -> broken = cause);
+    var executor =
+        new EffectExecutor(ports, _ -> {}, membership, notifications, () -> {}, _ -> {}, this::now);
+    executor.askKernelBy(this::applyRules);
+    loop = new Loop(queue, core, executor, this::now, permit, cause -> broken = cause);
     configure(ips);
     queue.post(new Event.LinkSeen(port.state()));
   }
@@ -106,13 +112,38 @@ final class FailoverWarmUp {
     var policy =
         new LinkPolicy(
             NODES.getFirst(), own.address(), new LinkPolicy.BindLink(), List.of(), peers, false);
+    Map<ServiceIp, ConnectionRule> kept = new HashMap<>();
+    if (connections) {
+      ips.forEach(ip -> kept.put(ip, new ConnectionRule("web", Duration.ofMinutes(1), true, true)));
+    }
     queue.post(
         new Event.PlanChanged(
-            new Plan(new TreeSet<>(NODES), List.of(service)), policy, true, true));
+            new Plan(new TreeSet<>(NODES), List.of(service)),
+            policy,
+            true,
+            true,
+            PlacementRules.NONE,
+            Map.of(),
+            BgpPlan.NONE,
+            kept));
     queue.post(new Event.LinksConfigured());
     queue.post(
         new Event.LinkAddressed(
             LINK, List.of(new LinkAddress(own, 24)), List.of(ServiceIp.of("192.0.2.254"))));
+  }
+
+  private void applyRules(KernelRequest request) {
+    if (request instanceof KernelRequest.Forward forward) {
+      queue.post(new Event.KernelReported(new KernelReport.Applied(forward.number())));
+    }
+  }
+
+  /** The peers echo this speaker's last fields, so it needs another address to forward to them. */
+  private void renumber() {
+    var card = List.of(new LinkAddress(ServiceIp.of("192.0.2." + (100 + views)), 24));
+    queue.post(
+        new Event.KernelReported(
+            new KernelReport.Support(true, true, new TreeMap<>(Map.of(LINK, card)))));
   }
 
   private long now() {
@@ -129,9 +160,9 @@ final class FailoverWarmUp {
   }
 
   /** Runs, in some hundred milliseconds; {@code giveWay} runs before each round. */
-  static SpeakerStatus run(Runnable giveWay) throws InterruptedException {
+  static SpeakerStatus run(boolean connections, Runnable giveWay) throws InterruptedException {
     try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
-      FailoverWarmUp warmUp = new FailoverWarmUp(notifications);
+      FailoverWarmUp warmUp = new FailoverWarmUp(notifications, connections);
       for (int round = 0; round < ROUNDS; round++) {
         giveWay.run();
         warmUp.runRound();
@@ -146,6 +177,9 @@ final class FailoverWarmUp {
   /** All three meet; the second is lost, and comes back. */
   private void runRound() throws InterruptedException {
     install(members);
+    if (connections) {
+      renumber();
+    }
     for (int i = 0; i < SETTLE_NANOS / STEP_NANOS / 4; i++) {
       pass();
     }

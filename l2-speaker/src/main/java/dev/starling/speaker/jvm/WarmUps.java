@@ -47,14 +47,15 @@ public final class WarmUps {
    * Begins to rehearse, on one thread. It gives way to the real thing, for ten seconds in all.
    *
    * @param calm whether the speaker has time for it
+   * @param connections whether its failovers keep connections
    * @param heap has the thread afterwards
    */
-  public static void failover(BooleanSupplier calm, HeapKeeper heap) {
+  public static void failover(BooleanSupplier calm, boolean connections, HeapKeeper heap) {
     start(
         () -> {
           try {
             long latestNanos = System.nanoTime() + GIVE_WAY_NANOS;
-            var _ = FailoverWarmUp.run(() -> giveWay(calm, latestNanos));
+            var _ = FailoverWarmUp.run(connections, () -> giveWay(calm, latestNanos));
             heap.collect();
             LOG.atInfo()
                 .addKeyValue("event", "warmed-up")

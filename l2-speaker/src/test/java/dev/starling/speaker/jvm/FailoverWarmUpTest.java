@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FailoverWarmUpTest {
-  @Test
-  void whatIsRehearsedIsARealFailover() throws InterruptedException {
-    SpeakerStatus status = FailoverWarmUp.run(() -> {});
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatIsRehearsedIsARealFailover(boolean connections) throws InterruptedException {
+    SpeakerStatus status = FailoverWarmUp.run(connections, () -> {});
 
     assertThat(status.state()).isEqualTo(SpeakerState.ACTIVE);
     assertThat(status.ips()).anyMatch(SpeakerStatus.IpStatus::answering);

@@ -110,7 +110,8 @@ final class MixedHost {
     cluster.start(index);
     SimNode node = node();
     if (settings.connections()) {
-      cluster.connections.start(node);
+      // The first survey of the kernel may end after the join.
+      later(node, (index + promotions) % 3 * 400 * MS + 1, () -> cluster.connections.start(node));
     }
     later(
         node,

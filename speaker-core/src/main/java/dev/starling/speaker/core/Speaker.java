@@ -295,7 +295,9 @@ public final class Speaker {
   }
 
   private boolean waitsAtStart() {
-    return placement.awaitsFirstResults() || restarts.delaysCandidacy();
+    return placement.awaitsFirstResults()
+        || restarts.delaysCandidacy()
+        || connections.delaysCandidacy();
   }
 
   /** Who owns what; another object after each step that changed it. Null before there is a plan. */

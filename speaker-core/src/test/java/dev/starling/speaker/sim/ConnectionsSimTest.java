@@ -46,6 +46,49 @@ class ConnectionsSimTest {
   }
 
   @Test
+  void aSlowKernelDelaysAPlannedMoveAndBreaksNoConnection() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.tcp.applyNanos = 600_000_000L;
+          run.drainOwner();
+          run.talk(2_000);
+          assertThat(run.tcp.neighbours.get(run.first.ip())).isNotEqualTo(run.owner);
+          run.cluster.drain(run.owner, false);
+          run.talk(5_000);
+          run.expectDelivered();
+        });
+  }
+
+  @Test
+  void aStuckKernelDoesNotHoldAFailoverUp() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.tcp.applyNanos = 3_600_000_000_000L;
+          run.cluster.faults.cut(run.owner);
+          run.cluster.kill(run.owner);
+          run.cluster.runMillis(700);
+          assertThat(run.tcp.neighbours.get(run.first.ip())).isNotEqualTo(run.owner);
+        });
+  }
+
+  @Test
+  void aSpeakerThatStartsClaimsNothingBeforeItCanForward() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.cluster.terminate(run.owner);
+          run.talk(3_000);
+          run.placed.start(run.owner);
+          run.talk(4_000);
+          run.tcp.start(run.cluster.nodes.get(run.owner));
+          run.talk(5_000);
+          run.expectDelivered();
+        });
+  }
+
+  @Test
   void aPortThatPassesNothingForAMomentBreaksNoConnection() {
     Consumer<Run> history =
         run -> {
@@ -92,6 +135,9 @@ class ConnectionsSimTest {
           run.talk(4_500);
           run.cluster.runMillis(4_000);
           assertThat(run.tcp.woken).contains(run.first);
+          var status = run.cluster.nodes.get(run.owner).speaker.diagnosis().connections();
+          assertThat(Objects.requireNonNull(status.coverage()).brokenConnections())
+              .isEqualTo(run.tcp.woken.size());
           assertThat(run.tcp.anyForwards()).isFalse();
           assertThat(run.cluster.addresses.has(run.owner, run.first.ip())).isFalse();
         });

@@ -44,6 +44,9 @@ final class SimConnections {
   /** The host that announced each IP last, which is where clients send to. */
   final Map<ServiceIp, Integer> neighbours = new HashMap<>();
 
+  /** The longest wait for a change of the rules. */
+  long applyNanos = 3_000_000;
+
   private final Cluster cluster;
   private final SplittableRandom random = new SplittableRandom(37);
   private final Map<Integer, Rules> rules = new HashMap<>();
@@ -110,7 +113,7 @@ final class SimConnections {
     switch (request) {
       case KernelRequest.Forward forward -> {
         pending.put(node, forward);
-        cluster.timeline.in(1 + random.nextLong(3_000_000), () -> apply(node));
+        cluster.timeline.in(1 + random.nextLong(applyNanos), () -> apply(node));
       }
       case KernelRequest.Watch watch -> watches.put(node, watch);
       case KernelRequest.Replicate replicate -> {

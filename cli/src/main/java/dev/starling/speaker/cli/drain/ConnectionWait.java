@@ -6,10 +6,12 @@ import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.cli.drain.DrainResult.Outcome;
 import dev.starling.speaker.cli.status.Table;
+import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.NodeReport.Draining;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the connections that a node still serves after its IPs have moved. */
@@ -20,10 +22,13 @@ final class ConnectionWait {
   private final SpeakerClient client;
   private final DrainRequest request;
   private final Runnable pause;
+  private final ClusterStatus before;
   private @Nullable Draining remaining;
   private boolean counting;
+  private long broken;
 
-  ConnectionWait(SpeakerClient client, DrainRequest request, Runnable pause) {
+  ConnectionWait(SpeakerClient client, DrainRequest request, ClusterStatus before, Runnable pause) {
+    this.before = before;
     this.client = client;
     this.request = request;
     this.pause = pause;
@@ -34,13 +39,67 @@ final class ConnectionWait {
     return remaining;
   }
 
+  /** Returns why the move would break the connections that the operator wants to wait for. */
+  Optional<String> whyNotKept() {
+    if (request.connectionWait() == null) {
+      return Optional.empty();
+    }
+    NodeState node = atStart();
+    if (node.entry().owned() == 0 && node.routes() == 0) {
+      return Optional.empty();
+    }
+    if (node.entry().drainCoverage() == null) {
+      return Optional.of(request.node() + " reports no service with connections.drain");
+    }
+    return node.entry().reported().problems().stream()
+        .filter(
+            it ->
+                it.cause().startsWith("connections_")
+                    && !it.cause().equals("connections_list_full"))
+        .map(it -> it.message())
+        .findFirst();
+  }
+
+  private NodeState atStart() {
+    return NodeState.in(before, client, request.node());
+  }
+
+  private static long broken(NodeState node) {
+    Coverage coverage = node.entry().drainCoverage();
+    return coverage == null ? 0 : coverage.brokenConnections();
+  }
+
+  private String ending() {
+    long lost = broken - broken(atStart());
+    if (lost > 0) {
+      return "The drain has ended, and has broken "
+          + count(lost, "open connection")
+          + ". The log event connection-drain-ended has the reason.";
+    }
+    return whyNotKept()
+        .map(why -> "The move may have broken connections: " + why + ".")
+        .orElse(request.node() + " has no connections left to drain.");
+  }
+
   /** Adds the connections to the result of a finished move, after the wait that is asked for. */
   DrainResult after(DrainResult moved, PrintWriter progress) {
+    DrainResult result = withRemaining(moved, progress);
+    Coverage coverage = atStart().entry().drainCoverage();
+    return coverage == null || coverage.ipsWithoutDrain() == 0
+        ? result
+        : result.with(
+            result.outcome(),
+            "The move has broken the connections to "
+                + count(coverage.ipsWithoutDrain(), "IP")
+                + " without connections.drain.");
+  }
+
+  private DrainResult withRemaining(DrainResult moved, PrintWriter progress) {
     Duration wait = request.connectionWait();
     if (wait != null) {
       String obstacle = await(wait, progress);
       return obstacle.isEmpty()
-          ? moved.with(Outcome.DONE, request.node() + " has no connections left to drain.")
+          ? moved.with(Outcome.DONE, ending())
           : moved.with(
               Outcome.TIMEOUT,
               "The wait for connections has timed out: "
@@ -96,6 +155,7 @@ final class ConnectionWait {
     NodeState node = NodeState.in(cluster, client, name);
     Draining left = node.entry().connections();
     remaining = left;
+    broken = broken(node);
     counting = left != null && left.open() == null && node.isMember();
     if (left != null) {
       String what =

@@ -10,6 +10,7 @@ import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.Forecast;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -47,8 +48,8 @@ public final class DrainProcedure {
   public int run(Runnable change, Console console) {
     ClusterStatus cluster = client.get("/api/cluster", ClusterStatus.class);
     boolean cutOff = !cluster.majority();
-    DrainResult result = result(change, cutOff);
-    var connections = new ConnectionWait(client, request, this::pause);
+    var connections = new ConnectionWait(client, request, cluster, this::pause);
+    DrainResult result = result(change, cutOff, connections);
     if (request.drain() && result.outcome() == Outcome.DONE) {
       result = connections.after(result, console.err());
     }
@@ -59,7 +60,7 @@ public final class DrainProcedure {
     return result.outcome().exitCode;
   }
 
-  private DrainResult result(Runnable change, boolean cutOff) {
+  private DrainResult result(Runnable change, boolean cutOff, ConnectionWait connections) {
     long losses = 0;
     if (request.drain()) {
       String node = SpeakerClient.encoded(request.node());
@@ -68,10 +69,24 @@ public final class DrainProcedure {
       if (losses > 0 && !request.force()) {
         return refusal(forecast);
       }
+      Optional<String> notKept = connections.whyNotKept();
+      if (notKept.isPresent() && !request.force()) {
+        return refusal(notKept.get());
+      }
     }
     var progress = new DrainProgress(request, observe(), losses, cutOff);
     change.run();
     return await(progress);
+  }
+
+  private static DrainResult refusal(String notKept) {
+    return new DrainResult(
+        Outcome.REFUSED,
+        "Refused: --wait-connections cannot keep the connections: " + notKept + ".",
+        List.of(),
+        List.of(),
+        0,
+        List.of("Nothing has changed. Correct that, or drain without --wait-connections."));
   }
 
   private DrainResult refusal(Forecast forecast) {

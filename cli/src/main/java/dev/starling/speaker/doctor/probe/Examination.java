@@ -104,7 +104,7 @@ public final class Examination {
 
   private void connections() {
     try {
-      if (ConnectionCheck.applies(config)) {
+      if (ConnectionCheck.applies(config) || (view != null && ConnectionCheck.applies(view))) {
         found.addAll(ConnectionProbe.findings(config, view != null));
       }
     } catch (IOException e) {

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.client.SpeakerClient;
+import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.cluster.NodeReport.Draining;
 import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
@@ -43,6 +44,8 @@ class DrainProcedureTest {
   /** What n1 drains at each poll, by the poll's number. The move takes the first four. */
   private volatile IntFunction<@Nullable Draining> connections = _ -> null;
 
+  private volatile @Nullable Coverage coverage = new Coverage(0, 2);
+  private volatile List<Object> problems = List.of();
   private final AtomicInteger polls = new AtomicInteger();
 
   /** The state of n1, and the owner of all IPs. */
@@ -176,6 +179,42 @@ class DrainProcedureTest {
     assertThat(out.toString()).contains("timed out: n1 still serves 1 connection to 2 IPs.");
   }
 
+  @Test
+  void aWaitWithoutTheSettingIsRefusedBeforeTheMove() {
+    connectionWait = Duration.ofMinutes(1);
+    coverage = null;
+
+    assertThat(run(true, false, this::move)).isEqualTo(3);
+    assertThat(cluster.owner).isEqualTo("n1");
+    assertThat(out.toString()).contains("n1 reports no service with connections.drain");
+  }
+
+  @Test
+  void aWaitIsRefusedIfAPeerCannotForward() {
+    connectionWait = Duration.ofMinutes(1);
+    problems = List.of(Map.of("cause", "connections_peer_unable", "message", "n2 is old"));
+
+    assertThat(run(true, false, this::move)).isEqualTo(3);
+    assertThat(cluster.owner).isEqualTo("n1");
+    assertThat(out.toString()).contains("n2 is old");
+  }
+
+  @Test
+  void theResultNamesWhatTheDrainHasBroken() {
+    connectionWait = Duration.ofMinutes(1);
+    coverage = new Coverage(1, 2);
+    Runnable change =
+        () -> {
+          move();
+          coverage = new Coverage(0, 5);
+        };
+
+    assertThat(run(true, false, change)).isZero();
+    assertThat(out.toString())
+        .contains("has broken 3 open connections", "to 1 IP without connections.drain")
+        .doesNotContain("no connections left");
+  }
+
   private void move() {
     cluster = new Cluster(DRAINED, "n2", false, 0, 0);
   }
@@ -213,10 +252,21 @@ class DrainProcedureTest {
     var bgp = Map.of("routes", cluster.routes, "sessionCount", cluster.sessionsDown);
     var report =
         Map.of(
-            "state", cluster.why.isEmpty() ? "ACTIVE" : "DRAINING", "why", cluster.why, "bgp", bgp);
+            "state",
+            cluster.why.isEmpty() ? "ACTIVE" : "DRAINING",
+            "why",
+            cluster.why,
+            "bgp",
+            bgp,
+            "problems",
+            problems);
     Map<String, Object> node =
         new HashMap<>(Map.of("name", "n1", "member", true, "report", report));
     node.compute("connections", (_, _) -> connections.apply(polls.incrementAndGet()));
+    node.compute("drainCoverage", (_, _) -> coverage);
+    if (polls.get() == 1) {
+      node.put("owned", 1);
+    }
     return node;
   }
 

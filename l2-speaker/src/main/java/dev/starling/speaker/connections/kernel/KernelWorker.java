@@ -73,6 +73,11 @@ public final class KernelWorker {
     }
   }
 
+  /** Whether a plan has asked to keep connections. */
+  public boolean isUsed() {
+    return parts != null;
+  }
+
   /** Hands a request over. */
   public void ask(KernelRequest request) {
     Parts running = parts;

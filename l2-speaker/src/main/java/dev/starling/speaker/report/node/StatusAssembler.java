@@ -131,7 +131,7 @@ public final class StatusAssembler {
         diagnosis.graces().stream().map(this::restart).toList(),
         core.links().stream().map(this::link).toList(),
         new MappedList<>(core.ips(), this::ip),
-        new ConnectionsStatus(drains(), reset),
+        new ConnectionsStatus(drains(), reset, diagnosis.connections().coverage()),
         bgp,
         assignment,
         applications,

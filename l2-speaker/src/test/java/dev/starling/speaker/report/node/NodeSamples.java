@@ -194,7 +194,8 @@ public final class NodeSamples {
     return new ConnectionStatus(
         new TreeMap<>(Map.of(mail, new ConnectionStatus.Drain("mail", 12, 0, untilNanos))),
         Map.of(web, List.of("n3")),
-        Map.of(web, List.of("n2", "n3"), mail, List.of("n2")));
+        Map.of(web, List.of("n2", "n3"), mail, List.of("n2")),
+        new ConnectionStatus.Coverage(1, 4));
   }
 
   private static StatusAssembler common(String scheduling, List<String> faults) {

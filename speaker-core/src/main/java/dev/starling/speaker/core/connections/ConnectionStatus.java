@@ -13,13 +13,23 @@ import org.jspecify.annotations.Nullable;
  * @param draining the IPs that this node has lost, and whose connections it still serves
  * @param peers for each IP, the other members that drain it
  * @param absent for each IP, the hosts that may have connections although their speaker is gone
+ * @param coverage null unless an IP has {@code connections.drain}
  */
 public record ConnectionStatus(
     SortedMap<ServiceIp, Drain> draining,
     Map<ServiceIp, List<String>> peers,
-    Map<ServiceIp, List<String>> absent) {
+    Map<ServiceIp, List<String>> absent,
+    @Nullable Coverage coverage) {
   public static final ConnectionStatus NONE =
-      new ConnectionStatus(Collections.emptySortedMap(), Map.of(), Map.of());
+      new ConnectionStatus(Collections.emptySortedMap(), Map.of(), Map.of(), null);
+
+  /**
+   * What the drains do not keep.
+   *
+   * @param ipsWithoutDrain among those that this node serves
+   * @param brokenConnections those that were open when their drain ended, since the start
+   */
+  public record Coverage(int ipsWithoutDrain, long brokenConnections) {}
 
   /**
    * The drain of one IP on this node.

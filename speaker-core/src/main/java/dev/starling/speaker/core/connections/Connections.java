@@ -38,6 +38,9 @@ public final class Connections {
   /** Covers a silence that resets no connection, and the merge after it. */
   private static final long CUT_OFF_NANOS = 5_000_000_000L;
 
+  /** A start waits this long for the first {@link KernelReport.Support}. */
+  private static final long SUPPORT_NANOS = 5_000_000_000L;
+
   /** The inputs that come from other parts. */
   private record Input(
       long election, long members, long health, boolean settled, boolean stopping) {}
@@ -67,6 +70,10 @@ public final class Connections {
   private @Nullable HolderReport report;
   private @Nullable List<Byte> field;
   private int keysMax;
+  private int undrained;
+  private boolean planned;
+  private boolean inspected;
+  private long supportNanos = Instants.NEVER;
   private boolean used;
   private boolean ready;
   private boolean restarting;
@@ -86,12 +93,17 @@ public final class Connections {
   /** Records an event, before the election of its step. */
   public void handle(Event event, long nowNanos) {
     forwarding.handle(event, nowNanos);
+    supportNanos = Instants.hasCome(supportNanos, nowNanos) ? Instants.NEVER : supportNanos;
     switch (event) {
-      case Event.PlanChanged changed -> plan(changed);
+      case Event.PlanChanged changed -> plan(changed, nowNanos);
       case Event.ViewInstalled _ -> viewNanos = nowNanos;
       case Event.RestartRequested _ -> restarting = true;
       case Event.PermitChanged(boolean held) -> permitHeld = held;
-      case Event.KernelReported(KernelReport.Support next) -> support = next;
+      case Event.KernelReported(KernelReport.Support next) -> {
+        support = next;
+        inspected = true;
+        supportNanos = Instants.NEVER;
+      }
       case Event.KernelReported(KernelReport.Counted(var connections)) ->
           drains.counted(connections, nowNanos);
       case Event.KernelReported(KernelReport.Probed(var answered)) -> {
@@ -106,7 +118,7 @@ public final class Connections {
     input = null;
   }
 
-  private void plan(Event.PlanChanged changed) {
+  private void plan(Event.PlanChanged changed, long nowNanos) {
     ips.clear();
     new TreeMap<>(changed.connections())
         .forEach(
@@ -124,6 +136,15 @@ public final class Connections {
             .filter(it -> it.rule().drains())
             .map(KeptIp::ip)
             .collect(Collectors.toSet());
+    if (!planned && !inspected && !drained.isEmpty()) {
+      supportNanos = nowNanos + SUPPORT_NANOS;
+    }
+    planned = true;
+  }
+
+  /** Whether a starting speaker must not claim yet, because it could not forward packets. */
+  public boolean delaysCandidacy() {
+    return supportNanos != Instants.NEVER;
   }
 
   /** Follows an election, and returns the owned IPs that must wait for their rules. */
@@ -165,6 +186,8 @@ public final class Connections {
     updateNanos = peers.expire(silence, nowNanos);
     Set<ServiceIp> before = serving;
     serving = served();
+    undrained = (int) serving.stream().filter(ip -> !drained.contains(ip)).count();
+    serving.retainAll(ips.keySet());
     beginDrains(before, nowNanos, out);
     Set<ServiceIp> joining = new HashSet<>(serving);
     joining.removeAll(before);
@@ -183,7 +206,8 @@ public final class Connections {
           new ConnectionStatus(
               Collections.unmodifiableSortedMap(new TreeMap<>(drains.all())),
               status.peers(),
-              status.absent());
+              status.absent(),
+              coverage());
     }
     // Until it is ready, a speaker leaves its predecessor's rules alone, and peers treat it as
     // absent.
@@ -213,7 +237,7 @@ public final class Connections {
   private Set<ServiceIp> served() {
     Set<ServiceIp> served = new HashSet<>(assignment.owned().keySet());
     routes.stream().filter(BgpStatus.Route::isAnnounced).forEach(route -> served.add(route.ip()));
-    served.retainAll(ips.keySet());
+
     return served;
   }
 
@@ -294,7 +318,7 @@ public final class Connections {
     }
     rings = next;
 
-    forwarding.set(next.rules, joining, nowNanos);
+    forwarding.set(next.rules, joining, peers::isHeld, nowNanos);
   }
 
   /** A node whose port comes back may claim its IPs again before it has rejoined the others. */
@@ -384,12 +408,22 @@ public final class Connections {
     Map<ServiceIp, List<String>> draining = new HashMap<>();
     Map<ServiceIp, List<String>> absent = new HashMap<>();
     peers.live().forEach((peer, theirs) -> list(peer, theirs.draining(), byKey, draining));
-    peers.absent().forEach(each -> list(each.node, each.held.keySet(), byKey, absent));
-    status = new ConnectionStatus(status.draining(), draining, absent);
+    for (PeerHolders.Absent each : peers.absent()) {
+      // A member that has dropped the setting has no report either.
+      NodeFacts member = facts.get(each.node);
+      if (member == null || !member.settled()) {
+        list(each.node, each.held.keySet(), byKey, absent);
+      }
+    }
+    status = new ConnectionStatus(status.draining(), draining, absent, coverage());
     problems =
         report == null || rings == null || byKey.isEmpty() || !support.forwards()
             ? List.of()
             : ConnectionProblems.of(node, facts, peers, rings, report, keysMax);
+  }
+
+  private ConnectionStatus.@Nullable Coverage coverage() {
+    return drained.isEmpty() ? null : new ConnectionStatus.Coverage(undrained, drains.broken());
   }
 
   private static void list(
@@ -463,6 +497,7 @@ public final class Connections {
 
   public long deadlineNanos() {
     return Instants.earlier(
-        Instants.earlier(updateNanos, afterwardsNanos), forwarding.deadlineNanos());
+        Instants.earlier(updateNanos, afterwardsNanos),
+        Instants.earlier(supportNanos, forwarding.deadlineNanos()));
   }
 }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +19,17 @@ final class Forwarding {
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final int LIFETIME_SECONDS = 5;
 
+  /**
+   * How long a claim waits for its rule while the old owner serves the clients. A draining owner
+   * waits 1 s for its successor.
+   */
+  private static final long HANDOVER_NANOS = 750_000_000L;
+
   final ClaimGate gate = new ClaimGate();
   private @Nullable Map<Hop, Set<ServiceIp>> rules;
   private Set<ServiceIp> forwarded = Set.of();
   private long renewNanos = Instants.NEVER;
+  private boolean urgent;
   private long restartNanos;
   private long stallNanos;
 
@@ -42,8 +50,16 @@ final class Forwarding {
     return LIFETIME_SECONDS * SECOND_NANOS + stallNanos + restartNanos;
   }
 
-  /** Replaces the rules. The newly {@code claimed} IPs wait for theirs. */
-  void set(Map<Hop, Set<ServiceIp>> next, Set<ServiceIp> claimed, long nowNanos) {
+  /**
+   * Replaces the rules. The newly {@code claimed} IPs wait for theirs.
+   *
+   * @param served whether a live member still serves an IP
+   */
+  void set(
+      Map<Hop, Set<ServiceIp>> next,
+      Set<ServiceIp> claimed,
+      Predicate<ServiceIp> served,
+      long nowNanos) {
     if (!next.equals(rules)) {
       rules = next;
       // A claim waits for its present rule, even if the kernel has an earlier one.
@@ -54,6 +70,7 @@ final class Forwarding {
     }
     gate.retain(forwarded);
     gate.claim(claimed.stream().filter(forwarded::contains).collect(Collectors.toSet()));
+    urgent = !gate.waiting().stream().allMatch(served);
   }
 
   void sendIfDue(long nowNanos, StepEffects out) {
@@ -61,7 +78,11 @@ final class Forwarding {
       out.frame(request(0));
       renewNanos = forwarded.isEmpty() ? Instants.NEVER : nowNanos + SECOND_NANOS;
     }
-    gate.startWaiting(nowNanos);
+    if (urgent) {
+      gate.startWaiting(nowNanos);
+    } else {
+      gate.startWaiting(HANDOVER_NANOS, nowNanos);
+    }
   }
 
   /** Returns a request for the present rules, which then last for {@code nanos} or more. */

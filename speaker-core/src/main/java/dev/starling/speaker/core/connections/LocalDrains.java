@@ -50,6 +50,13 @@ final class LocalDrains {
   private final Set<ServiceIp> unlogged = new HashSet<>();
   private final Set<ServiceIp> empty = new HashSet<>();
 
+  private long broken;
+
+  /** Returns how many connections were still open when their drains ended. */
+  long broken() {
+    return broken;
+  }
+
   SortedMap<ServiceIp, Drain> all() {
     return draining;
   }
@@ -143,6 +150,7 @@ final class LocalDrains {
                   .map(ip -> draining.remove(ip))
                   .mapToInt(it -> Objects.requireNonNullElse(it.connections(), 0))
                   .sum();
+          broken += end == End.RETURNED ? 0 : left;
           if (end != End.RETURNED || !unlogged.containsAll(over)) {
             out.note(
                 new Note.ConnectionDrainEnded(over.getFirst().text(), over.size(), left, end.word));

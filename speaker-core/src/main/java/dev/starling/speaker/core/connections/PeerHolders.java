@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -175,16 +176,26 @@ final class PeerHolders {
         .toList();
   }
 
+  /** Whether a member holds the IP. */
+  boolean isHeld(ServiceIp ip) {
+    int key = HolderReport.key(ip);
+    return live.values().stream().anyMatch(it -> it.holds(key));
+  }
+
   /** Whether this node's previous speaker held the IP, as far as the members know. */
   boolean wasHeldHere(KeptIp ip) {
     return told().anyMatch(it -> it.node().equals(self) && it.last().holds(ip.key()));
   }
 
-  /** Returns the report of a member, or else the last one of an absent node. */
+  /** Returns the last report of a ready speaker, because a starting one may know no card yet. */
   HolderReport reportOf(String node) {
     HolderReport report = live.get(node);
-    return report != null
+    return report != null && report.ready()
         ? report
-        : absent.stream().filter(it -> it.node.equals(node)).findFirst().orElseThrow().report;
+        : absent.stream()
+            .filter(it -> it.node.equals(node))
+            .findFirst()
+            .map(it -> it.report)
+            .orElseGet(() -> Objects.requireNonNull(report));
   }
 }

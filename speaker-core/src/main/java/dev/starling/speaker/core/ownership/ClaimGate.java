@@ -57,8 +57,13 @@ public final class ClaimGate {
 
   /** Starts the deadline. Without a permit no address is requested, and nothing is announced. */
   public void startWaiting(long nowNanos) {
-    if (untilNanos == Instants.NEVER && waiting.stream().anyMatch(wantedSince::containsKey)) {
-      untilNanos = nowNanos + WAIT_NANOS;
+    startWaiting(WAIT_NANOS, nowNanos);
+  }
+
+  /** Starts a deadline of another length, or brings the present one forward. */
+  public void startWaiting(long waitNanos, long nowNanos) {
+    if (waiting.stream().anyMatch(wantedSince::containsKey)) {
+      untilNanos = Instants.earlier(untilNanos, nowNanos + waitNanos);
     }
   }
 

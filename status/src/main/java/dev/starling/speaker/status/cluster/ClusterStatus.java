@@ -2,6 +2,7 @@ package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.MembershipStatus;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.AssignmentStatus;
 import dev.starling.speaker.status.node.GroupStatus;
@@ -41,6 +42,7 @@ public record ClusterStatus(
       String key,
       int owned,
       @Json.OmitNull NodeReport.@Nullable Draining connections,
+      @Json.OmitNull @Nullable Coverage drainCoverage,
       List<String> usableLinks,
       boolean reports,
       @Nullable Report report) {
@@ -92,6 +94,7 @@ public record ClusterStatus(
         node.key(),
         state.ips().ownedBy(node.name()),
         state.draining(node),
+        node.reported().drainCoverage(),
         member == null ? List.of() : List.copyOf(member.usableLinks()),
         node.reports(),
         report == null ? null : report(report, state));

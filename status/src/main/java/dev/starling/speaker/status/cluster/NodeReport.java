@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.membership.Problem;
+import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.AssignmentStatus;
 import java.util.List;
@@ -24,6 +25,7 @@ public record NodeReport(
     String scheduling,
     long owned,
     @Json.OmitNull @Nullable Draining connections,
+    @Json.OmitNull @Nullable Coverage drainCoverage,
     @Json.OmitNull @Nullable Map<String, String> refused,
     String apiServer,
     List<NotAnnounced> notAnnounced,
@@ -102,6 +104,7 @@ public record NodeReport(
         strained,
         scheduling,
         owned,
+        null,
         null,
         null,
         apiServer,

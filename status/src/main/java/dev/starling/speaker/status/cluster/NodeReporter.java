@@ -64,6 +64,7 @@ public final class NodeReporter {
         cut(status.scheduling()),
         election.outcome().owners().values().stream().filter(status.node()::equals).count(),
         draining(status.connections().own()),
+        status.connections().coverage(),
         refused(election),
         kubernetes == null ? "" : cut(kubernetes.trouble()),
         kubernetes == null ? List.of() : notAnnounced(kubernetes.notAnnounced()),
