@@ -12,6 +12,9 @@
   <artifactId>l2-speaker</artifactId>
   <name>Starling: speaker</name>
 
+  <!-- For MixedSimTest. -->
+  <properties><tests.jit>4</tests.jit></properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -111,7 +111,7 @@ final class MixedHost {
     SimNode node = node();
     if (settings.connections()) {
       // The first survey of the kernel may end after the join.
-      later(node, (index + promotions) % 3 * 400 * MS + 1, () -> cluster.connections.start(node));
+      later(node, (index + promotions) % 3 * 400L * MS + 1, () -> cluster.connections.start(node));
     }
     later(
         node,

@@ -109,6 +109,8 @@ public final class NodeSamples {
               new KindStatus(
                   "bgpadvertisements", KindStatus.State.LOST, 4, 0, 0, 2_500, 5, 6, "timeout")),
           new TreeMap<>(Map.of("watch", 7L, "list", 6L)));
+
+  @SuppressWarnings("NullAway") // It misses the annotation of the last parameter.
   private static final WriterStatus WRITES =
       new WriterStatus(
           new TreeMap<>(Map.of("event/written", 4L)),
@@ -117,6 +119,7 @@ public final class NodeSamples {
           true,
           "refused",
           null);
+
   private static final List<Unplanned> UNPLANNED =
       List.of(
           new Unplanned("app/a", "ipNotAllowed", "192.0.2.7"),
