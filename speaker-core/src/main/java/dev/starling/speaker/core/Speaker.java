@@ -216,7 +216,8 @@ public final class Speaker {
       leaveIfAsked(nowNanos, out);
     }
     List<Effect> effects = connections.finish(out.all(), nowNanos);
-    return guard.finish(addresses.finish(effects, nowNanos), ownership.ownsUnique());
+    effects = connections.delayRoutes(addresses.finish(effects, nowNanos));
+    return guard.finish(effects, ownership.ownsUnique());
   }
 
   /** The last steps and their effects took so long, in which no answer could be taken in. */
@@ -290,7 +291,7 @@ public final class Speaker {
   /** Returns the IPs whose commands wait for a drain, also for one that a start may inherit. */
   @Internal
   public Set<ServiceIp> draining() {
-    Set<ServiceIp> open = connections.unjoined();
+    Set<ServiceIp> open = connections.inheritable();
     return open.isEmpty() || !knowsOwners() ? connections.status().draining().keySet() : open;
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.LinkAddress;
 import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.connections.KernelReport;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -174,6 +176,76 @@ class ConnectionsSimTest {
           assertThat(owner.speaker.diagnosis().problems())
               .extracting(Problem::cause)
               .contains("connections_peer_unable");
+        });
+  }
+
+  @Test
+  void anOwnerThatStaysCutOffEndsItsDrain() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.cluster.faults.cut(run.owner);
+          run.cluster.runMillis(6_000);
+          assertThat(run.cluster.nodes.get(run.owner).speaker.draining()).isEmpty();
+        });
+  }
+
+  @Test
+  void aHostThatAnswersAgainIsSparedAndGetsItsPackets() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.cluster.terminate(run.owner);
+          run.talk(3_000);
+          run.cluster.faults.cut(run.owner);
+          run.cluster.runMillis(2_500);
+          run.cluster.faults.heal();
+          run.cluster.runMillis(15_000);
+          assertThat(run.tcp.spared).containsExactly(SimNode.nameOf(run.owner));
+          assertThat(run.send(run.first)).isEqualTo(Fate.DELIVERED);
+        });
+  }
+
+  @Test
+  void aSuccessorOnAnotherSegmentIsNamedBeforeTheMove() {
+    simulate(
+        DRAIN,
+        run -> {
+          SimNode owner = run.cluster.nodes.get(run.owner);
+          var card = List.of(new LinkAddress(ServiceIp.of("203.0.113.1"), 24));
+          var support =
+              new KernelReport.Support(true, true, new TreeMap<>(Map.of(SimNode.LINK, card)));
+          run.cluster.step(owner, new Event.KernelReported(support));
+          run.cluster.runMillis(100);
+          assertThat(owner.speaker.diagnosis().problems())
+              .extracting(Problem::cause)
+              .contains("connections_no_segment");
+        });
+  }
+
+  @Test
+  void aRouteWaitsForItsRule() {
+    RoutedCluster.simulate(
+        500,
+        3,
+        3,
+        routed -> {
+          Cluster cluster = routed.cluster;
+          var open = new Connection(RoutedCluster.WEB, 2);
+          cluster.configuration.connections =
+              Map.of(open.ip(), new ConnectionRule("web-bgp", DRAIN, true, true));
+          routed.startAll();
+          cluster.nodes.forEach(cluster.connections::start);
+          cluster.drain(1, true);
+          cluster.runMillis(8_000);
+          cluster.connections.applyNanos = 700_000_000L;
+          cluster.drain(1, false);
+          for (int i = 0; i < 400; i++) {
+            cluster.runMillis(10);
+            assertThat(cluster.router.nextHops(open.ip()))
+                .allMatch(hop -> cluster.connections.send(open, hop) == Fate.DELIVERED);
+          }
+          assertThat(cluster.router.nextHops(open.ip())).contains(1);
         });
   }
 

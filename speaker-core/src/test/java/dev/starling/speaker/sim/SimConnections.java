@@ -38,6 +38,9 @@ final class SimConnections {
   /** The connections that a speaker has reset or woken. */
   final Set<Connection> woken = new HashSet<>();
 
+  /** The nodes whose reset was cancelled. */
+  final Set<String> spared = new HashSet<>();
+
   /** The nodes without nf_tables. */
   final Set<Integer> unable = new HashSet<>();
 
@@ -123,6 +126,7 @@ final class SimConnections {
       }
       case KernelRequest.Reset(String dead, var ips) ->
           reset(node, Integer.parseInt(dead.substring(1)) - 1, ips);
+      case KernelRequest.CancelReset(String alive) -> spared.add(alive);
       case KernelRequest.Wake(var ips) -> ips.forEach(ip -> wake(new Connection(ip, node.index)));
       case KernelRequest.KeepAddresses(var seconds) ->
           seconds.forEach(

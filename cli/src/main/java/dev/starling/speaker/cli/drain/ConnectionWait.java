@@ -12,6 +12,7 @@ import dev.starling.speaker.status.cluster.NodeReport.Draining;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the connections that a node still serves after its IPs have moved. */
@@ -51,7 +52,12 @@ final class ConnectionWait {
     if (node.entry().drainCoverage() == null) {
       return Optional.of(request.node() + " reports no service with connections.drain");
     }
-    return node.entry().reported().problems().stream()
+    // The node does not know that a peer's kernel refuses the rules.
+    var refusals =
+        before.nodes().stream()
+            .flatMap(it -> it.reported().problems().stream())
+            .filter(it -> it.cause().equals("connections_rules_refused"));
+    return Stream.concat(node.entry().reported().problems().stream(), refusals)
         .filter(
             it ->
                 it.cause().startsWith("connections_")
@@ -91,7 +97,7 @@ final class ConnectionWait {
             result.outcome(),
             "The move has broken the connections to "
                 + count(coverage.ipsWithoutDrain(), "IP")
-                + " without connections.drain.");
+                + " without connections.drain or with a failing check.");
   }
 
   private DrainResult withRemaining(DrainResult moved, PrintWriter progress) {

@@ -40,6 +40,7 @@ public final class ResetWorker implements AutoCloseable {
     switch (request) {
       case KernelRequest.Replicate replicate -> post(resets -> resets.replicate(replicate));
       case KernelRequest.Reset reset -> post(resets -> resets.reset(reset));
+      case KernelRequest.CancelReset(String node) -> post(resets -> resets.cancel(node));
       case KernelRequest.Wake wake -> post(resets -> resets.wake(wake));
       default -> {}
     }

@@ -41,6 +41,12 @@ final class Resets implements AutoCloseable {
     begin(replication.takeOver(request.node(), request.ips(), System.nanoTime()), request.node());
   }
 
+  void cancel(String node) {
+    List<WakeJob> ended = jobs.stream().filter(job -> node.equals(job.deadNode)).toList();
+    jobs.removeAll(ended);
+    ended.forEach(WakeJob::close);
+  }
+
   void wake(KernelRequest.Wake request) {
     abandoned.addAll(request.ips());
   }

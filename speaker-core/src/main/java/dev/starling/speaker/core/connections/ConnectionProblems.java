@@ -10,6 +10,16 @@ import java.util.SortedMap;
 final class ConnectionProblems {
   private ConnectionProblems() {}
 
+  static Problem noSegment(String peer) {
+    return new Problem(
+        "connections_no_segment",
+        peer,
+        "connections are neither kept nor reset in a move to "
+            + peer
+            + ": the nodes share no subnet",
+        "give both nodes addresses of the service IP's family on one segment");
+  }
+
   static List<Problem> of(
       String node,
       SortedMap<String, NodeFacts> facts,
@@ -36,14 +46,6 @@ final class ConnectionProblems {
                         + ", set connections.drain there, and run 'starling doctor' on it"));
           }
         });
-    for (String peer : rings.unreachable) {
-      problems.add(
-          new Problem(
-              "connections_no_segment",
-              peer,
-              "this node cannot pass connections on to " + peer + ": they share no subnet",
-              "give both nodes addresses of the service IP's family on one segment"));
-    }
     if (rings.tooLarge) {
       problems.add(
           new Problem(

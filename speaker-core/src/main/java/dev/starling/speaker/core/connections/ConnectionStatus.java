@@ -26,7 +26,7 @@ public record ConnectionStatus(
   /**
    * What the drains do not keep.
    *
-   * @param ipsWithoutDrain among those that this node serves
+   * @param ipsWithoutDrain the served IPs that lack the setting, or have a failing check
    * @param brokenConnections those that were open when their drain ended, since the start
    */
   public record Coverage(int ipsWithoutDrain, long brokenConnections) {}

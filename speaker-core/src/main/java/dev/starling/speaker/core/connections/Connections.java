@@ -41,6 +41,9 @@ public final class Connections {
   /** A start waits this long for the first {@link KernelReport.Support}. */
   private static final long SUPPORT_NANOS = 5_000_000_000L;
 
+  /** The members tell a new speaker of its predecessor's drains within this time. */
+  private static final long REPORTS_NANOS = 1_250_000_000L;
+
   /** The inputs that come from other parts. */
   private record Input(
       long election, long members, long health, boolean settled, boolean stopping) {}
@@ -50,6 +53,8 @@ public final class Connections {
   private final LocalHealth health;
   private final PeerHolders peers;
   private final Replicas replicas;
+  private final ResetRequests resets;
+  private final RouteGate routeGate = new RouteGate();
   private final LocalDrains drains = new LocalDrains();
   private final HostSilence silence = new HostSilence();
   private final Forwarding forwarding = new Forwarding();
@@ -62,7 +67,7 @@ public final class Connections {
   private Set<ServiceIp> drained = Set.of();
   private Set<ServiceIp> serving = Set.of();
   private KernelRequest.Watch watch = new KernelRequest.Watch(Set.of(), Set.of());
-  private KernelRequest.Replicate replication = new KernelRequest.Replicate(Map.of());
+  private Set<ServiceIp> inheritable = Set.of();
   private ConnectionStatus status = ConnectionStatus.NONE;
   private List<Problem> problems = List.of();
   private @Nullable Input input;
@@ -72,6 +77,8 @@ public final class Connections {
   private int keysMax;
   private int undrained;
   private boolean planned;
+  private boolean fromFile;
+  private boolean routesChanged;
   private boolean inspected;
   private long supportNanos = Instants.NEVER;
   private boolean used;
@@ -88,6 +95,7 @@ public final class Connections {
     this.health = health;
     peers = new PeerHolders(node, members);
     replicas = new Replicas(node, members, table, peers);
+    resets = new ResetRequests(peers);
   }
 
   /** Records an event, before the election of its step. */
@@ -140,6 +148,8 @@ public final class Connections {
       supportNanos = nowNanos + SUPPORT_NANOS;
     }
     planned = true;
+    fromFile = changed.fromFile();
+    inheritable = drained;
   }
 
   /** Whether a starting speaker must not claim yet, because it could not forward packets. */
@@ -186,7 +196,13 @@ public final class Connections {
     updateNanos = peers.expire(silence, nowNanos);
     Set<ServiceIp> before = serving;
     serving = served();
-    undrained = (int) serving.stream().filter(ip -> !drained.contains(ip)).count();
+    routesChanged = false;
+    undrained =
+        (int)
+            serving.stream()
+                .map(ips::get)
+                .filter(ip -> ip == null || !ip.rule().drains() || isSick(ip))
+                .count();
     serving.retainAll(ips.keySet());
     beginDrains(before, nowNanos, out);
     Set<ServiceIp> joining = new HashSet<>(serving);
@@ -209,17 +225,18 @@ public final class Connections {
               status.absent(),
               coverage());
     }
-    // Until it is ready, a speaker leaves its predecessor's rules alone, and peers treat it as
-    // absent.
+    // Until it is ready, a speaker leaves its predecessor's rules alone, and counts as absent.
 
     if (ready) {
       forward(joining, nowNanos);
+    } else {
+      findInheritable(nowNanos);
     }
     HolderReport next =
         ips.isEmpty()
             ? null
             : new HolderReport(
-                support.forwards(),
+                support.forwards() && !drained.isEmpty(),
                 support.resets(),
                 ready,
                 restarting || now.stopping,
@@ -232,6 +249,19 @@ public final class Connections {
     report = next;
     updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
     afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
+  }
+
+  private void findInheritable(long nowNanos) {
+    if (nowNanos - viewNanos < REPORTS_NANOS) {
+      inheritable = drained;
+      updateNanos = Instants.earlier(updateNanos, viewNanos + REPORTS_NANOS);
+    } else {
+      inheritable =
+          ips.values().stream()
+              .filter(peers::wasHeldHere)
+              .map(KeptIp::ip)
+              .collect(Collectors.toSet());
+    }
   }
 
   private Set<ServiceIp> served() {
@@ -290,20 +320,40 @@ public final class Connections {
     if (isSick(ip)) {
       return LocalDrains.End.UNHEALTHY;
     }
-    return drains.isCutOff(ip.ip(), ready && isUnreachable(ip), nowNanos)
+    return drains.isCutOff(ip.ip(), ready && isUnreachable(ip), mayLackPlan(ip), nowNanos)
         ? LocalDrains.End.UNREACHABLE
         : null;
   }
 
-  /** Whether the owner passes nothing on, or this node's replies would not reach the clients. */
+  /** Whether no node passes packets on, or this node's replies would not reach the clients. */
   private boolean isUnreachable(KeptIp ip) {
     NodeFacts self = facts.get(node);
+    if (self == null || self.lostSubnets().stream().anyMatch(it -> it.contains(ip.ip()))) {
+      return true;
+    }
+    String owner = assignment.owners().get(ip.ip());
+    if (owner == null) {
+      // The other side of a partition has an owner, and onRelease must not wait for long.
+      return 2 * facts.size() <= members.knownNodes().size()
+          && !peers.isHeld(ip.ip())
+          && !peers.isHeldByAbsent(ip);
+    }
+    HolderReport theirs = peers.live().get(owner);
+    NodeFacts member = owner.equals(node) ? null : facts.get(owner);
+    return member != null
+        && member.settled()
+        && (theirs == null || !theirs.holds(ip.key()) || !sharesSegment(theirs));
+  }
+
+  /** On Kubernetes the next owner may get the plan that elects it much later than this node. */
+  private boolean mayLackPlan(KeptIp ip) {
     String owner = assignment.owners().get(ip.ip());
     HolderReport theirs = owner == null ? null : peers.live().get(owner);
-    NodeFacts member = owner == null || owner.equals(node) ? null : facts.get(owner);
-    return self == null
-        || self.lostSubnets().stream().anyMatch(it -> it.contains(ip.ip()))
-        || (member != null && member.settled() && (theirs == null || !theirs.holds(ip.key())));
+    return !fromFile && theirs != null && theirs.forwards() && !theirs.holds(ip.key());
+  }
+
+  private boolean sharesSegment(HolderReport peer) {
+    return support.cards().values().stream().anyMatch(it -> !peer.addressesBeside(it).isEmpty());
   }
 
   private void forward(Set<ServiceIp> joining, long nowNanos) {
@@ -337,8 +387,7 @@ public final class Connections {
 
   /** The rule of a host without a speaker cannot change, and may still lead here. */
   private boolean isHopOfAbsent(KeptIp ip) {
-    return forwarding.covers(ip.ip())
-        && peers.absent().stream().anyMatch(it -> it.held.containsKey(ip.key()));
+    return forwarding.covers(ip.ip()) && peers.isHeldByAbsent(ip);
   }
 
   private void watchHosts(long nowNanos, StepEffects out) {
@@ -377,27 +426,12 @@ public final class Connections {
             .filter(it -> support.resets() && it.rule().reset())
             .filter(it -> serving.contains(it.ip()) || drains.all().containsKey(it.ip()))
             .toList();
-    var next = new KernelRequest.Replicate(replicas.of(held, facts));
-    if (!next.equals(replication)) {
-      replication = next;
-      out.send(new Effect.AskKernel(next));
-    }
-    // A lone node that finds several hosts silent is more likely cut off itself.
-    boolean trusted =
-        permitHeld
-            && (facts.size() > 1 || peers.absent().stream().filter(it -> it.dead).count() == 1);
-    for (PeerHolders.Absent each : peers.absent()) {
-      if (each.dead && trusted && !facts.containsKey(each.node)) {
-        Set<ServiceIp> due =
-            held.stream()
-                .map(KeptIp::ip)
-                .filter(ip -> serving.contains(ip) && !each.reset.contains(ip))
-                .collect(Collectors.toSet());
-        if (each.reset.addAll(due)) {
-          out.send(new Effect.AskKernel(new KernelRequest.Reset(each.node, due)));
-        }
-      }
-    }
+    resets.replicate(replicas.of(held, facts), out);
+    resets.followDeaths(
+        held.stream().map(KeptIp::ip).filter(serving::contains).toList(),
+        facts.keySet(),
+        permitHeld,
+        out);
   }
 
   private void summarize() {
@@ -416,10 +450,32 @@ public final class Connections {
       }
     }
     status = new ConnectionStatus(status.draining(), draining, absent, coverage());
-    problems =
-        report == null || rings == null || byKey.isEmpty() || !support.forwards()
-            ? List.of()
-            : ConnectionProblems.of(node, facts, peers, rings, report, keysMax);
+    List<Problem> found = new ArrayList<>();
+    if (report != null && rings != null && !byKey.isEmpty() && support.forwards()) {
+      found.addAll(ConnectionProblems.of(node, facts, peers, rings, report, keysMax));
+    }
+    remotePeers().forEach(peer -> found.add(ConnectionProblems.noSegment(peer)));
+    problems = found;
+  }
+
+  /** Returns the successors and the other holders that share no segment with this node. */
+  private Set<String> remotePeers() {
+    Set<String> remote = new TreeSet<>();
+    peers
+        .live()
+        .forEach(
+            (peer, theirs) -> {
+              if (support.resets() && theirs.resets() && !sharesSegment(theirs)) {
+                remote.add(peer);
+              }
+            });
+    if (!remote.isEmpty()) {
+      remote.retainAll(replicas.heirsOf(serving.stream().map(ips::get).toList(), facts));
+    }
+    if (rings != null) {
+      remote.addAll(rings.unreachable);
+    }
+    return remote;
   }
 
   private ConnectionStatus.@Nullable Coverage coverage() {
@@ -443,12 +499,19 @@ public final class Connections {
     for (Effect effect : effects) {
       if (effect instanceof Effect.SetRoutes request) {
         routes = request.status().routes();
+        routesChanged = used;
         updateNanos = used ? nowNanos : updateNanos;
       } else if (effect instanceof Effect.Leave && used) {
         all = Stream.concat(beforeStop().stream(), effects.stream()).toList();
       }
     }
     return forwarding.gate.filter(all);
+  }
+
+  /** Delays the new routes among a step's effects until their rules apply. */
+  public List<Effect> delayRoutes(List<Effect> effects) {
+    return routeGate.filter(
+        effects, drained, routesChanged || !forwarding.gate.waiting().isEmpty());
   }
 
   /** The host serves on without its speaker, and leads to the hosts that stopped before it. */
@@ -470,6 +533,11 @@ public final class Connections {
   /** Returns the IPs whose other holders this speaker does not know yet. */
   public Set<ServiceIp> unjoined() {
     return ready ? Set.of() : drained;
+  }
+
+  /** Returns the IPs that a starting speaker may find its host still draining. */
+  public Set<ServiceIp> inheritable() {
+    return ready ? Set.of() : inheritable;
   }
 
   /** Fits the field into half of {@code room} bytes, and returns the room that remains. */

@@ -24,6 +24,9 @@ public sealed interface KernelRequest {
   /** Reset the connections that a dead host had to these IPs, which this node serves. */
   record Reset(String node, Set<ServiceIp> ips) implements KernelRequest {}
 
+  /** The host answers again: reset no more of its connections. */
+  record CancelReset(String node) implements KernelRequest {}
+
   /** The drain time has passed: prompt this node's remaining clients to send a packet. */
   record Wake(Set<ServiceIp> ips) implements KernelRequest {}
 

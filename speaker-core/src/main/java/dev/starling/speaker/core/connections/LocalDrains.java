@@ -26,6 +26,9 @@ final class LocalDrains {
   /** The peers take this node out of their rings within this time. */
   private static final long LINGER_NANOS = 1_500_000_000L;
 
+  /** A node with a stale plan yields within this time. */
+  private static final long PLAN_NANOS = 20_000_000_000L;
+
   /** Why a drain has ended, with the word for the log. */
   enum End {
     CLOSED("closed"),
@@ -100,13 +103,14 @@ final class LocalDrains {
   }
 
   /** Whether a drain has been {@code unreachable} for longer than a move of the IP explains. */
-  boolean isCutOff(ServiceIp ip, boolean unreachable, long nowNanos) {
+  boolean isCutOff(ServiceIp ip, boolean unreachable, boolean latePlan, long nowNanos) {
     if (!unreachable) {
       cutOffNanos.remove(ip);
       return false;
     }
     return Instants.hasCome(
-        cutOffNanos.computeIfAbsent(ip, _ -> nowNanos + SHORTEST_NANOS), nowNanos);
+        cutOffNanos.computeIfAbsent(ip, _ -> nowNanos + (latePlan ? PLAN_NANOS : SHORTEST_NANOS)),
+        nowNanos);
   }
 
   /** Ends the drains that are over, or for which {@code obstacle} has a cause. */

@@ -39,6 +39,9 @@ final class PeerHolders {
     /** The IPs whose connections it may still have, with the end of each drain. */
     final Map<Integer, Long> held = new HashMap<>();
 
+    /** What it held when it fell silent; the cause may be this node's own port. */
+    final Map<Integer, Long> suspended = new HashMap<>();
+
     final Set<ServiceIp> reset = new HashSet<>();
     long forgetNanos;
     boolean dead;
@@ -149,6 +152,10 @@ final class PeerHolders {
       boolean dead = silence.isDead(each.node);
       if (dead && !each.dead) {
         each.forgetNanos = nowNanos + DEAD_NANOS;
+        each.suspended.putAll(each.held);
+      } else if (!dead && each.dead && !isReady(each.node)) {
+        each.held.putAll(each.suspended);
+        each.forgetNanos = each.held.values().stream().reduce(each.forgetNanos, Instants::later);
       }
       each.dead = dead;
       each.held.values().removeIf(until -> dead || Instants.hasCome(until, nowNanos));
@@ -174,6 +181,10 @@ final class PeerHolders {
                         Instants.millisBetween(it.sinceNanos, viewNanos), 0, Integer.MAX_VALUE),
                     it.report))
         .toList();
+  }
+
+  boolean isHeldByAbsent(KeptIp ip) {
+    return absent.stream().anyMatch(it -> it.held.containsKey(ip.key()));
   }
 
   /** Whether a member holds the IP. */

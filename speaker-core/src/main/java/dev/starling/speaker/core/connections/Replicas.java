@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,13 @@ record Replicas(String node, MemberTable members, OwnerTable table, PeerHolders 
           .forEach(member -> replicas.computeIfAbsent(member, _ -> new HashSet<>()).add(ip.ip()));
     }
     return replicas;
+  }
+
+  /** Returns the nodes that would serve any of these IPs without this node. */
+  Set<String> heirsOf(List<KeptIp> ips, SortedMap<String, NodeFacts> facts) {
+    SortedMap<String, NodeFacts> others = new TreeMap<>(facts);
+    others.remove(node);
+    return ips.stream().flatMap(ip -> heirs(ip, others)).collect(Collectors.toSet());
   }
 
   /** Returns the node that would own the IP among {@code others}, or null. */
