@@ -27,7 +27,10 @@ import picocli.CommandLine.Option;
 /** {@code bin/bench --connection-cost}: throughput and failover without and with the setting. */
 @CommandLine.Command(name = "bin/bench")
 final class ConnectionCostCommand implements Callable<Integer> {
-  private static final Plan PLAN = Plan.of(2);
+  /** The survivor of a pair would first probe the segment. */
+  private static final int NODES = 3;
+
+  private static final Plan PLAN = Plan.of(NODES);
   private static final int CONNECTIONS = 20;
   private static final int TURNS = 10;
   private static final Duration TURN = Duration.ofMillis(20);
@@ -45,8 +48,8 @@ final class ConnectionCostCommand implements Callable<Integer> {
   @Option(names = "--runs", defaultValue = "5", paramLabel = "N")
   private int runs;
 
-  private final LabSetup pair =
-      LabSetup.of(2, Path.of(System.getProperty("starling.home", "")).toAbsolutePath());
+  private final LabSetup setup =
+      LabSetup.of(NODES, Path.of(System.getProperty("starling.home", "")).toAbsolutePath());
 
   public static void main(String[] arguments) {
     System.exit(new CommandLine(new ConnectionCostCommand()).execute(arguments));
@@ -83,11 +86,17 @@ final class ConnectionCostCommand implements Callable<Integer> {
 
   /* Only the owner has the setting. Short turns give both nodes the same noise. */
   private void throughput() throws IOException {
-    try (Lab lab = new Lab(pair)) {
+    try (Lab lab = new Lab(setup)) {
       start(lab, List.of(PLAN.firstOwner()));
       compareUploads(lab.network(), "with GSO");
       lab.network().client().ip("link set " + Network.CARD + " gso_max_segs 1\n");
       compareUploads(lab.network(), "in single frames");
+      // Kubernetes nodes and hosts with a stateful firewall track connections anyway.
+      Command.run(
+          lab.network().node(PLAN.nextOwner()).command(List.of("nft", "-f", "-")),
+          "table ip firewall { chain input { type filter hook input priority 0;"
+              + " ct state invalid drop; }; }\n");
+      compareUploads(lab.network(), "in single frames, against a stateful firewall");
     }
   }
 
@@ -123,7 +132,7 @@ final class ConnectionCostCommand implements Callable<Integer> {
     }
     String more = "interfaces: [%s], prefer: [%s]".formatted(Network.CARD, PLAN.firstOwner());
     List<Double> millis = new ArrayList<>();
-    try (Lab lab = new Lab(pair.with(all -> all.withoutServices().withService("web", ips, more)));
+    try (Lab lab = new Lab(setup.with(all -> all.withoutServices().withService("web", ips, more)));
         Capture capture = new Capture(lab.network().client(), ips)) {
       start(lab, kept ? PLAN.nodes() : List.of());
       for (int run = 0; run < runs; run++) {
