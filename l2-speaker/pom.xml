@@ -191,11 +191,17 @@
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
               <includeArtifactIds>bcprov-jdk18on</includeArtifactIds>
-              <!-- Argon2id and what it may load; the list of a whole jar takes 0.7 MB of the heap. -->
+              <!-- What jdeps finds from Argon2id and Pem; the whole list takes 0.7 MB of the heap. -->
               <includes>
-                org/bouncycastle/asn1/**,org/bouncycastle/crypto/*,org/bouncycastle/crypto/constraints/**,
-                org/bouncycastle/crypto/digests/**,org/bouncycastle/crypto/generators/**,
-                org/bouncycastle/crypto/params/**,org/bouncycastle/math/**,org/bouncycastle/util/**
+                org/bouncycastle/asn1/*,org/bouncycastle/asn1/x9/*,
+                org/bouncycastle/asn1/pkcs/PrivateKeyInfo*,org/bouncycastle/asn1/x509/AlgorithmIdentifier*,
+                org/bouncycastle/asn1/x509/SubjectPublicKeyInfo*,org/bouncycastle/crypto/*,
+                org/bouncycastle/crypto/constraints/*,org/bouncycastle/crypto/digests/*,
+                org/bouncycastle/crypto/generators/Argon2*,org/bouncycastle/crypto/params/*,
+                org/bouncycastle/math/*,org/bouncycastle/math/ec/*,
+                org/bouncycastle/math/ec/endo/*,org/bouncycastle/math/ec/rfc*/*,
+                org/bouncycastle/math/field/*,org/bouncycastle/math/raw/*,
+                org/bouncycastle/util/**
               </includes>
               <outputDirectory>${project.build.directory}/bouncycastle</outputDirectory>
             </configuration>
