@@ -86,6 +86,8 @@ final class Tour {
     put(service("j").with(REQUIRES));
     delete(service("j"));
     put(service("k").with(new Stack(REQUIRE, true)).with(ips("fd00:3::2,10.3.1.2")));
+    // A departure removes it only if MetalLB happens to write the sorted IPs.
+    delete(service("k"));
     put(service("l").with(specIp("10.3.1.2")));
     put(service("l").with(specIp("10.3.1.2")).with(PREFERS));
     put(service("d").with(pool("p3")));
