@@ -175,6 +175,9 @@ public final class Connections {
             health.revision(),
             self != null && self.settled(),
             stopping);
+    if (forwarding.isClaiming() && Instants.hasCome(afterwardsNanos, nowNanos)) {
+      afterwardsNanos = nowNanos + AFTERWARDS_NANOS;
+    }
     if (!now.equals(input) || Instants.hasCome(updateNanos, nowNanos)) {
       input = now;
       assignment = next;
@@ -183,7 +186,7 @@ public final class Connections {
     }
     forwarding.sendIfDue(nowNanos, out);
     if (Instants.hasCome(afterwardsNanos, nowNanos)) {
-      afterwardsNanos = Instants.NEVER;
+      afterwardsNanos = forwarding.isClaiming() ? nowNanos + AFTERWARDS_NANOS : Instants.NEVER;
       watchHosts(nowNanos, out);
       prepareResets(out);
       summarize();

@@ -30,6 +30,7 @@ final class Forwarding {
   private Set<ServiceIp> forwarded = Set.of();
   private long renewNanos = Instants.NEVER;
   private boolean urgent;
+  private boolean claiming;
   private long restartNanos;
   private long stallNanos;
 
@@ -78,11 +79,18 @@ final class Forwarding {
       out.frame(request(0));
       renewNanos = forwarded.isEmpty() ? Instants.NEVER : nowNanos + SECOND_NANOS;
     }
-    if (urgent) {
+    // The step that elects 1,000 IPs would use up the short wait, so a later one starts it.
+    if (urgent && claiming) {
       gate.startWaiting(nowNanos);
     } else {
       gate.startWaiting(HANDOVER_NANOS, nowNanos);
     }
+    claiming = !gate.waiting().isEmpty();
+  }
+
+  /** Whether a claim waited for its rule at the end of the last step. */
+  boolean isClaiming() {
+    return claiming;
   }
 
   /** Returns a request for the present rules, which then last for {@code nanos} or more. */
