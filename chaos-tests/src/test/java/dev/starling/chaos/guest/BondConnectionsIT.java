@@ -46,10 +46,7 @@ class BondConnectionsIT extends GuestCase {
   void connectionsOfBothNodesSurviveADrainTheFailBackAndAFailedPort() throws IOException {
     rack.bond("active-backup");
     guest.sh("busybox nc -ll -p " + PORT + " -e busybox cat &");
-    rack.address("bond0");
-    start("", "owner");
-
-    awaitServedBy(GUEST, ALL);
+    serveOn("bond0");
     awaitForwarding();
     for (String ip : ALL) {
       sockets.add(clientOf(ip).call(() -> new Socket(ip, PORT)));
@@ -57,6 +54,9 @@ class BondConnectionsIT extends GuestCase {
     assertEchoes();
 
     drain(true);
+    await(
+        "the end of the handover",
+        () -> events(GUEST, "claimed").size() == events(GUEST, "released").size());
     awaitServedBy(PEER, ALL);
     assertEchoes();
     try (Clients untagged = clientsOfThePeer(UNTAGGED);
