@@ -180,6 +180,19 @@ class ConnectionsSimTest {
   }
 
   @Test
+  void aNodeThatDropsTheSettingGetsNoMorePackets() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.drainOwner();
+          run.cluster.configuration.connections = Map.of();
+          run.placed.reload(run.owner);
+          run.cluster.runMillis(100);
+          assertThat(run.send(run.first)).isEqualTo(Fate.RESET);
+        });
+  }
+
+  @Test
   void anOwnerThatStaysCutOffEndsItsDrain() {
     simulate(
         DRAIN,

@@ -27,6 +27,7 @@ final class ConnectionWait {
   private @Nullable Draining remaining;
   private boolean counting;
   private long broken;
+  private boolean covered;
 
   ConnectionWait(SpeakerClient client, DrainRequest request, ClusterStatus before, Runnable pause) {
     this.before = before;
@@ -81,6 +82,11 @@ final class ConnectionWait {
       return "The drain has ended, and has broken "
           + count(lost, "open connection")
           + ". The log event connection-drain-ended has the reason.";
+    }
+    if (!covered && atStart().entry().drainCoverage() != null) {
+      return "The drain may have broken connections: "
+          + request.node()
+          + " has lost its speaker or the setting.";
     }
     return whyNotKept()
         .map(why -> "The move may have broken connections: " + why + ".")
@@ -162,6 +168,7 @@ final class ConnectionWait {
     Draining left = node.entry().connections();
     remaining = left;
     broken = broken(node);
+    covered = node.entry().drainCoverage() != null;
     counting = left != null && left.open() == null && node.isMember();
     if (left != null) {
       String what =

@@ -215,6 +215,20 @@ class DrainProcedureTest {
         .doesNotContain("no connections left");
   }
 
+  @Test
+  void aSettingThatIsRemovedMeanwhileIsNoCleanEnd() {
+    connectionWait = Duration.ofMinutes(1);
+    run(
+        true,
+        false,
+        () -> {
+          move();
+          coverage = null;
+        });
+
+    assertThat(out.toString()).contains("may have broken connections");
+  }
+
   private void move() {
     cluster = new Cluster(DRAINED, "n2", false, 0, 0);
   }

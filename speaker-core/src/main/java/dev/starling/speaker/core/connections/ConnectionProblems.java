@@ -41,9 +41,9 @@ final class ConnectionProblems {
                         + (theirs == null
                             ? ", which runs an older release or lacks the setting"
                             : ", which does not forward packets"),
-                    "upgrade "
+                    "set connections.drain on "
                         + peer
-                        + ", set connections.drain there, and run 'starling doctor' on it"));
+                        + ", after an upgrade if need be, and run 'starling doctor' there"));
           }
         });
     if (rings.tooLarge) {

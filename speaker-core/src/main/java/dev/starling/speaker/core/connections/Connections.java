@@ -77,7 +77,7 @@ public final class Connections {
   private int keysMax;
   private int undrained;
   private boolean planned;
-  private boolean fromFile;
+
   private boolean routesChanged;
   private boolean inspected;
   private long supportNanos = Instants.NEVER;
@@ -148,7 +148,7 @@ public final class Connections {
       supportNanos = nowNanos + SUPPORT_NANOS;
     }
     planned = true;
-    fromFile = changed.fromFile();
+
     inheritable = drained;
   }
 
@@ -196,6 +196,7 @@ public final class Connections {
 
   private void update(Input now, long nowNanos, StepEffects out) {
     peers.read(ips.values(), !ready, forwarding.lifetimeNanos(), nowNanos);
+    peers.forgetDisabled(this::isSettled);
     updateNanos = peers.expire(silence, nowNanos);
     Set<ServiceIp> before = serving;
     serving = served();
@@ -252,6 +253,11 @@ public final class Connections {
     report = next;
     updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
     afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
+  }
+
+  private boolean isSettled(String peer) {
+    NodeFacts member = facts.get(peer);
+    return member != null && member.settled();
   }
 
   private void findInheritable(long nowNanos) {
@@ -323,7 +329,7 @@ public final class Connections {
     if (isSick(ip)) {
       return LocalDrains.End.UNHEALTHY;
     }
-    return drains.isCutOff(ip.ip(), ready && isUnreachable(ip), mayLackPlan(ip), nowNanos)
+    return drains.isCutOff(ip.ip(), ready && isUnreachable(ip), mayClaimLate(ip), nowNanos)
         ? LocalDrains.End.UNREACHABLE
         : null;
   }
@@ -348,11 +354,11 @@ public final class Connections {
         && (theirs == null || !theirs.holds(ip.key()) || !sharesSegment(theirs));
   }
 
-  /** On Kubernetes the next owner may get the plan that elects it much later than this node. */
-  private boolean mayLackPlan(KeptIp ip) {
+  /** The next owner may be starved, or get the plan that elects it much later than this node. */
+  private boolean mayClaimLate(KeptIp ip) {
     String owner = assignment.owners().get(ip.ip());
     HolderReport theirs = owner == null ? null : peers.live().get(owner);
-    return !fromFile && theirs != null && theirs.forwards() && !theirs.holds(ip.key());
+    return theirs != null && theirs.forwards() && !theirs.holds(ip.key());
   }
 
   private boolean sharesSegment(HolderReport peer) {
@@ -445,13 +451,9 @@ public final class Connections {
     Map<ServiceIp, List<String>> draining = new HashMap<>();
     Map<ServiceIp, List<String>> absent = new HashMap<>();
     peers.live().forEach((peer, theirs) -> list(peer, theirs.draining(), byKey, draining));
-    for (PeerHolders.Absent each : peers.absent()) {
-      // A member that has dropped the setting has no report either.
-      NodeFacts member = facts.get(each.node);
-      if (member == null || !member.settled()) {
-        list(each.node, each.held.keySet(), byKey, absent);
-      }
-    }
+    peers.absent().stream()
+        .filter(each -> !isSettled(each.node))
+        .forEach(each -> list(each.node, each.held.keySet(), byKey, absent));
     status = new ConnectionStatus(status.draining(), draining, absent, coverage());
     List<Problem> found = new ArrayList<>();
     if (report != null && rings != null && !byKey.isEmpty() && support.forwards()) {

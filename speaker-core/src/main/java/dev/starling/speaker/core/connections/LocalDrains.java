@@ -103,13 +103,13 @@ final class LocalDrains {
   }
 
   /** Whether a drain has been {@code unreachable} for longer than a move of the IP explains. */
-  boolean isCutOff(ServiceIp ip, boolean unreachable, boolean latePlan, long nowNanos) {
+  boolean isCutOff(ServiceIp ip, boolean unreachable, boolean lateClaim, long nowNanos) {
     if (!unreachable) {
       cutOffNanos.remove(ip);
       return false;
     }
     return Instants.hasCome(
-        cutOffNanos.computeIfAbsent(ip, _ -> nowNanos + (latePlan ? PLAN_NANOS : SHORTEST_NANOS)),
+        cutOffNanos.computeIfAbsent(ip, _ -> nowNanos + (lateClaim ? PLAN_NANOS : SHORTEST_NANOS)),
         nowNanos);
   }
 

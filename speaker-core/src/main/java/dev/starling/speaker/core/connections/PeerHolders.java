@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The members' reports, and the last report of each node whose speaker is gone. */
@@ -112,6 +113,12 @@ final class PeerHolders {
         each.forgetNanos = Instants.earlier(each.forgetNanos, nowNanos + RETURNED_NANOS);
       }
     }
+  }
+
+  /** A member that has dropped the setting removes its addresses, so its clients would hang. */
+  void forgetDisabled(Predicate<String> settled) {
+    absent.removeIf(
+        it -> settled.test(it.node) && !live.containsKey(it.node) && members.hasAllFields());
   }
 
   private Stream<HolderReport.Absence> told() {

@@ -4,7 +4,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,7 +41,7 @@ final class RouteGate {
 
   private boolean onlyAdds(Effect.SetRoutes next, Set<ServiceIp> drained) {
     Effect.SetRoutes last = sent;
-    if (last != null && !Objects.equals(last.routing().med(), next.routing().med())) {
+    if (last != null && last.routing().med() != next.routing().med()) {
       return false;
     }
     Set<ServiceIp> before = last == null ? Set.of() : announced(last);
