@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -171,7 +172,7 @@ final class DashboardIT {
             .filter(event -> event.fields().path("cause").asText().equalsIgnoreCase("death"))
             .map(event -> event.fields().path("firstFrameMillis").asDouble() / 1000)
             .toList();
-    assertThat(logged).hasSize(1);
+    assertThat(logged).as(this::speakerEvents).hasSize(1);
     assertThat(logged.getFirst()).as("at least the detection timeout").isGreaterThan(1.9);
 
     for (Group group : List.of(HOSTS, PODS)) {
@@ -187,6 +188,14 @@ final class DashboardIT {
     assertThat(MonitoringPage.replacements())
         .hasSizeGreaterThan(25)
         .allSatisfy(query -> assertThat(prometheus.since(start, 1, query)).as(query).isNotEmpty());
+  }
+
+  private String speakerEvents() {
+    return lab.nodes().stream()
+        .map(monitored.speakers::speaker)
+        .flatMap(speaker -> speaker.log().eventsSince(speaker.startedNanos()).stream())
+        .map(event -> event.fields().toString())
+        .collect(Collectors.joining("\n"));
   }
 
   private static List<Group> groupsOf(Query query) {
