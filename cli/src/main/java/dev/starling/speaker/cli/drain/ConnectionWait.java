@@ -50,8 +50,13 @@ final class ConnectionWait {
     if (node.entry().owned() == 0 && node.routes() == 0) {
       return Optional.empty();
     }
+    if (node.lacksReport()) {
+      return Optional.of(request.node() + " has sent no report yet. Remedy: repeat the command");
+    }
     if (node.entry().drainCoverage() == null) {
-      return Optional.of(request.node() + " reports no service with connections.drain");
+      return Optional.of(
+          request.node()
+              + " reports no service with connections.drain. Remedy: set it on all nodes");
     }
     // The node does not know that a peer's kernel refuses the rules.
     var refusals =
@@ -63,7 +68,7 @@ final class ConnectionWait {
             it ->
                 it.cause().startsWith("connections_")
                     && !it.cause().equals("connections_list_full"))
-        .map(it -> it.message())
+        .map(it -> it.message() + ". Remedy: " + it.remedy())
         .findFirst();
   }
 

@@ -86,7 +86,7 @@ public final class DrainProcedure {
         List.of(),
         List.of(),
         0,
-        List.of("Nothing has changed. Correct that, or drain without --wait-connections."));
+        List.of("Nothing has changed. To move the IPs anyway, leave out --wait-connections."));
   }
 
   private DrainResult refusal(Forecast forecast) {

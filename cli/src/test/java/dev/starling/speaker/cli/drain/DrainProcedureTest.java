@@ -192,11 +192,19 @@ class DrainProcedureTest {
   @Test
   void aWaitIsRefusedIfAPeerCannotForward() {
     connectionWait = Duration.ofMinutes(1);
-    problems = List.of(Map.of("cause", "connections_peer_unable", "message", "n2 is old"));
+    problems =
+        List.of(
+            Map.of(
+                "cause",
+                "connections_peer_unable",
+                "message",
+                "n2 is old",
+                "remedy",
+                "upgrade it"));
 
     assertThat(run(true, false, this::move)).isEqualTo(3);
     assertThat(cluster.owner).isEqualTo("n1");
-    assertThat(out.toString()).contains("n2 is old");
+    assertThat(out.toString()).contains("n2 is old. Remedy: upgrade it.");
   }
 
   @Test
