@@ -108,9 +108,8 @@ final class LocalDrains {
       cutOffNanos.remove(ip);
       return false;
     }
-    return Instants.hasCome(
-        cutOffNanos.computeIfAbsent(ip, _ -> nowNanos + (lateClaim ? PLAN_NANOS : SHORTEST_NANOS)),
-        nowNanos);
+    long untilNanos = nowNanos + (lateClaim ? PLAN_NANOS : SHORTEST_NANOS);
+    return Instants.hasCome(cutOffNanos.merge(ip, untilNanos, Instants::earlier), nowNanos);
   }
 
   /** Ends the drains that are over, or for which {@code obstacle} has a cause. */
