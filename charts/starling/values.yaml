@@ -16,6 +16,16 @@ assign: true
 # Serve only the Services of this class. Empty: the Services without a class.
 loadBalancerClass: ""
 
+# Several classes, in place of `loadBalancerClass`. "" stands for the Services without a class.
+loadBalancerClasses: []
+
+# Also announce from nodes with the label node.kubernetes.io/exclude-from-external-load-balancers,
+# which kubeadm and Talos put on control-plane nodes.
+ignoreExcludeLabel: false
+
+# How the IPs are spread over the nodes: hash or even. Empty means hash.
+spread: ""
+
 # How long a node keeps its IPs while its speaker is replaced or has crashed, so that no connection
 # breaks. It must cover the pull of a new image. 0s: the IPs move at once.
 restartGrace: 30s
@@ -35,10 +45,17 @@ deadNodes:
 image:
   repository: localhost/starling
   tag: dev
+  # sha256:..., which takes precedence over the tag.
+  digest: ""
   pullPolicy: IfNotPresent
 
 # Such as [{name: registry-login}].
 imagePullSecrets: []
+
+# A parent chart's values for all its dependencies. This chart reads two, and ignores the others.
+global: {}
+#  imageRegistry: images.example.com   # replaces the registry of both images
+#  imagePullSecrets: [registry-login]  # added to `imagePullSecrets`
 
 key:
   # A Secret in this namespace with the entry `secretkey`, such as MetalLB's. Empty: the speakers
@@ -57,6 +74,7 @@ bgp:
   image:
     repository: localhost/starling-frr
     tag: dev
+    digest: ""
     pullPolicy: IfNotPresent
   # The memory request is 32Mi by default, or 64Mi with `bfd`.
   resources:
@@ -71,10 +89,15 @@ monitoring:
   enabled: false
   # Labels by which your Prometheus selects both objects, such as {release: prometheus}.
   labels: {}
+  # Keep it at 2m or less: the alerts need two samples in five minutes.
+  interval: 15s
+  # As in a ServiceMonitor. The alerts need the labels `job`, `namespace` and `node` unchanged.
+  relabelings: []
+  metricRelabelings: []
   # With monitoring enabled, a ConfigMap for the sidecar of Grafana.
   dashboard:
     enabled: true
-    # A namespace that the sidecar watches. Empty means that of the release.
+    # A namespace that the sidecar watches. Empty means that of the speakers.
     namespace: ""
     # Labels by which the sidecar selects the ConfigMap. Empty means {grafana_dashboard: "1"}.
     labels: {}
@@ -110,6 +133,34 @@ priorityClassName: system-node-critical
 
 # Further variables of the speaker, such as [{name: _JAVA_OPTIONS, value: -Xmx256m}].
 env: []
+
+# trace, debug, info, warn or error.
+logLevel: info
+
+# Further volumes of the Pod, and their mounts in the speaker's container.
+extraVolumes: []
+extraVolumeMounts: []
+
+# RollingUpdate or OnDelete. Keep more than half of the speakers available. maxSurge is refused,
+# because two speakers cannot share a node's ports.
+updateStrategy:
+  type: RollingUpdate
+  rollingUpdate:
+    maxUnavailable: 1
+
+# For every object. The Pods get these labels too, so a change replaces them.
+commonLabels: {}
+commonAnnotations: {}
+
+podLabels: {}
+podAnnotations: {}
+
+# Either replaces `starling` in the objects' names, but not in their labels; fullnameOverride wins.
+# Choose names and namespace before the install: a change stops all speakers at once.
+nameOverride: ""
+fullnameOverride: ""
+# An existing namespace for the speakers. Empty means that of the release.
+namespaceOverride: ""
 
 # Any other setting of docs/reference/settings.md, copied into starling.yaml.
 settings: {}

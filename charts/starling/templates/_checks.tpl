@@ -104,18 +104,25 @@
 {{- $values := dict
   "keyFile" "key.existingSecret"
   "port" "port"
+  "spread" "spread"
   "http.port" "httpPort"
   "kubernetes.assign" "assign"
   "kubernetes.autoRotate" "key.autoRotate"
   "kubernetes.deadNodes" "deadNodes.mode"
   "kubernetes.generateKey" "key.existingSecret"
   "kubernetes.loadBalancerClass" "loadBalancerClass"
+  "kubernetes.loadBalancerClasses" "loadBalancerClasses"
   "kubernetes.pools" "pools"
   "kubernetes.secret" "key.existingSecret" }}
 {{- range $setting, $value := $values }}
   {{- $path := splitList "." $setting }}
   {{- if or (hasKey $settings $setting) (and (rest $path) (hasKey (get $settings (first $path) | default dict) (last $path))) }}
     {{- fail (printf "The chart sets settings.%s itself. Use the value `%s`." $setting $value) }}
+  {{- end }}
+{{- end }}
+{{- with include "starling.kubernetesSetting" (list . "metallbNamespace") }}
+  {{- if not (regexMatch "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" .) }}
+    {{- fail (printf "settings.kubernetes.metallbNamespace is %q, which is not the name of a namespace." .) }}
   {{- end }}
 {{- end }}
 {{- range $key, $value := $settings }}
@@ -160,10 +167,28 @@
 {{- end }}
 {{- end }}
 
+{{/* Refuses an `enabled` that Helm has ignored, and an upgrade that renames the DaemonSet. */}}
+{{- define "starling.checkRelease" -}}
+{{- if eq (toString .Values.enabled) "false" }}
+  {{- fail (printf "enabled=false works only in a parent chart whose dependency has `condition: %s.enabled`." .Chart.Name) }}
+{{- end }}
+{{- $namespace := include "starling.namespace" . }}
+{{- $name := include "starling.speaker" . }}
+{{- if and .Release.IsUpgrade (not (lookup "apps/v1" "DaemonSet" $namespace $name)) }}
+  {{- $release := dict "meta.helm.sh/release-name" .Release.Name "meta.helm.sh/release-namespace" .Release.Namespace }}
+  {{- range (lookup "apps/v1" "DaemonSet" "" "").items }}
+    {{- $owner := pick (.metadata.annotations | default dict) "meta.helm.sh/release-name" "meta.helm.sh/release-namespace" }}
+    {{- if and (deepEqual $owner $release) (deepEqual .spec.selector.matchLabels (include "starling.selector" $ | fromYaml)) }}
+      {{- fail (printf "This upgrade would replace the DaemonSet %s/%s with %s/%s, and stop all speakers at once. Keep the earlier nameOverride, fullnameOverride and namespaceOverride, or delete that DaemonSet first." .metadata.namespace .metadata.name $namespace $name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{/* `helm upgrade --set` forgets the earlier values, and without pools every Service is unreachable. */}}
 {{- define "starling.checkUpgrade" -}}
 {{- if and .Release.IsUpgrade (not (or .Values.addresses .Values.pools .Values.allowNoPools)) }}
-  {{- $installed := dig "data" "starling.yaml" "{}" (lookup "v1" "ConfigMap" .Release.Namespace "starling") | fromYaml }}
+  {{- $installed := dig "data" "starling.yaml" "{}" (lookup "v1" "ConfigMap" (include "starling.namespace" .) (include "starling.name" .)) | fromYaml }}
   {{- if ($installed.kubernetes).pools }}
     {{- fail "This upgrade would remove every pool, and their IPs would stop answering. Pass your values again, or add --reset-then-reuse-values. To remove the pools, set allowNoPools=true." }}
   {{- end }}

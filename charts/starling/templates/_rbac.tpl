@@ -1,29 +1,37 @@
-{{/* A role and its binding. Takes the root context, "Role" or "ClusterRole", a name and the rules. */}}
+{{/*
+A role and its binding. Takes the root context, "Role" or "ClusterRole", the name without overrides,
+the rules, and optionally a Role's namespace.
+*/}}
 {{- define "starling.role" }}
-{{- $namespace := (index . 0).Release.Namespace }}
+{{- $root := first . }}
 {{- $kind := index . 1 }}
-{{- $metadata := dict "name" (index . 2) "labels" (dict "app.kubernetes.io/name" "starling") }}
-{{- if eq $kind "Role" }}
-  {{- $_ := set $metadata "namespace" $namespace }}
+{{- $name := print (include "starling.name" $root) (index . 2 | trimPrefix "starling") }}
+{{- $metadata := dict "root" $root "name" $name }}
+{{- if eq $kind "ClusterRole" }}
+  {{- $_ := set $metadata "namespace" "" }}
+{{- else if gt (len .) 4 }}
+  {{- $_ := set $metadata "namespace" (last .) }}
 {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $kind }}
-metadata:
-  {{- toYaml $metadata | nindent 2 }}
+{{ include "starling.metadata" $metadata }}
 rules:
   {{- index . 3 | trim | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $kind }}Binding
-metadata:
-  {{- toYaml $metadata | nindent 2 }}
+{{ include "starling.metadata" $metadata }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: {{ $kind }}
-  name: {{ index . 2 }}
+  name: {{ $name }}
+{{ include "starling.subjects" $root }}
+{{- end }}
+
+{{- define "starling.subjects" -}}
 subjects:
   - kind: ServiceAccount
-    name: starling-speaker
-    namespace: {{ $namespace | quote }}
+    name: {{ include "starling.speaker" . }}
+    namespace: {{ include "starling.namespace" . | quote }}
 {{- end }}

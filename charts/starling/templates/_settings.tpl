@@ -3,6 +3,13 @@
 {{ (.Values.key).existingSecret | default "memberlist" }}
 {{- end }}
 
+{{/* A value of `settings.kubernetes`, nested or dotted, or nothing. Takes the root context and its name. */}}
+{{- define "starling.kubernetesSetting" -}}
+{{- $settings := (first .).Values.settings | default dict }}
+{{- $section := kindIs "map" $settings.kubernetes | ternary $settings.kubernetes dict }}
+{{- dig (last .) (get $settings (print "kubernetes." (last .))) $section | toStrings | join "," | trim }}
+{{- end }}
+
 {{/* The pools of `addresses` and `pools`, as JSON under the key `pools`. */}}
 {{- define "starling.pools" -}}
 {{- $given := .Values.pools | default list }}
@@ -30,6 +37,7 @@
 {{- include "starling.checkPools" . }}
 {{- include "starling.checkRotation" . }}
 {{- include "starling.checkGrace" . }}
+{{- include "starling.checkRelease" . }}
 {{- include "starling.checkUpgrade" . }}
 {{- $settings := deepCopy (.Values.settings | default dict) }}
 {{- $kubernetes := $settings.kubernetes | default dict }}
@@ -43,6 +51,16 @@
 {{- end }}
 {{- with .Values.loadBalancerClass }}
   {{- $_ = set $kubernetes "loadBalancerClass" . }}
+{{- end }}
+{{- with .Values.loadBalancerClasses }}
+  {{- $_ = set $kubernetes "loadBalancerClasses" . }}
+{{- end }}
+{{- if .Values.ignoreExcludeLabel }}
+  {{- $_ = unset $settings "kubernetes.ignoreExcludeLabel" }}
+  {{- $_ = set $kubernetes "ignoreExcludeLabel" true }}
+{{- end }}
+{{- with .Values.spread }}
+  {{- $_ = set $settings "spread" . }}
 {{- end }}
 {{- if ne (include "starling.secret" .) "memberlist" }}
   {{- $_ = set $kubernetes "secret" (include "starling.secret" .) }}

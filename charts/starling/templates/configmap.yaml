@@ -1,10 +1,6 @@
 apiVersion: v1
 kind: ConfigMap
-metadata:
-  name: starling
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: starling
+{{ include "starling.metadata" (dict "root" . "name" (include "starling.name" .)) }}
 data:
   starling.yaml: |
     {{- include "starling.settings" . | nindent 4 }}

@@ -1,44 +1,42 @@
 {{- /* kustomize/base/daemonset.yaml and the components give the reason for each field. */}}
 {{- $bgp := .Values.bgp | default dict }}
+{{- include "starling.checkPod" . }}
+{{- $selector := include "starling.selector" . | fromYaml }}
+{{- $annotations := dict "starling.dev/restart-settings" (include "starling.restartDigest" .) }}
+{{- if $bgp.enabled }}
+  {{- $_ := set $annotations "kubectl.kubernetes.io/default-container" "speaker" }}
+{{- end }}
 {{- $key := .Values.key | default dict -}}
 apiVersion: apps/v1
 kind: DaemonSet
-metadata:
-  name: starling-speaker
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: starling
-    app.kubernetes.io/component: speaker
+{{ include "starling.metadata" (dict "root" . "name" (include "starling.speaker" .) "labels" $selector) }}
 spec:
   selector:
     matchLabels:
-      app.kubernetes.io/name: starling
-      app.kubernetes.io/component: speaker
+      {{- toYaml $selector | nindent 6 }}
   minReadySeconds: 5
   updateStrategy:
-    type: RollingUpdate
-    rollingUpdate:
-      maxUnavailable: 1
+    {{- include "starling.updateStrategy" . | nindent 4 }}
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: starling
-        app.kubernetes.io/component: speaker
+        {{- include "starling.strings" (list .Values.commonLabels .Values.podLabels $selector) | nindent 8 }}
       annotations:
-        starling.dev/restart-settings: {{ include "starling.restartDigest" . | quote }}
-        {{- if $bgp.enabled }}
-        kubectl.kubernetes.io/default-container: speaker
-        {{- end }}
+        {{- include "starling.strings" (list .Values.podAnnotations $annotations) | nindent 8 }}
     spec:
-      serviceAccountName: starling-speaker
+      serviceAccountName: {{ include "starling.speaker" . }}
       automountServiceAccountToken: true
       hostNetwork: true
       dnsPolicy: Default
       enableServiceLinks: false
-      {{- range $field := list "priorityClassName" "nodeSelector" "tolerations" "affinity" "imagePullSecrets" }}
+      {{- range $field := list "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
       {{- with get $.Values $field }}
       {{- dict $field . | toYaml | nindent 6 }}
       {{- end }}
+      {{- end }}
+      {{- with include "starling.pullSecrets" . }}
+      imagePullSecrets:
+        {{- nindent 8 . }}
       {{- end }}
       terminationGracePeriodSeconds: 10
       securityContext:
@@ -46,9 +44,10 @@ spec:
           type: RuntimeDefault
       containers:
         - name: speaker
-          image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+          image: {{ include "starling.image" (list . .Values.image) | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy | default "IfNotPresent" }}
-          args: [speaker, --config, /etc/starling/starling.yaml]
+          {{- $level := .Values.logLevel | default "info" | lower }}
+          args: [speaker, --config, /etc/starling/starling.yaml{{ if ne $level "info" }}, --log-level, {{ $level }}{{ end }}]
           env:
             - {name: STARLING_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: STARLING_BIND, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
@@ -120,10 +119,13 @@ spec:
             - {name: key, mountPath: /etc/starling-key, readOnly: true}
             - {name: tmp, mountPath: /tmp}
             - {name: cache, mountPath: /var/cache/starling}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
             {{- if $bgp.enabled }}
             - {name: frr, mountPath: /run/starling-frr}
         - name: frr
-          image: {{ printf "%s:%s" $bgp.image.repository $bgp.image.tag | quote }}
+          image: {{ include "starling.image" (list . $bgp.image) | quote }}
           imagePullPolicy: {{ $bgp.image.pullPolicy | default "IfNotPresent" }}
           securityContext:
             allowPrivilegeEscalation: false
@@ -143,7 +145,7 @@ spec:
       volumes:
         - name: config
           configMap:
-            name: starling
+            name: {{ include "starling.name" . | quote }}
         - name: key
           secret:
             secretName: {{ include "starling.secret" . | quote }}
@@ -157,6 +159,9 @@ spec:
           emptyDir: {medium: Memory, sizeLimit: 16Mi}
         - name: cache
           emptyDir: {sizeLimit: 64Mi}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         {{- if $bgp.enabled }}
         - name: frr
           emptyDir: {medium: Memory, sizeLimit: 16Mi}

@@ -1,31 +1,28 @@
 {{- $deadNodes := .Values.deadNodes | default dict }}
 {{- if eq ($deadNodes.mode | default "ignore") "mark" }}
+{{- $speaker := include "starling.speaker" . }}
+{{- $name := printf "%s-dead-nodes" $speaker }}
+{{- $metadata := include "starling.metadata" (dict "root" . "name" $name "namespace" "") }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-metadata:
-  name: starling-speaker-dead-nodes
-  labels:
-    app.kubernetes.io/name: starling
+{{ $metadata }}
 rules:
   - {apiGroups: [""], resources: [pods/status], verbs: [patch]}
+{{- /* The policy restricts the ServiceAccount by its name. */}}
+{{- range .Files.Get "files/dead-nodes-policy.yaml" | replace "starling-speaker" $speaker | splitList "\n---" }}
 ---
-{{ .Files.Get "files/dead-nodes-policy.yaml" }}
+{{ omit (fromYaml .) "metadata" | toYaml }}
+{{ $metadata }}
+{{- end }}
 {{- range $deadNodes.namespaces }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata:
-  name: starling-speaker-dead-nodes
-  namespace: {{ . | quote }}
-  labels:
-    app.kubernetes.io/name: starling
+{{ include "starling.metadata" (dict "root" $ "name" $name "namespace" .) }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
-  name: starling-speaker-dead-nodes
-subjects:
-  - kind: ServiceAccount
-    name: starling-speaker
-    namespace: {{ $.Release.Namespace | quote }}
+  name: {{ $name }}
+{{ include "starling.subjects" $ }}
 {{- end }}
 {{- end }}

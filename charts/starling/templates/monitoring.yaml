@@ -1,19 +1,15 @@
 {{- if (.Values.monitoring).enabled }}
 {{- $own := dict "app.kubernetes.io/name" "starling" "app.kubernetes.io/component" "metrics" }}
 {{- $labels := merge (dict) $own (.Values.monitoring.labels | default dict) }}
+{{- $service := printf "%s-metrics" (include "starling.name" .) }}
 apiVersion: v1
 kind: Service
-metadata:
-  name: starling-metrics
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- toYaml $own | nindent 4 }}
+{{ include "starling.metadata" (dict "root" . "name" $service "labels" $own) }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
-    app.kubernetes.io/name: starling
-    app.kubernetes.io/component: speaker
+    {{- include "starling.selector" . | nindent 4 }}
   ports:
     - name: metrics
       port: 7473
@@ -21,11 +17,7 @@ spec:
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
-metadata:
-  name: starling-speaker
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- toYaml $labels | nindent 4 }}
+{{ include "starling.metadata" (dict "root" . "name" (include "starling.speaker" .) "labels" $labels) }}
 spec:
   selector:
     matchLabels:
@@ -33,37 +25,36 @@ spec:
   endpoints:
     - port: metrics
       path: /metrics
-      interval: 15s
+      interval: {{ .Values.monitoring.interval | default "15s" }}
       # The operator's target label `service` would otherwise replace the metrics' own.
       honorLabels: true
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_node_name]
           targetLabel: node
+        {{- with .Values.monitoring.relabelings }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with .Values.monitoring.metricRelabelings }}
+      metricRelabelings:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-metadata:
-  name: starling-speaker
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- toYaml $labels | nindent 4 }}
+{{ include "starling.metadata" (dict "root" . "name" (include "starling.speaker" .) "labels" $labels) }}
 spec:
-  {{- (.Files.Get "files/prometheusrule.yaml" | fromYaml).spec | toYaml | nindent 2 }}
+  {{- /* The operator names the job after the Service. */}}
+  {{- (.Files.Get "files/prometheusrule.yaml" | replace "starling-metrics" $service | fromYaml).spec | toYaml | nindent 2 }}
 {{- /* The defaults stand here, because `helm upgrade --reuse-values` ignores new ones in values.yaml. */}}
 {{- $dashboard := .Values.monitoring.dashboard | default dict }}
 {{- if dig "enabled" true $dashboard }}
 ---
 apiVersion: v1
 kind: ConfigMap
-metadata:
-  name: starling-dashboard
-  namespace: {{ $dashboard.namespace | default .Release.Namespace | quote }}
-  labels:
-    {{- merge (dict) $own ($dashboard.labels | default (dict "grafana_dashboard" "1")) | toYaml | nindent 4 }}
-  {{- with $dashboard.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+{{ include "starling.metadata" (dict "root" . "name" (printf "%s-dashboard" (include "starling.name" .))
+  "namespace" ($dashboard.namespace | default (include "starling.namespace" .))
+  "labels" (merge (dict) $own ($dashboard.labels | default (dict "grafana_dashboard" "1")))
+  "annotations" $dashboard.annotations) }}
 data:
   starling.json: |
     {{- .Files.Get "files/dashboard.json" | trim | nindent 4 }}

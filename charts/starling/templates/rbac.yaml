@@ -1,14 +1,16 @@
 {{- /* The rbac.yaml files under kustomize/ give the reason for each rule. */ -}}
 apiVersion: v1
 kind: ServiceAccount
-metadata:
-  name: starling-speaker
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: starling
+{{ include "starling.metadata" (dict "root" . "name" (include "starling.speaker" .)) }}
 automountServiceAccountToken: false
 
 {{- $secret := include "starling.secret" . }}
+{{- $pools := trim `
+- {apiGroups: [metallb.io], resources: [ipaddresspools, l2advertisements], verbs: [list, watch]}
+- {apiGroups: [metallb.io], resources: [bgpadvertisements], verbs: [list]}
+` }}
+{{- /* The rules that metallbNamespace needs too. */}}
+{{- $metallbRules := list $pools }}
 
 {{- include "starling.role" (list . "ClusterRole" "starling-speaker" `
 - {apiGroups: [""], resources: [services, nodes], verbs: [list, watch]}
@@ -19,12 +21,11 @@ automountServiceAccountToken: false
 {{- include "starling.role" (list . "Role" "starling-speaker" (printf `
 - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
 - {apiGroups: [""], resources: [secrets], resourceNames: [%q], verbs: [get, watch]}
-- {apiGroups: [metallb.io], resources: [ipaddresspools, l2advertisements], verbs: [list, watch]}
-- {apiGroups: [metallb.io], resources: [bgpadvertisements], verbs: [list]}
+%s
 - {apiGroups: [metallb.io], resources: [servicel2statuses], verbs: [list, watch, create, patch, delete]}
 - {apiGroups: [metallb.io], resources: [servicel2statuses/status], verbs: [patch]}
-- {apiGroups: [apps], resources: [daemonsets], resourceNames: [starling-speaker], verbs: [list]}
-` $secret)) }}
+- {apiGroups: [apps], resources: [daemonsets], resourceNames: [%q], verbs: [list]}
+` $secret $pools (include "starling.speaker" .))) }}
 
 {{- if .Values.assign }}
 {{- include "starling.role" (list . "ClusterRole" "starling-speaker-assign" `
@@ -33,10 +34,12 @@ automountServiceAccountToken: false
 - {apiGroups: [""], resources: [namespaces], verbs: [get, list, watch]}
 - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
 `) }}
-{{- include "starling.role" (list . "Role" "starling-speaker-assign" `
+{{- $counts := `- {apiGroups: [metallb.io], resources: [ipaddresspools/status], verbs: [patch]}` }}
+{{- $metallbRules = append $metallbRules $counts }}
+{{- include "starling.role" (list . "Role" "starling-speaker-assign" (printf `
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, create, patch, delete]}
-- {apiGroups: [metallb.io], resources: [ipaddresspools/status], verbs: [patch]}
-`) }}
+%s
+` $counts)) }}
 {{- end }}
 
 {{- $writeKey := printf `- {apiGroups: [""], resources: [secrets], resourceNames: [%q], verbs: [patch]}` $secret }}
@@ -53,10 +56,17 @@ automountServiceAccountToken: false
 {{- with .Values.bgp.passwordSecrets }}
   {{- $passwords = printf `- {apiGroups: [""], resources: [secrets], resourceNames: %s, verbs: [get, watch]}` (toJson .) }}
 {{- end }}
+{{- $peers := `- {apiGroups: [metallb.io], resources: [bgppeers, bgpadvertisements, bfdprofiles, communities], verbs: [list, watch]}` }}
+{{- $metallbRules = concat $metallbRules (list $peers $passwords) }}
 {{- include "starling.role" (list . "Role" "starling-speaker-bgp" (printf `
-- {apiGroups: [metallb.io], resources: [bgppeers, bgpadvertisements, bfdprofiles, communities], verbs: [list, watch]}
+%s
 %s
 - {apiGroups: [metallb.io], resources: [servicebgpstatuses], verbs: [list, watch, create, patch, delete]}
 - {apiGroups: [metallb.io], resources: [servicebgpstatuses/status], verbs: [patch]}
-` $passwords)) }}
+` $peers $passwords)) }}
+{{- end }}
+
+{{- $metallb := include "starling.kubernetesSetting" (list . "metallbNamespace") }}
+{{- if and $metallb (ne $metallb (include "starling.namespace" .)) }}
+{{- include "starling.role" (list . "Role" "starling-speaker-metallb" (join "\n" $metallbRules) $metallb) }}
 {{- end }}

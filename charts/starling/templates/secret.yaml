@@ -1,14 +1,9 @@
 {{- if not (.Values.key).existingSecret }}
+{{- /* Without this, an upgrade to key.existingSecret=memberlist would delete the key. */}}
+{{- $keep := dict "helm.sh/resource-policy" "keep" }}
 {{- /* No `data` field: an upgrade or a rollback leaves alone only the fields that it does not set. */}}
 apiVersion: v1
 kind: Secret
-metadata:
-  name: memberlist
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    app.kubernetes.io/name: starling
-  annotations:
-    {{- /* Otherwise an upgrade to key.existingSecret=memberlist would delete the key. */}}
-    helm.sh/resource-policy: keep
+{{ include "starling.metadata" (dict "root" . "name" "memberlist" "annotations" $keep) }}
 type: Opaque
 {{- end }}
