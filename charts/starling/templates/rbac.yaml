@@ -33,6 +33,7 @@ automountServiceAccountToken: false
 - {apiGroups: [""], resources: [services/status], verbs: [patch]}
 - {apiGroups: [""], resources: [namespaces], verbs: [get, list, watch]}
 - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+- {apiGroups: [cilium.io], resources: [ciliumloadbalancerippools], verbs: [list, watch]}
 `) }}
 {{- $counts := `- {apiGroups: [metallb.io], resources: [ipaddresspools/status], verbs: [patch]}` }}
 {{- $metallbRules = append $metallbRules $counts }}

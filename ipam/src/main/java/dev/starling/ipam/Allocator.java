@@ -6,6 +6,7 @@ import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.Namespaces;
+import dev.starling.ipam.rules.Responsibility;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #accept}, sends what {@link #poll} returns, and polls again at {@link #deadlineNanos}.
  */
 public final class Allocator {
-  private final String loadBalancerClass;
+
   private final boolean probing;
   private final Calls calls = new Calls();
+  private Responsibility responsibility;
   private Role role = Role.NONE;
   private @Nullable Pools pools;
   private @Nullable Namespaces namespaces;
@@ -35,12 +37,12 @@ public final class Allocator {
   /**
    * Creates an allocator without a role.
    *
-   * @param loadBalancerClass of the Services to assign to; empty for those without a class
+   * @param classes of the Services to assign to; an empty text for those without a class
    * @param probing whether to ask the segment for each address before it is assigned
    */
-  public Allocator(String loadBalancerClass, boolean probing) {
+  public Allocator(List<String> classes, boolean probing) {
     this.probing = probing;
-    this.loadBalancerClass = loadBalancerClass;
+    responsibility = new Responsibility(classes, Map.of());
   }
 
   /** Takes in one input. Call {@link #poll} after a batch of them. */
@@ -52,6 +54,9 @@ public final class Allocator {
       case Input.NamespacesChanged(var labels) ->
           namespaces = replaced(namespaces, new Namespaces(Map.copyOf(labels)));
       case Input.ReservedChanged(var next) -> reserved = replaced(reserved, Set.copyOf(next));
+      case Input.OthersChanged(var others) ->
+          responsibility =
+              replaced(responsibility, new Responsibility(responsibility.classes(), others));
       case Input.Suspended(String reason) -> suspend(reason);
       case Input.ServicesListed(List<Service> services) -> listed(services);
       case Input.ServiceChanged(Service service) -> inTerm(current -> current.changed(service));
@@ -87,7 +92,7 @@ public final class Allocator {
 
   private void listed(List<Service> services) {
     if (term == null) {
-      term = new Term(loadBalancerClass, probing, services, calls, () -> nowNanos);
+      term = new Term(responsibility, probing, services, calls, () -> nowNanos);
       reconfigured = true;
     } else {
       term.listed(services);
@@ -97,7 +102,7 @@ public final class Allocator {
   private void configure() {
     if (reconfigured && term != null && pools != null && namespaces != null && reserved != null) {
       reconfigured = false;
-      term.configure(role, pools, namespaces, reserved);
+      term.configure(role, responsibility, pools, namespaces, reserved);
     }
   }
 

@@ -2,9 +2,11 @@ package dev.starling.ipam;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.rules.Responsibility;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +45,9 @@ public sealed interface Input {
 
   /** The addresses of all nodes, and the gateways that this speaker knows. */
   record ReservedChanged(Set<ServiceIp> addresses) implements Input {}
+
+  /** Whether kube-vip and Cilium still run, as {@link Responsibility#others}. */
+  record OthersChanged(Map<Origin, String> others) implements Input {}
 
   /** Every {@link Call} gets exactly one, within a deadline. */
   record Answered(long id, Reply reply) implements Input {}

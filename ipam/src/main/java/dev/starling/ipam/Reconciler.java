@@ -2,13 +2,18 @@ package dev.starling.ipam;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Api;
+import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Outcome;
 import dev.starling.ipam.claims.Reply;
+import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.AddressBook;
+import dev.starling.ipam.rules.Adoption;
 import dev.starling.ipam.rules.Decision;
+import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.ipam.rules.Rules;
 import java.time.Duration;
 import java.util.HashMap;
@@ -102,7 +107,7 @@ final class Reconciler {
 
   void forget(ServiceKey key) {
     histories.remove(key);
-    reports.resolved(key);
+    reports.forget(key);
     agenda.remove(key);
   }
 
@@ -125,6 +130,13 @@ final class Reconciler {
 
   private void reconcile(Service service) {
     ServiceKey key = service.key();
+    if (leader && new Adoption(rules.get()).hasOrphanedFinalizer(service)) {
+      removeFinalizer(service);
+      return;
+    }
+    if (leader && rules.get().manages(service)) {
+      reports.ignored(service, IgnoredKeys.of(service));
+    }
     Decision decision = rules.get().decide(service);
     if (decision instanceof Decision.Write write) {
       if (isDue(service, write)) {
@@ -147,6 +159,30 @@ final class Reconciler {
       case Decision.Wait _ -> agenda.at(key, clock.getAsLong() + WAIT_NANOS);
       case Decision.Leave _, Decision.Write _ -> reports.resolved(key);
     }
+  }
+
+  private void removeFinalizer(Service service) {
+    ServiceKey key = service.key();
+    List<String> others =
+        service.leftovers().finalizers().stream()
+            .filter(each -> !each.equals(Leftovers.FINALIZER))
+            .toList();
+    long pauseNanos = Math.max(historyOf(key).attempted(), FAILURE_NANOS);
+    writing.add(key);
+    api.call(
+        new Request.WriteFinalizers(Claim.Holder.of(service), others),
+        reply -> {
+          writing.remove(key);
+          if (reply instanceof Reply.Failed failure && service.equals(book.get(key))) {
+            report(service, failure);
+          }
+          agenda.at(key, clock.getAsLong() + pauseNanos);
+        });
+  }
+
+  private void report(Service service, Reply.Failed failure) {
+    String text = "A request to the API server failed: " + failure.why();
+    report(service, new Decision.Refuse(Cause.REQUEST_FAILED, "AllocationFailed", text));
   }
 
   private void report(Service service, Decision.Refuse refusal) {
@@ -233,8 +269,7 @@ final class Reconciler {
         pauseNanos = Math.min(pauseNanos, BLOCK_NANOS);
       }
       case Outcome.Failed(Reply.Failed failure) -> {
-        String text = "A request to the API server failed: " + failure.why();
-        report(current, new Decision.Refuse(Cause.REQUEST_FAILED, "AllocationFailed", text));
+        report(current, failure);
         pauseNanos = Math.max(pauseNanos, FAILURE_NANOS);
       }
       case Outcome.Overtaken _ -> {}

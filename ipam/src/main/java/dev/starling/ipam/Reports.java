@@ -9,8 +9,10 @@ import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.Decision;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,6 +28,7 @@ final class Reports {
   private record Told(Finding finding, long nanos) {}
 
   private final SortedMap<ServiceKey, Told> findings = new TreeMap<>();
+  private final Map<ServiceKey, List<String>> ignored = new HashMap<>();
 
   /** The latest Event for each object and reason, oldest first. */
   private final LinkedHashMap<List<String>, Notice> outbox = new LinkedHashMap<>();
@@ -46,6 +49,20 @@ final class Reports {
 
   private static boolean isHarmless(Finding.Cause cause) {
     return cause == Finding.Cause.FAMILY_MISSING || cause == Finding.Cause.FOREIGN;
+  }
+
+  /** Posts those Warnings about ignored annotations that the Service has not got yet. */
+  void ignored(Service service, List<String> warnings) {
+    List<String> told =
+        warnings.isEmpty() ? ignored.remove(service.key()) : ignored.put(service.key(), warnings);
+    warnings.stream()
+        .filter(text -> told == null || !told.contains(text))
+        .forEach(text -> post(Notice.about(service, true, Notice.IGNORED, text)));
+  }
+
+  void forget(ServiceKey key) {
+    resolved(key);
+    ignored.remove(key);
   }
 
   void resolved(ServiceKey key) {
@@ -69,7 +86,8 @@ final class Reports {
     List<String> deprecated =
         before.annotations().keySet().stream()
             .filter(name -> name.startsWith(Annotations.OLD_PREFIX))
-            .filter(name -> !name.endsWith(Annotations.FROM_POOL))
+            .filter(
+                name -> Annotations.READ.contains(name) && !name.endsWith(Annotations.FROM_POOL))
             .sorted()
             .toList();
     if (!deprecated.isEmpty()) {
@@ -94,7 +112,8 @@ final class Reports {
   }
 
   void post(Notice notice) {
-    outbox.putLast(List.of(notice.namespace(), notice.name(), notice.reason()), notice);
+    String topic = notice.reason().equals(Notice.IGNORED) ? notice.message() : notice.reason();
+    outbox.putLast(List.of(notice.namespace(), notice.name(), topic), notice);
     if (outbox.size() > OUTBOX_MAX) {
       outbox.pollFirstEntry();
     }

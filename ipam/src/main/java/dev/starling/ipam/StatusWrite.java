@@ -9,6 +9,7 @@ import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.rules.Adoption;
 import dev.starling.ipam.rules.Decision;
 import dev.starling.ipam.rules.Rules;
 import java.util.List;
@@ -24,6 +25,7 @@ final class StatusWrite {
   private final Supplier<Rules> rules;
   private final Consumer<Outcome> then;
   private final boolean fromSettings;
+  private final String origin;
 
   StatusWrite(
       Service service,
@@ -38,6 +40,7 @@ final class StatusWrite {
     this.then = then;
     // The pools may change before the write, which must record those of the decision.
     fromSettings = rules.get().table().pools().fromSettings();
+    origin = new Adoption(rules.get()).originToRecord(service, write.ips());
   }
 
   static List<ServiceIp> gained(Service service, Decision.Write write) {
@@ -54,7 +57,7 @@ final class StatusWrite {
       return;
     }
     ServiceIp ip = ips.getFirst();
-    new Claims(api)
+    new Claims(api, rules.get()::mayShare)
         .acquire(
             ip,
             service,
@@ -115,7 +118,8 @@ final class StatusWrite {
 
   private void send() {
     api.call(
-        new Request.WriteStatus(Claim.Holder.of(service), write.ips(), write.pool(), fromSettings),
+        new Request.WriteStatus(
+            Claim.Holder.of(service), write.ips(), write.pool(), fromSettings, origin),
         reply -> {
           Outcome outcome = Outcome.of(reply);
           if (outcome instanceof Outcome.Overtaken) {

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Finding;
+import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
@@ -11,6 +12,7 @@ import dev.starling.ipam.model.Usage;
 import dev.starling.ipam.rules.AddressBook;
 import dev.starling.ipam.rules.Namespaces;
 import dev.starling.ipam.rules.PoolTable;
+import dev.starling.ipam.rules.Responsibility;
 import dev.starling.ipam.rules.Rules;
 import java.util.Collections;
 import java.util.List;
@@ -38,14 +40,14 @@ final class Term {
   private boolean leader;
 
   Term(
-      String loadBalancerClass,
+      Responsibility responsibility,
       boolean probing,
       List<Service> services,
       Calls calls,
       LongSupplier clock) {
     this.calls = calls;
     services.forEach(book::load);
-    rules = new Rules(loadBalancerClass, new PoolTable(Pools.NONE), new Namespaces(Map.of()), book);
+    rules = new Rules(responsibility, new PoolTable(Pools.NONE), new Namespaces(Map.of()), book);
     var locks = new IpLocks(agenda::now);
     poolReports = new PoolReports(clock);
     releases = new Releases(book, this::call, locks, clock);
@@ -53,11 +55,16 @@ final class Term {
     reconciler = new Reconciler(agenda, locks, probes, reports, this::call, () -> rules, clock);
   }
 
-  void configure(Role role, Pools pools, Namespaces namespaces, Set<ServiceIp> reserved) {
+  void configure(
+      Role role,
+      Responsibility responsibility,
+      Pools pools,
+      Namespaces namespaces,
+      Set<ServiceIp> reserved) {
     boolean leads = role == Role.LEADER;
     boolean newPools = !pools.equals(rules.table().pools());
     PoolTable table = newPools ? new PoolTable(pools) : rules.table();
-    rules = new Rules(rules.loadBalancerClass(), table, namespaces, book);
+    rules = new Rules(responsibility, table, namespaces, book);
     book.reserve(reserved);
     if (newPools) {
       reconciler.restartWaits();
@@ -109,7 +116,7 @@ final class Term {
     }
     if (!service.ips().isEmpty()) {
       poolReports.addressesChanged();
-      if (!service.sharingKey().isEmpty()) {
+      if (!service.sharingKey().isEmpty() || Origin.of(service) != null) {
         agenda.addressesChanged();
       }
     }

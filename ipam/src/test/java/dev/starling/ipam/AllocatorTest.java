@@ -261,7 +261,7 @@ class AllocatorTest {
     Draft web = create(service("web"));
     run(0);
     assertThat(web.ips).containsExactly(ip);
-    assertThat(server.serve(new Request.WriteStatus(entry, List.of(ip), "lan", false)))
+    assertThat(server.serve(new Request.WriteStatus(entry, List.of(ip), "lan", false, "")))
         .isEqualTo(new Reply.Conflict());
   }
 

@@ -5,7 +5,9 @@ import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Notice;
+import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
@@ -36,6 +38,8 @@ final class ApiServerModel {
 
   /** Sees each write of a status before it is applied. */
   BiConsumer<Service, List<ServiceIp>> onWrite = (_, _) -> {};
+
+  Map<Origin, String> others = Map.of(Origin.KUBE_VIP, "", Origin.CILIUM, "");
 
   private long version;
 
@@ -87,6 +91,8 @@ final class ApiServerModel {
               : new Reply.NotFound();
       case Request.WriteStatus write -> ifAt(write.service(), service -> apply(write, service));
       case Request.Fence(Claim.Holder holder) -> ifAt(holder, _ -> {});
+      case Request.WriteFinalizers(Claim.Holder holder, var left) ->
+          ifAt(holder, it -> it.leftovers = new Leftovers(it.leftovers.conditions(), left));
       case Request.ReadPools _ -> new Reply.PoolsRead(poolLog.getLast(), new TreeMap<>());
       case Request.WriteUsage(String pool, Usage counts) -> done(() -> usage.put(pool, counts));
       case Request.Probe(var ips) -> probe(ips);
@@ -104,6 +110,8 @@ final class ApiServerModel {
   private void apply(Request.WriteStatus write, Draft service) {
     onWrite.accept(service.build(), write.ips());
     service.ips = write.ips();
+    service.annotations.compute(
+        Annotations.ORIGIN, (_, _) -> write.origin().isEmpty() ? null : write.origin());
     service.annotations.remove(Annotations.PREFIX + Annotations.FROM_POOL);
     service.annotations.remove(Annotations.POOL_SOURCE);
     if (write.fromSettings() && !write.ips().isEmpty()) {

@@ -3,6 +3,8 @@ package dev.starling.ipam;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.Leftovers;
+import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.Service.FamilyPolicy;
 import dev.starling.ipam.model.ServiceKey;
@@ -31,6 +33,7 @@ public final class Draft {
   public Map<String, String> localSelector = Map.of();
   public List<ServiceIp> ips = List.of();
   public String foreignMark = "";
+  public Leftovers leftovers = Leftovers.NONE;
 
   private Draft(String name) {
     this.name = name;
@@ -52,6 +55,26 @@ public final class Draft {
 
   public Draft annotated(String name, String value) {
     return with(_ -> annotations.put(Annotations.PREFIX + name, value));
+  }
+
+  /** Sets an annotation by its full name. */
+  public Draft noted(String name, String value) {
+    return with(_ -> annotations.put(name, value));
+  }
+
+  /** Has these IPs, as another load balancer writes them. */
+  public Draft servedBy(Origin origin, String... texts) {
+    ips = ips(texts);
+    return switch (origin) {
+      case KUBE_VIP -> noted("kube-vip.io/vipHost", "n1");
+      case CILIUM ->
+          with(
+              _ -> leftovers = new Leftovers(List.of("cilium.io/IPAMRequestSatisfied"), List.of()));
+    };
+  }
+
+  public Draft onPort(int port) {
+    return with(_ -> ports = Set.of("TCP/" + port));
   }
 
   public Draft requesting(String text) {
@@ -93,6 +116,7 @@ public final class Draft {
         Map.copyOf(annotations),
         new Service.Spec(loadBalancerClass, loadBalancerIp, families, policy, ports, localSelector),
         ips,
-        foreignMark);
+        foreignMark,
+        leftovers);
   }
 }

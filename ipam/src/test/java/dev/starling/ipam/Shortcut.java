@@ -47,9 +47,15 @@ enum Shortcut {
               new Request.UpdateClaim(server.claims.getOrDefault(read.ip(), read), holders));
       case Request.DeleteClaim(Claim read) when this == UNCONDITIONAL_DELETE_OF_THE_CLAIM ->
           server.serve(new Request.DeleteClaim(server.claims.getOrDefault(read.ip(), read)));
-      case Request.WriteStatus(Claim.Holder holder, var ips, String pool, boolean fromSettings)
+      case Request.WriteStatus(
+              Claim.Holder holder,
+              var ips,
+              String pool,
+              boolean fromSettings,
+              String origin)
           when this == UNCONDITIONAL_WRITE_OF_THE_STATUS ->
-          server.serve(new Request.WriteStatus(current(server, holder), ips, pool, fromSettings));
+          server.serve(
+              new Request.WriteStatus(current(server, holder), ips, pool, fromSettings, origin));
       case Request.ReadService(ServiceKey key) when readsFromCache(from, key) ->
           from.cache.containsKey(key) ? new Reply.Found(from.cache.get(key)) : new Reply.NotFound();
       case Request.ReadPools _ when this == POOLS_READ_FROM_THE_CACHE ->

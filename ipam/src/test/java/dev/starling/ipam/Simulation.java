@@ -121,13 +121,23 @@ final class Simulation {
   }
 
   void run() {
+    run(this::editService, this::editPools);
+  }
+
+  /** Runs with fresh allocators on what the caller has put into the server, and with its edits. */
+  void run(Runnable edit) {
+    speakers.replaceAll(_ -> start());
+    run(edit, () -> {});
+  }
+
+  private void run(Runnable editService, Runnable editPools) {
     for (step = 0; step < STEPS; step++) {
       now += random.nextInt(20) == 0 ? random.nextLong(3 * SECOND) : random.nextLong(SECOND / 100);
       int dice = random.nextInt(1000);
       if (dice < 70) {
-        editService();
+        editService.run();
       } else if (dice < 80 && !narrow) {
-        editPools();
+        editPools.run();
       } else if (dice < 110) {
         disturb(random.nextInt(3));
       } else if (dice < 400) {

@@ -24,7 +24,7 @@ final class Watcher {
 
   Watcher(ApiServerModel server, Role role, long now) {
     this.server = server;
-    allocator = new Allocator("", server.hasSegment);
+    allocator = new Allocator(List.of("", "second"), server.hasSegment);
     allocator.accept(new Input.RoleChanged(role), now);
     allocator.accept(new Input.NamespacesChanged(Map.of("default", new TreeMap<>())), now);
     allocator.accept(new Input.ReservedChanged(Set.of()), now);
@@ -53,6 +53,7 @@ final class Watcher {
   }
 
   void watchPools(int events, long now) {
+    allocator.accept(new Input.OthersChanged(server.others), now);
     for (int i = 0; i < events && poolsSeen < server.poolLog.size(); i++) {
       allocator.accept(new Input.PoolsChanged(server.poolLog.get(poolsSeen++)), now);
     }

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,16 @@ import org.jspecify.annotations.Nullable;
 /** Adds entries to the claim of an IP, and removes those that are obsolete. */
 public final class Claims {
   private final Api api;
+  private final BiPredicate<Service, Service> mayShare;
 
+  /** Creates claims for releasing only. */
   public Claims(Api api) {
+    this(api, (_, _) -> false);
+  }
+
+  /** {@code mayShare} says whether a Service may have an IP of another. */
+  public Claims(Api api, BiPredicate<Service, Service> mayShare) {
+    this.mayShare = mayShare;
     this.api = api;
   }
 
@@ -153,7 +162,7 @@ public final class Claims {
         next();
       } else if (joiner != null && joiner.uid().equals(entry.uid())) {
         then.accept(new Outcome.Overtaken());
-      } else if (joiner == null ? holds : Sharing.conflict(joiner, service) == null) {
+      } else if (joiner == null ? holds : mayShare.test(joiner, service)) {
         kept.add(entry);
         next();
       } else if (holds || fenced) {

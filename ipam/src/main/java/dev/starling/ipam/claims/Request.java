@@ -39,9 +39,15 @@ public sealed interface Request {
    * Sets the IPs of the status and the annotations with the pool in one write, on condition of the
    * Service's uid and version. Without IPs it removes all. Answered by {@link Reply.Found} with the
    * new Service, {@link Reply.Conflict} or {@link Reply.NotFound}.
+   *
+   * @param origin the value of {@link Annotations#ORIGIN}; empty for none
    */
-  record WriteStatus(Claim.Holder service, List<ServiceIp> ips, String pool, boolean fromSettings)
+  record WriteStatus(
+      Claim.Holder service, List<ServiceIp> ips, String pool, boolean fromSettings, String origin)
       implements Request {}
+
+  /** Replaces the finalizers. Has the conditions and answers of {@link WriteStatus}. */
+  record WriteFinalizers(Claim.Holder service, List<String> finalizers) implements Request {}
 
   /**
    * Sets {@link Annotations#FENCE} to the Service's version, which changes that version. Has the

@@ -1,5 +1,6 @@
 package dev.starling.ipam.model;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,10 +23,33 @@ public final class Annotations {
 
   public static final String SETTINGS = "settings";
 
+  /** Names the {@link Origin} of a Service, and the IPs with which Starling has accepted it. */
+  public static final String ORIGIN = "starling.dev/origin";
+
+  public static final String KUBE_VIP_IPS = "kube-vip.io/loadbalancerIPs";
+  public static final String KUBE_VIP_HOST = "kube-vip.io/vipHost";
+
+  /** The addresses that kube-vip has leased by DHCP, or is to ask for. */
+  public static final String KUBE_VIP_LEASE = "kube-vip.io/requestedIP";
+
+  public static final String CILIUM_IPS = "ips";
+  public static final String CILIUM_KEY = "sharing-key";
+  public static final String CILIUM_NAMESPACES = "sharing-cross-namespace";
+  public static final String CILIUM_DIFFERENT_PODS = "sharing-permit-different-pods";
+  public static final String CILIUM_PREFIX = "lbipam.cilium.io/";
+  public static final String CILIUM_OLD_PREFIX = "io.cilium/lb-ipam-";
+
+  static final List<String> CILIUM_READ =
+      Stream.of(CILIUM_IPS, CILIUM_KEY, CILIUM_NAMESPACES, CILIUM_DIFFERENT_PODS)
+          .flatMap(name -> Stream.of(CILIUM_PREFIX + name, CILIUM_OLD_PREFIX + name))
+          .toList();
+
   /** The names of all annotations that are read. */
   public static final Set<String> READ =
       Stream.concat(
-              Stream.of(POOL_SOURCE),
+              Stream.concat(
+                  Stream.of(POOL_SOURCE, ORIGIN, KUBE_VIP_IPS, KUBE_VIP_HOST, KUBE_VIP_LEASE),
+                  CILIUM_READ.stream()),
               Stream.of(POOL, IPS, SHARING_KEY, FROM_POOL)
                   .flatMap(name -> Stream.of(PREFIX + name, OLD_PREFIX + name)))
           .collect(Collectors.toUnmodifiableSet());
@@ -34,7 +58,31 @@ public final class Annotations {
 
   /** Returns the value under either prefix. The current prefix wins, even with an empty value. */
   public static String value(Map<String, String> annotations, String name) {
-    String value = annotations.get(PREFIX + name);
-    return value != null ? value : annotations.getOrDefault(OLD_PREFIX + name, "");
+    return annotations.getOrDefault(inForce(annotations, PREFIX, OLD_PREFIX, name), "");
+  }
+
+  /** Returns the value under either of Cilium's prefixes, by the same rule. */
+  public static String cilium(Map<String, String> annotations, String name) {
+    return annotations.getOrDefault(
+        inForce(annotations, CILIUM_PREFIX, CILIUM_OLD_PREFIX, name), "");
+  }
+
+  /** Returns the full name of the annotation whose request for IPs counts; empty for none. */
+  public static String requestingIps(Map<String, String> annotations) {
+    for (String name :
+        List.of(
+            inForce(annotations, PREFIX, OLD_PREFIX, IPS),
+            inForce(annotations, CILIUM_PREFIX, CILIUM_OLD_PREFIX, CILIUM_IPS),
+            KUBE_VIP_IPS)) {
+      if (!annotations.getOrDefault(name, "").isEmpty()) {
+        return name;
+      }
+    }
+    return "";
+  }
+
+  private static String inForce(
+      Map<String, String> annotations, String prefix, String oldPrefix, String name) {
+    return (annotations.containsKey(prefix + name) ? prefix : oldPrefix) + name;
   }
 }

@@ -9,6 +9,9 @@ package dev.starling.ipam.model;
 public record Notice(
     String namespace, String name, String uid, boolean warning, String reason, String message) {
 
+  /** The reason of a Warning that a Service gets once for each message. */
+  public static final String IGNORED = "annotationIgnored";
+
   public static Notice about(Service service, boolean warning, String reason, String message) {
     ServiceKey key = service.key();
     return new Notice(key.namespace(), key.name(), service.uid(), warning, reason, message);

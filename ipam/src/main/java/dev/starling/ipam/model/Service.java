@@ -12,10 +12,11 @@ import java.util.SortedMap;
  *
  * @param version {@code metadata.resourceVersion}
  * @param created {@code metadata.creationTimestamp}; the order of the texts is that of the times
- * @param annotations those in {@link Annotations#READ}
+ * @param annotations those in {@link Annotations#READ}, and without their values some that are
+ *     ignored
  * @param ips the IPs of {@code status.loadBalancer.ingress}, in order
- * @param foreignMark what shows that another allocator manages the Service, such as "the label
- *     implementation=kube-vip" or "a host name in its status"; empty if nothing does
+ * @param foreignMark what shows that an allocator other than an {@link Origin} manages the Service,
+ *     such as "a host name in its status"; empty if nothing does
  */
 public record Service(
     ServiceKey key,
@@ -26,7 +27,8 @@ public record Service(
     Map<String, String> annotations,
     Spec spec,
     List<ServiceIp> ips,
-    String foreignMark) {
+    String foreignMark,
+    Leftovers leftovers) {
 
   /** The oldest first, in the order in which the speakers settle a conflict over an IP. */
   public static final Comparator<Service> BY_AGE =
@@ -65,12 +67,18 @@ public record Service(
 
   /** Returns the annotation with the requested IPs; empty for none. */
   public String requestedIps() {
-    return Annotations.value(annotations, Annotations.IPS);
+    return annotations.getOrDefault(Annotations.requestingIps(annotations), "");
   }
 
-  /** Returns the sharing key; empty for none. */
+  /** Returns MetalLB's sharing key, or else Cilium's; empty for none. */
   public String sharingKey() {
-    return Annotations.value(annotations, Annotations.SHARING_KEY);
+    String key = Annotations.value(annotations, Annotations.SHARING_KEY);
+    return key.isEmpty() ? Annotations.cilium(annotations, Annotations.CILIUM_KEY) : key;
+  }
+
+  /** Returns the value of {@link Annotations#ORIGIN}; empty for none. */
+  public String recordedOrigin() {
+    return annotations.getOrDefault(Annotations.ORIGIN, "");
   }
 
   /** Returns the pool that an allocator recorded with the IPs; empty for none. */

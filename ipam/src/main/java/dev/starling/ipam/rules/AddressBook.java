@@ -42,7 +42,7 @@ public final class AddressBook {
    *
    * @param edited the version of its last edit that could collide with a sharer; 0 if none was seen
    */
-  private record Entry(Service service, long edited, List<ServiceIp> planned) {
+  private record Entry(Service service, long edited, List<ServiceIp> planned, Tenure tenure) {
     List<ServiceIp> ips() {
       return planned.isEmpty()
           ? service.ips()
@@ -70,16 +70,18 @@ public final class AddressBook {
 
   /** Adds a Service of the first list. Among those, age settles a conflict. */
   public void load(Service service) {
-    replace(service.key(), new Entry(service, 0, List.of()));
+    replace(service.key(), new Entry(service, 0, List.of(), Tenure.of(service)));
   }
 
   public void put(Service service) {
     Entry old = entries.get(service.key());
     if (old == null || !old.service.uid().equals(service.uid())) {
-      replace(service.key(), new Entry(service, service.version(), List.of()));
+      replace(service.key(), new Entry(service, service.version(), List.of(), Tenure.of(service)));
     } else {
       long edited = Sharing.mayCollide(old.service, service) ? service.version() : old.edited;
-      replace(service.key(), new Entry(service, edited, old.planned));
+      replace(
+          service.key(),
+          new Entry(service, edited, old.planned, old.tenure.after(old.service, service)));
     }
   }
 
@@ -91,7 +93,7 @@ public final class AddressBook {
   public void plan(ServiceKey key, List<ServiceIp> ips) {
     Entry old = entries.get(key);
     if (old != null && !old.planned.equals(ips)) {
-      replace(key, new Entry(old.service, old.edited, ips));
+      replace(key, new Entry(old.service, old.edited, ips, old.tenure));
     }
   }
 
@@ -202,6 +204,10 @@ public final class AddressBook {
         .filter(ip -> !pool.avoids(ip) && !holders(ip).isEmpty())
         .distinct()
         .count();
+  }
+
+  Tenure tenure(Service service) {
+    return entry(service.key()).tenure;
   }
 
   List<ServiceIp> planned(ServiceKey key) {

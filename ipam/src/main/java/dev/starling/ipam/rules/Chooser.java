@@ -19,16 +19,18 @@ final class Chooser {
   private static final int REASONS_MAX = 4;
 
   private final Service service;
+  private final Responsibility responsibility;
   private final PoolTable table;
   private final Namespaces namespaces;
   private final AddressBook book;
   private final List<ServiceIp> ipsOfPartners;
 
-  Chooser(Service service, PoolTable table, Namespaces namespaces, AddressBook book) {
+  Chooser(Service service, Rules rules) {
     this.service = service;
-    this.table = table;
-    this.namespaces = namespaces;
-    this.book = book;
+    responsibility = rules.responsibility();
+    table = rules.table();
+    namespaces = rules.namespaces();
+    book = rules.book();
     ipsOfPartners = book.ipsOfPartners(service);
   }
 
@@ -42,13 +44,19 @@ final class Chooser {
     if (!requested.isEmpty()) {
       return requestedIps(requested);
     }
+    List<ServiceIp> cleared = book.tenure(service).cleared();
+    if (!cleared.isEmpty() && requestedIps(cleared) instanceof Decision.Write write) {
+      return write;
+    }
     return service.requestedPool().isEmpty() ? automatic() : requestedPool();
   }
 
   private Decision requestedIps(List<ServiceIp> ips) {
     List<Family> families = service.spec().families();
-    if (ips.size() != families.size()
-        || !families.containsAll(ips.stream().map(Family::of).toList())) {
+    boolean fits =
+        ips.size() == families.size()
+            && families.containsAll(ips.stream().map(Family::of).toList());
+    if (!fits && !RequestedIps.isFreeForm(service)) {
       return invalid("the Service requests " + ips + ", but its IP families are " + families);
     }
     Pool pool = table.having(ips);
@@ -195,7 +203,7 @@ final class Chooser {
     List<Service> others =
         book.users(ip).stream().filter(other -> !other.key().equals(service.key())).toList();
     for (Service other : others) {
-      String conflict = Sharing.conflict(service, other);
+      String conflict = Sharing.conflict(service, other, responsibility);
       if (conflict != null) {
         return "Service " + other.key() + " has " + ip + ", and " + conflict;
       }

@@ -4,26 +4,29 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Family;
 import dev.starling.ipam.model.Finding.Cause;
+import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.rules.Decision.Refuse;
 import dev.starling.ipam.rules.Decision.Withdrawal;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides whether a Service keeps its IPs, and has new ones chosen if it does not.
- *
- * @param loadBalancerClass of the Services to assign to; empty for those without a class
- */
+/** Decides whether a Service keeps its IPs, and has new ones chosen if it does not. */
 public record Rules(
-    String loadBalancerClass, PoolTable table, Namespaces namespaces, AddressBook book) {
+    Responsibility responsibility, PoolTable table, Namespaces namespaces, AddressBook book) {
 
   /** Returns the decision for a Service that is in the book. */
   public Decision decide(Service service) {
-    if (!service.spec().loadBalancerClass().equals(loadBalancerClass)) {
+    if (!responsibility.coversClass(service)) {
       return otherClass(service);
+    }
+    if (!responsibility.isKnown(service)) {
+      return new Decision.Wait();
     }
     String mark = foreignMark(service);
     if (mark != null) {
@@ -38,20 +41,36 @@ public record Rules(
     if (namespaces.lacksLabelsFor(service, table.pools())) {
       return new Decision.Wait();
     }
-    var chooser = new Chooser(service, table, namespaces, book);
-    return service.ips().isEmpty()
-        ? chooser.choose(requested.ips())
-        : review(service, requested.ips(), chooser);
+    var chooser = new Chooser(service, this);
+    if (service.ips().isEmpty()) {
+      return chooser.choose(requested.ips());
+    }
+    return new Adoption(this).temper(service, review(service, requested.ips(), chooser));
+  }
+
+  /** Returns whether the Service is this allocator's. */
+  public boolean manages(Service service) {
+    return responsibility.covers(service) && foreignMark(service) == null;
+  }
+
+  /** Returns whether {@code service} may have an IP of {@code other}. */
+  public boolean mayShare(Service service, Service other) {
+    return Sharing.conflict(service, other, responsibility) == null;
   }
 
   /** A malformed request is no reason to take an IP away, but it protects from no other reason. */
   private Decision malformed(Service service, String error) {
     if (service.ips().isEmpty()
+        || book.tenure(service).inherited()
         || familyError(service) != null
         || namespaces.lacksLabelsFor(service, table.pools())) {
       return invalid(error);
     }
-    Decision review = review(service, List.of(), new Chooser(service, table, namespaces, book));
+    Decision review =
+        review(
+            service,
+            RequestedIps.isFreeForm(service) ? service.ips() : List.of(),
+            new Chooser(service, this));
     return review instanceof Decision.Write write && write.withdrawal() != null
         ? new Decision.Write(List.of(), "", write.withdrawal())
         : invalid(error);
@@ -70,7 +89,9 @@ public record Rules(
                 .formatted(
                     service.ips(),
                     RequestedIps.quoted(service.spec().loadBalancerClass()),
-                    RequestedIps.quoted(loadBalancerClass)))
+                    responsibility.classes().stream()
+                        .map(RequestedIps::quoted)
+                        .collect(Collectors.joining(" or "))))
         : new Decision.Leave();
   }
 
@@ -80,8 +101,9 @@ public record Rules(
   }
 
   private @Nullable String foreignMark(Service service) {
-    if (!service.foreignMark().isEmpty()) {
-      return service.foreignMark();
+    String mark = responsibility.foreignMark(service);
+    if (mark != null) {
+      return mark;
     }
     List<ServiceIp> ips = service.ips();
     if (ips.isEmpty() || !service.recordedPool().isEmpty()) {
@@ -90,7 +112,9 @@ public record Rules(
     if (ips.stream().anyMatch(book::isReserved)) {
       return "the address of a node in its status, as from k3s's servicelb";
     }
-    return table.having(ips) == null ? ips + " from outside the pools" : null;
+    // The load balancer that has marked the Service is gone, so nothing else announces these IPs.
+    boolean orphaned = Stream.of(Origin.values()).anyMatch(each -> each.markOn(service) != null);
+    return table.having(ips) == null && !orphaned ? ips + " from outside the pools" : null;
   }
 
   private static @Nullable String familyError(Service service) {
@@ -112,7 +136,10 @@ public record Rules(
     Pool pool = table.having(service.ips());
     Withdrawal withdrawal = ownCause(service, requested, pool);
     if (withdrawal == null) {
-      withdrawal = sharingConflict(service);
+      var adoption = new Adoption(this);
+      withdrawal =
+          sharingConflict(
+              service, other -> book.outranks(other, service) && !adoption.isPending(other));
     }
     if (withdrawal != null) {
       return replace(service, withdrawal, chooser.choose(requested));
@@ -139,8 +166,11 @@ public record Rules(
     List<Family> held = service.ips().stream().map(Family::of).sorted().toList();
     List<Family> families = service.spec().families().stream().sorted().toList();
     String wanted = service.requestedPool();
+    boolean anyFamilies = !requested.isEmpty() && RequestedIps.isFreeForm(service);
     String why;
-    if (!held.equals(families) && !(held.size() == 1 && prefersDualStack(service))) {
+    if (!anyFamilies
+        && !held.equals(families)
+        && !(held.size() == 1 && prefersDualStack(service))) {
       why = "the Service's IP families are " + families;
     } else if (!requested.isEmpty() && !Set.copyOf(requested).equals(Set.copyOf(service.ips()))) {
       why = "the Service requests " + requested;
@@ -154,11 +184,11 @@ public record Rules(
     return new Withdrawal(why, false, null);
   }
 
-  private @Nullable Withdrawal sharingConflict(Service service) {
+  @Nullable Withdrawal sharingConflict(Service service, Predicate<Service> counts) {
     for (ServiceIp ip : service.ips()) {
       for (Service other : book.holders(ip)) {
-        boolean rival = Sharing.sameAllocator(service, other) && book.outranks(other, service);
-        String conflict = rival ? Sharing.conflict(service, other) : null;
+        boolean rival = counts.test(other) && responsibility.covers(other);
+        String conflict = rival ? Sharing.conflict(service, other, responsibility) : null;
         if (conflict != null) {
           String why = "Service " + other.key() + " has " + ip + ", and " + conflict;
           return new Withdrawal(why, false, other.key());
@@ -204,7 +234,7 @@ public record Rules(
     return kept("The Service keeps " + service.ips() + " although " + cause + ". " + remedy);
   }
 
-  private static Decision kept(String text) {
+  static Decision kept(String text) {
     return new Refuse(Cause.KEPT, "IPKept", text);
   }
 
@@ -225,7 +255,9 @@ public record Rules(
       // The election hashes the first IP, so it stays first.
       return new Decision.Write(List.of(ips.getFirst(), added), pool.name(), null);
     }
-    if (!pool.name().equals(service.recordedPool()) || !isFromCurrentSource(service)) {
+    if (!pool.name().equals(service.recordedPool())
+        || !isFromCurrentSource(service)
+        || !new Adoption(this).originToRecord(service, ips).equals(service.recordedOrigin())) {
       return new Decision.Write(ips, pool.name(), null);
     }
     return incomplete

@@ -22,6 +22,7 @@ abstract class RulesCase {
   final AddressBook book = new AddressBook(_ -> {});
   final Map<String, SortedMap<String, String>> namespaces =
       new HashMap<>(Map.of("default", new TreeMap<>()));
+  Responsibility responsibility = Responsibility.alone(List.of(""));
   private List<Pool> pools = List.of(LAN);
 
   void pools(Pool... all) {
@@ -40,7 +41,8 @@ abstract class RulesCase {
       book.put(service);
     }
     var table = new PoolTable(new Pools(pools, false));
-    Decision decision = new Rules("", table, new Namespaces(namespaces), book).decide(service);
+    Decision decision =
+        new Rules(responsibility, table, new Namespaces(namespaces), book).decide(service);
     if (!known) {
       book.remove(service.key());
     }

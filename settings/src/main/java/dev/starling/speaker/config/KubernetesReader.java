@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ final class KubernetesReader {
         metallb == null ? own : metallb,
         withDefault(section, KubernetesSettings.POD_SELECTOR),
         secret(section, generateKey),
-        withDefault(section, KubernetesSettings.LOAD_BALANCER_CLASS),
+        classes(section),
         states,
         text(section.get(KubernetesSettings.DRAIN_ANNOTATION)),
         excluded(section.get(KubernetesSettings.EXCLUDE_INTERFACES)),
@@ -73,6 +74,24 @@ final class KubernetesReader {
         assign,
         generateKey,
         deadNodes);
+  }
+
+  private static List<String> classes(Section section) {
+    String single = withDefault(section, KubernetesSettings.LOAD_BALANCER_CLASS);
+    Value list = section.get(KubernetesSettings.LOAD_BALANCER_CLASSES);
+    Set<String> classes = new TreeSet<>();
+    for (Value item : list.isEmpty() ? List.<Value>of() : list.items()) {
+      String name = isOff(item) ? "" : item.text("a class, or \"\" for Services without one", 253);
+      if (name != null && !name.matches("[\\w./-]*")) {
+        item.refuse("is no class", "write a name such as example.com/lan, or \"\" for none");
+      } else if (name != null && !classes.add(name)) {
+        item.refuseRepeat();
+      }
+    }
+    if (!classes.isEmpty() && !single.isEmpty()) {
+      list.fault("is set beside loadBalancerClass", "move that class into this list");
+    }
+    return classes.isEmpty() ? List.of(single) : List.copyOf(classes);
   }
 
   private static boolean isOn(Value value) {

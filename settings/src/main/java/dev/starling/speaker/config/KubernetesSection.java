@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kubeconfig null for the access of a Pod
  * @param secret empty for none
- * @param loadBalancerClass empty for Services without one
+ * @param loadBalancerClasses sorted and at least one; an empty text for Services without a class
  * @param excludeInterfaces regular expressions, all of which compile
  * @param autoRotate null for never
  */
@@ -23,7 +23,7 @@ public record KubernetesSection(
     String metallbNamespace,
     String podSelector,
     String secret,
-    String loadBalancerClass,
+    List<String> loadBalancerClasses,
     NodeStates nodeStates,
     @Nullable String drainAnnotation,
     List<String> excludeInterfaces,

@@ -57,6 +57,10 @@ final class KubernetesSettings {
       ROWS.row("loadBalancerClass", Kind.TEXT, 1, 253)
           .otherwise("Services without one")
           .doc("Class of the Services to handle. With `assign`, a change needs a restart.");
+  static final Setting LOAD_BALANCER_CLASSES =
+      ROWS.row("loadBalancerClasses", Kind.NAMES, 0, 16)
+          .otherwise("`loadBalancerClass`")
+          .doc("Several classes in its place; `\"\"` stands for Services without one.");
   static final Setting IGNORE_EXCLUDE_LABEL =
       ROWS.flag("ignoreExcludeLabel")
           .doc("Ignores the label `node.kubernetes.io/exclude-from-external-load-balancers`.");

@@ -43,7 +43,7 @@ public final class ReleasedViews {
         all.metallbNamespace(),
         all.podSelector(),
         all.secret(),
-        all.loadBalancerClass(),
+        all.loadBalancerClasses().getFirst(),
         new KubernetesConfig.NodeStates(
             nodes.ignoreExcludeLabel(), nodes.notReady(), nodes.outOfService(), nodes.cordoned()),
         all.drainAnnotation(),

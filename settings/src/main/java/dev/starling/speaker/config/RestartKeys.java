@@ -52,9 +52,13 @@ public final class RestartKeys {
     compare(AssignTable.ASSIGN.key(), SpeakerSettings::assigns);
     compare(AssignTable.GENERATE_KEY.key(), SpeakerSettings::generatesKey);
     if (was.assigns() && next.kubernetes() != null) {
+      boolean several = next.kubernetes().loadBalancerClasses().size() > 1;
       compare(
-          KubernetesSettings.LOAD_BALANCER_CLASS.key(),
-          it -> Objects.requireNonNull(it.kubernetes()).loadBalancerClass());
+          (several
+                  ? KubernetesSettings.LOAD_BALANCER_CLASSES
+                  : KubernetesSettings.LOAD_BALANCER_CLASS)
+              .key(),
+          it -> Objects.requireNonNull(it.kubernetes()).loadBalancerClasses());
     }
   }
 

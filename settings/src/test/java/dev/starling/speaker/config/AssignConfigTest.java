@@ -11,6 +11,7 @@ import dev.starling.speaker.kube.model.LabelSelector.Requirement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -198,6 +199,32 @@ class AssignConfigTest {
     assertThat(RestartKeys.between(good(before, Map.of()), good(after, Map.of()), null)).isEmpty();
     assertThat(RestartKeys.between(good(before, ALL_SET), good(after, ALL_SET), null))
         .containsExactly("kubernetes.loadBalancerClass");
+  }
+
+  @Test
+  void severalClassesAreASetInPlaceOfTheOne() {
+    String file = "keyFile: key\nkubernetes:\n  loadBalancerClasses: ";
+    var both = good(file + "[a.b/c, '']", ALL_SET);
+    assertThat(Objects.requireNonNull(both.kubernetes()).loadBalancerClasses())
+        .containsExactly("", "a.b/c");
+    assertThat(RestartKeys.between(good(file + "['', a.b/c]", ALL_SET), both, null)).isEmpty();
+    assertThat(RestartKeys.between(good(file + "[]", ALL_SET), both, null))
+        .containsExactly("kubernetes.loadBalancerClasses");
+    Map.of(
+            "[a, a]",
+            "is given twice",
+            "[a b]",
+            "is no class",
+            "[a, null]",
+            "for Services without one",
+            "[a]\n  loadBalancerClass: b",
+            "move that class into this list")
+        .forEach(
+            (value, fault) ->
+                assertThat(faults(file + value, ALL_SET))
+                    .singleElement()
+                    .asString()
+                    .contains(fault));
   }
 
   static List<String> faults(String yaml, Map<String, String> environment) {

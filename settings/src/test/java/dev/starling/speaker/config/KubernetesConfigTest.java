@@ -28,6 +28,7 @@ class KubernetesConfigTest {
         podSelector: app=starling
         secret: ""
         loadBalancerClass: example.com/l2
+        loadBalancerClasses: []
         ignoreExcludeLabel: true
         notReady: true
         outOfService: true

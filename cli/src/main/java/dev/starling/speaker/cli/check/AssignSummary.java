@@ -8,6 +8,7 @@ import dev.starling.speaker.config.assign.PoolOptions.ServiceAllocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** What {@code starling check} prints about assigning IPs, the key and dead nodes. */
 final class AssignSummary {
@@ -18,11 +19,13 @@ final class AssignSummary {
 
     List<String> lines = new ArrayList<>();
     if (kubernetes != null && kubernetes.assign()) {
-      String type = kubernetes.loadBalancerClass();
+
       lines.add(
           "assign: to Services %s, from the IPAddressPools in namespace %s%s"
               .formatted(
-                  type.isEmpty() ? "without a class" : "of class " + type,
+                  kubernetes.loadBalancerClasses().stream()
+                      .map(name -> name.isEmpty() ? "without a class" : "of class " + name)
+                      .collect(Collectors.joining(" or ")),
                   kubernetes.metallbNamespace(),
                   kubernetes.pools().isEmpty()
                       ? "; this file has no pool"

@@ -2,20 +2,21 @@ package dev.starling.speaker.kube.assign;
 
 import dev.starling.speaker.kube.KubeResource;
 import dev.starling.speaker.kube.KubeTimes;
+import java.util.List;
 
 /**
  * The settings of an {@link Assigner} that do not change while it runs.
  *
  * @param namespace of the speakers, and of the claims
  * @param metallbNamespace of the IPAddressPools
- * @param loadBalancerClass empty for Services without a class
+ * @param loadBalancerClasses with an empty text for Services without a class
  * @param events whether to post Events
  */
 public record AssignOptions(
     String node,
     String namespace,
     String metallbNamespace,
-    String loadBalancerClass,
+    List<String> loadBalancerClasses,
     boolean events,
     KubeTimes times) {
 

@@ -96,7 +96,7 @@ public final class Assigner implements AutoCloseable {
     probing = segment != null;
     Segment asked = segment != null ? segment : _ -> Map.of();
     sender = decorator.apply(new RequestSender(api, options, () -> settingsPools, asked)::send);
-    status = new Allocator(options.loadBalancerClass(), probing).status();
+    status = new Allocator(options.loadBalancerClasses(), probing).status();
   }
 
   /** Whether a reason to wait is part of every start. */
@@ -172,7 +172,7 @@ public final class Assigner implements AutoCloseable {
 
   /** The life of one allocator. */
   private final class Session {
-    private final Allocator allocator = new Allocator(options.loadBalancerClass(), probing);
+    private final Allocator allocator = new Allocator(options.loadBalancerClasses(), probing);
     private final OpenCalls calls = new OpenCalls(sender, log, wakeUps::release);
 
     /** The counters go on from those of an allocator that has failed. */

@@ -30,11 +30,13 @@ import dev.starling.speaker.kube.inputs.ReadFault;
 import dev.starling.speaker.kube.store.HeapShare;
 import dev.starling.speaker.kube.writer.ApiRequest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -97,6 +99,8 @@ final class RequestSender {
           service(patch(path(write.service().key()) + "/status", Bodies.status(write)));
       case Request.Fence(Claim.Holder service) ->
           service(patch(path(service.key()) + "/status", Bodies.fence(service)));
+      case Request.WriteFinalizers(Claim.Holder service, var finalizers) ->
+          service(patch(path(service.key()) + "/status", Bodies.finalizers(service, finalizers)));
       case Request.ReadPools(String namespace) ->
           new Reply.PoolsRead(readPools(), readLabels(namespace));
       case Request.WriteUsage(String pool, Usage usage) ->
@@ -139,6 +143,7 @@ final class RequestSender {
       case Request.ReadService read -> "get the Service " + read.key();
       case Request.WriteStatus write -> "patch the status of " + write.service().key();
       case Request.Fence fence -> "patch the status of " + fence.service().key();
+      case Request.WriteFinalizers write -> "remove a finalizer of " + write.service().key();
       case Request.ReadPools read -> "read the pools and the namespace " + read.namespace();
       case Request.WriteUsage write -> "patch the status of the pool " + write.pool();
       case Request.Probe _ -> "probe the segment";
@@ -187,7 +192,13 @@ final class RequestSender {
       return new Reply.Done();
     }
     String namespace = aboutPool ? options.metallbNamespace() : notice.namespace();
-    long serial = ThreadLocalRandom.current().nextLong();
+    // The API server refuses a second Event of one name, so the next leader repeats none.
+    long serial =
+        notice.reason().equals(Notice.IGNORED)
+            ? UUID.nameUUIDFromBytes(
+                    (notice.uid() + notice.message()).getBytes(StandardCharsets.UTF_8))
+                .getMostSignificantBits()
+            : ThreadLocalRandom.current().nextLong();
     return write(
         post(
             "/api/v1/namespaces/" + KubeResource.encode(namespace) + "/events",

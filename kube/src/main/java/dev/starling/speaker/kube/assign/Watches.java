@@ -36,6 +36,7 @@ final class Watches {
   private final ReentrantLock lock;
   private final Runnable wakeUp;
   private final List<KindWatch<ObjectName>> controllers = new ArrayList<>();
+  private final OtherBalancers others;
   private final KindWatch<SortedMap<String, String>> namespaces;
 
   /** Runs only while no controller of MetalLB does, so that it begins with a fresh list. */
@@ -56,10 +57,11 @@ final class Watches {
     this.options = options;
     this.lock = lock;
     this.wakeUp = wakeUp;
+    others = new OtherBalancers(options.loadBalancerClasses(), kind -> open(kind, PODS_BYTES));
     for (String selector : ControllerPodReader.SELECTORS) {
       var reader =
           new ControllerPodReader(
-              options.loadBalancerClass(), options.namespace(), options.metallbNamespace());
+              options.loadBalancerClasses(), options.namespace(), options.metallbNamespace());
       controllers.add(
           open(KubeResource.labelled("pods", "/api/v1/pods", selector, reader), PODS_BYTES));
     }
@@ -99,6 +101,14 @@ final class Watches {
             cluster == null ? Assigner.NO_SNAPSHOT : clusterProblem,
             poolProblem,
             watch == null ? "" : watch.problem());
+    boolean resumes = problem.isEmpty() && isSuspended();
+    if (watch != null && resumes) {
+      watch.objects().forEach(others::saw);
+    }
+    // A Service that waits for this answer could lose its requested IP to one that does not.
+    if (!others.collect(inputs) && resumes) {
+      problem = Assigner.LOADING;
+    }
     if (watch != null && problem.isEmpty()) {
       collectServices(watch, inputs);
     } else if (!problem.equals(suspension)) {
@@ -180,12 +190,17 @@ final class Watches {
   private void collectServices(KindWatch<Service> watch, List<Input> inputs) {
     KindWatch.News<Service> news = watch.takeNews();
     if (news.relisted() || isSuspended()) {
-      inputs.add(new Input.ServicesListed(watch.objects()));
+      List<Service> all = watch.objects();
+      all.forEach(others::saw);
+      inputs.add(new Input.ServicesListed(all));
       return;
     }
     for (KindWatch.Change<Service> event : news.events()) {
       Service service = event.object();
       ObjectName name = event.name();
+      if (service != null) {
+        others.saw(service);
+      }
       inputs.add(
           service == null
               ? new Input.ServiceRemoved(new ServiceKey(name.namespace(), name.name()))
@@ -201,6 +216,7 @@ final class Watches {
   void close() {
     controllers.forEach(KindWatch::close);
     namespaces.close();
+    others.close();
     if (services != null) {
       services.close();
     }

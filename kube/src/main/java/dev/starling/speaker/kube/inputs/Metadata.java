@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.model.ObjectName;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -24,6 +25,8 @@ public final class Metadata {
   private SortedMap<String, String> labels = Collections.emptySortedMap();
   private SortedMap<String, String> annotations = Collections.emptySortedMap();
   private boolean tooManyLabels;
+  private List<String> finalizers = List.of();
+  private boolean deleted;
 
   private Metadata(
       Predicate<String> labelWanted,
@@ -92,6 +95,8 @@ public final class Metadata {
       case "uid" -> uid = Json.textOrEmpty(json);
       case "creationTimestamp" -> created = Json.textOrEmpty(json);
       case "resourceVersion" -> version = Json.textOrEmpty(json);
+      case "finalizers" -> finalizers = Json.texts(json);
+      case "deletionTimestamp" -> deleted = !Json.textOrEmpty(json).isEmpty();
       case "labels" -> readLabels(json);
       case "annotations" -> annotations = Json.map(json, annotationWanted);
       default -> {}
@@ -130,6 +135,11 @@ public final class Metadata {
 
   public String created() {
     return created;
+  }
+
+  /** The finalizers that a deletion waits for; none if the object is not being deleted. */
+  public List<String> awaitedFinalizers() {
+    return deleted ? finalizers : List.of();
   }
 
   public String version() {

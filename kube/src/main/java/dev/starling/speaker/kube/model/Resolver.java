@@ -46,6 +46,7 @@ public final class Resolver {
   private static final String AVAILABLE = "available";
 
   private final Rules rules;
+  private final List<String> classes;
   private final String self;
   private final Faults faults = new Faults();
   private final Pools pools;
@@ -66,6 +67,7 @@ public final class Resolver {
 
   private Resolver(Snapshot snapshot, Rules rules, String self, Predicate<String> onLayer2) {
     this.rules = rules;
+    classes = rules.classes();
     this.self = self;
     List<KubeNode> known = knownNodes(snapshot);
     MetalLb metalLb =
@@ -197,7 +199,7 @@ public final class Resolver {
       return withheld(WithheldReason.NOT_LOAD_BALANCER, service.type());
     }
     String loadBalancerClass = Objects.requireNonNullElse(service.loadBalancerClass(), "");
-    if (!loadBalancerClass.equals(rules.loadBalancerClass())) {
+    if (!classes.contains(loadBalancerClass)) {
       return withheld(WithheldReason.OTHER_CLASS, loadBalancerClass);
     }
     ObjectName name = service.name();

@@ -42,9 +42,23 @@ public record Rules(
     pools = List.copyOf(pools);
   }
 
+  /**
+   * Returns a value of {@link #loadBalancerClass} that stands for several; none has a line break.
+   */
+  @Internal
+  public static String anyOf(List<String> classes) {
+    return String.join("\n", classes);
+  }
+
+  List<String> classes() {
+    return List.of(loadBalancerClass.split("\n", -1));
+  }
+
   /** The names of all annotations that count, on whatever kind of object. */
   public SortedSet<String> annotations() {
     SortedSet<String> names = new TreeSet<>(SharedIps.KEYS);
+    names.addAll(SharedIps.KUBE_VIP);
+    names.add(SharedIps.ORIGIN);
     names.add(policyAnnotation);
     names.add(PREFER_ANNOTATION);
     names.add(FAILBACK_ANNOTATION);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** Which Services may share an IP, and which do. */
@@ -17,12 +18,19 @@ public final class SharedIps {
   private static final List<String> ALLOWING =
       List.of("metallb.io/allow-shared-ip", "metallb.universe.tf/allow-shared-ip");
 
-  /** All whose value is a key that Services have to have in common; the last is Cilium's. */
+  private static final List<String> CILIUM =
+      List.of("lbipam.cilium.io/sharing-key", "io.cilium/lb-ipam-sharing-key");
+
+  /** All whose value is a key that Services have to have in common. */
   public static final List<String> KEYS =
-      List.of(
-          "metallb.io/allow-shared-ip",
-          "metallb.universe.tf/allow-shared-ip",
-          "lbipam.cilium.io/sharing-key");
+      Stream.concat(ALLOWING.stream(), CILIUM.stream()).toList();
+
+  /** The annotations that show a Service of kube-vip, which has no key. */
+  static final List<String> KUBE_VIP =
+      List.of("kube-vip.io/loadbalancerIPs", "kube-vip.io/vipHost");
+
+  /** The allocator's record of the same, which outlasts those. */
+  static final String ORIGIN = "starling.dev/origin";
 
   private SharedIps() {}
 
@@ -31,14 +39,25 @@ public final class SharedIps {
     return ALLOWING.stream().anyMatch(key -> service.annotations().containsKey(key));
   }
 
-  /** Whether two Services may have an IP in common: both name the same key for that. */
+  /** Whether two Services may have an IP in common: both name one key, or are kube-vip's. */
   public static boolean mayShare(KubeService one, KubeService other) {
-    String key = keyOf(one);
-    return !key.isEmpty() && key.equals(keyOf(other));
+    return haveKey(one, other, KEYS)
+        || haveKey(one, other, CILIUM)
+        || (isFromKubeVip(one) && isFromKubeVip(other));
   }
 
-  private static String keyOf(KubeService service) {
-    for (String name : KEYS) {
+  private static boolean isFromKubeVip(KubeService service) {
+    return KUBE_VIP.stream().anyMatch(name -> service.annotations().containsKey(name))
+        || service.annotations().getOrDefault(ORIGIN, "").startsWith("kube-vip");
+  }
+
+  private static boolean haveKey(KubeService one, KubeService other, List<String> names) {
+    String key = keyOf(one, names);
+    return !key.isEmpty() && key.equals(keyOf(other, names));
+  }
+
+  private static String keyOf(KubeService service, List<String> names) {
+    for (String name : names) {
       String key = service.annotations().getOrDefault(name, "");
       if (!key.isEmpty()) {
         return key;

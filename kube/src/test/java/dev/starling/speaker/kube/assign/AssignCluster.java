@@ -87,7 +87,7 @@ final class AssignCluster {
   }
 
   static AssignOptions options(String node) {
-    return new AssignOptions(node, HOME, HOME, "", true, TIMES);
+    return new AssignOptions(node, HOME, HOME, List.of(""), true, TIMES);
   }
 
   RequestSender sender(ApiConnection api) {

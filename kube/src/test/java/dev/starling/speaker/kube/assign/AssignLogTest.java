@@ -18,7 +18,8 @@ class AssignLogTest {
   @Test
   void eachEventHasItsFields() {
     var service = new Claim.Holder(new ServiceKey("shop", "web"), "uid", 1);
-    var write = new Request.WriteStatus(service, List.of(ServiceIp.of("192.0.2.2")), "lan", false);
+    var write =
+        new Request.WriteStatus(service, List.of(ServiceIp.of("192.0.2.2")), "lan", false, "");
     try (var captured = new CapturedLog(Assigner.class)) {
       var log = new AssignLog();
       log.status(status("a reason"));

@@ -129,6 +129,7 @@ class AssignerIT {
 
     Set<String> refused =
         new TreeSet<>(List.of("list pods", "watch pods", "list namespaces", "watch namespaces"));
+    refused.addAll(List.of("list ciliumloadbalancerippools", "watch ciliumloadbalancerippools"));
     try (var api = new ApiConnection(access, AssignCluster.TIMES)) {
       for (Request request : everyRequest(cluster.service("first"))) {
         if (cluster.sender(api).send(request) instanceof Reply.Failed(String why, _)) {
@@ -158,8 +159,9 @@ class AssignerIT {
             new Request.UpdateClaim(claim, List.of()),
             new Request.DeleteClaim(claim),
             new Request.ReadService(service.key()),
-            new Request.WriteStatus(holder, List.of(ip), "lan", false),
+            new Request.WriteStatus(holder, List.of(ip), "lan", false, ""),
             new Request.Fence(holder),
+            new Request.WriteFinalizers(holder, List.of()),
             new Request.ReadPools("shop"),
             new Request.WriteUsage("lan", new Usage(0, 0, 1, 0)),
             new Request.Post(Notice.about(service, false, "Test", "a test")));
@@ -433,7 +435,7 @@ class AssignerIT {
     assertThat(sender.send(create)).isEqualTo(new Reply.Done());
     assertThat(Stream.of(update, delete).map(sender::send)).containsOnly(new Reply.Conflict());
 
-    var write = new Request.WriteStatus(old, List.of(ip), "lan", false);
+    var write = new Request.WriteStatus(old, List.of(ip), "lan", false, "");
     assertThat(sender.send(new Request.Fence(old))).isInstanceOf(Reply.Found.class);
     assertThat(sender.send(write)).isEqualTo(new Reply.Conflict());
     cluster.server.delete(SERVICES + "/twice");
@@ -443,10 +445,11 @@ class AssignerIT {
 
     sender.send(
         new Request.WriteStatus(
-            Claim.Holder.of(cluster.service("twice")), List.of(ip), "lan", false));
+            Claim.Holder.of(cluster.service("twice")), List.of(ip), "lan", false, ""));
     assertThat(cluster.ips("twice")).containsExactly("2001:db8::1");
     sender.send(
-        new Request.WriteStatus(Claim.Holder.of(cluster.service("twice")), List.of(), "", false));
+        new Request.WriteStatus(
+            Claim.Holder.of(cluster.service("twice")), List.of(), "", false, ""));
     assertThat(cluster.ips("twice")).isEmpty();
     assertThat(cluster.service("twice").annotations()).isEmpty();
   }

@@ -66,11 +66,16 @@ class ResolverTest {
     ", a, false",
     "'', a, false",
     "a, a, true",
-    "a, b, false"
+    "a, b, false",
+    ", a;, true",
+    "a, ;a, true",
+    "b, ;a, false",
+    ", a;b, false"
   })
   void aClassMustBeTheSpeakersOwn(@Nullable String of, String own, boolean announced) {
     World world = World.of("iris1").ad(everything("all"));
-    world.rules = new Rules(own, NodeRules.DEFAULTS, "p", List.of());
+    world.rules =
+        new Rules(Rules.anyOf(List.of(own.split(";", -1))), NodeRules.DEFAULTS, "p", List.of());
     world.service(
         new KubeService(WEB, "", "", "LoadBalancer", of, null, map(), map(), List.of(IP)),
         ready("iris1"));

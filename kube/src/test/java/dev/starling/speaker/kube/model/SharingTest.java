@@ -36,8 +36,16 @@ class SharingTest {
     assertThat(world.resolve().shared()).isEmpty();
   }
 
-  @Test
-  void ciliumsKeyIsAsGood() {
+  @ParameterizedTest
+  @CsvSource({
+    "lbipam.cilium.io/sharing-key, key",
+    "io.cilium/lb-ipam-sharing-key, key",
+    "kube-vip.io/loadbalancerIPs, 10.20.30.1",
+    "kube-vip.io/vipHost, iris1",
+    "starling.dev/origin, kube-vip 10.20.30.1"
+  })
+  void servicesOfCiliumAndKubeVipShareAsTheyDidThere(String annotation, String value) {
+    assertThat(Rules.DEFAULTS.annotations()).contains(annotation);
     World world = world();
     for (String name : List.of("web", "aaa")) {
       world.service(
@@ -49,7 +57,7 @@ class SharingTest {
               null,
               "Cluster",
               map(),
-              map("lbipam.cilium.io/sharing-key", "key"),
+              map(annotation, value),
               List.of(IP)),
           ready("iris1"));
     }

@@ -65,7 +65,8 @@ public final class OwnReport {
     values.put("detection.observers", String.valueOf(config.detection().observers()));
     KubernetesSection kubernetes = config.kubernetes();
     if (kubernetes != null) {
-      values.put("kubernetes.loadBalancerClass", kubernetes.loadBalancerClass());
+      values.put(
+          "kubernetes.loadBalancerClass", String.join(",", kubernetes.loadBalancerClasses()));
       values.put(
           NodeReport.Settings.DRAIN_ANNOTATION,
           Objects.requireNonNullElse(kubernetes.drainAnnotation(), ""));

@@ -60,7 +60,7 @@ final class AssignFeed implements AutoCloseable {
             node,
             config.namespace(),
             config.metallbNamespace(),
-            config.loadBalancerClass(),
+            config.loadBalancerClasses(),
             config.events(),
             KubeTimes.DEFAULTS);
     var started =

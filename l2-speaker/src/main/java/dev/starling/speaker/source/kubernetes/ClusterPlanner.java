@@ -456,7 +456,7 @@ final class ClusterPlanner {
       pools.add(new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique()));
     }
     return new Rules(
-        kubernetes.loadBalancerClass(),
+        Rules.anyOf(kubernetes.loadBalancerClasses()),
         new NodeRules(
             states.ignoreExcludeLabel(),
             states.notReady(),

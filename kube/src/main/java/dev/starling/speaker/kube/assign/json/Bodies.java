@@ -48,6 +48,7 @@ public final class Bodies {
         JsonBody.of(Annotations.PREFIX + Annotations.FROM_POOL, pool)
             .with(Annotations.OLD_PREFIX + Annotations.FROM_POOL, null)
             .with(Annotations.POOL_SOURCE, source)
+            .with(Annotations.ORIGIN, write.origin().isEmpty() ? null : write.origin())
             .with(Annotations.FENCE, null);
     List<JsonBody> ingress = ips.stream().map(ip -> JsonBody.of("ip", ip.text())).toList();
     return annotate(write.service().uid(), write.service().version(), annotations)
@@ -58,6 +59,11 @@ public final class Bodies {
   public static String fence(Claim.Holder service) {
     var annotations = JsonBody.of(Annotations.FENCE, Long.toString(service.version()));
     return annotate(service.uid(), service.version(), annotations).text();
+  }
+
+  public static String finalizers(Claim.Holder service, List<String> finalizers) {
+    JsonBody metadata = conditions(service.uid(), service.version());
+    return JsonBody.of("metadata", metadata.with("finalizers", finalizers)).text();
   }
 
   public static String usage(Usage usage) {

@@ -27,17 +27,17 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
   /** Where MetalLB is usually installed. */
   private static final Set<String> NAMESPACES = Set.of("metallb-system", "metallb", "kube-system");
 
-  private final String loadBalancerClass;
+  private final List<String> classes;
   private final List<String> ownNamespaces;
 
   /**
-   * Creates a reader for the speakers' class, which is empty for none.
+   * Creates a reader for the speakers' classes, with an empty text for none.
    *
    * @param ownNamespaces those of the speakers and of the pools
    */
-  public ControllerPodReader(String loadBalancerClass, String... ownNamespaces) {
+  public ControllerPodReader(List<String> classes, String... ownNamespaces) {
     this.ownNamespaces = List.of(ownNamespaces);
-    this.loadBalancerClass = loadBalancerClass;
+    this.classes = classes;
   }
 
   @Override
@@ -54,8 +54,7 @@ public final class ControllerPodReader implements ObjectReader<ObjectName> {
   private boolean serves(Draft pod) {
     String served = pod.flag("lb-class");
     boolean unknown = served.contains("$");
-    return !pod.flag("webhook-mode").equals("onlywebhook")
-        && (unknown || served.equals(loadBalancerClass));
+    return !pod.flag("webhook-mode").equals("onlywebhook") && (unknown || classes.contains(served));
   }
 
   private static final class Draft {

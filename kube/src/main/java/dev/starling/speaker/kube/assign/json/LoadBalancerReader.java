@@ -4,8 +4,10 @@ import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
+import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.Metadata;
@@ -14,6 +16,7 @@ import dev.starling.speaker.kube.inputs.ReadFault;
 import dev.starling.speaker.kube.inputs.Shared;
 import dev.starling.speaker.kube.inputs.Weight;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** Reads Services for the allocator. Only those of type LoadBalancer are kept. For one thread. */
 public final class LoadBalancerReader implements ObjectReader<Service> {
   private static final String PURELB = "purelb.io/allocated-by";
-  private static final Set<String> CILIUM =
-      Set.of("cilium.io/IPAMRequestSatisfied", "io.cilium/lb-ipam-request-satisfied");
 
   /** The spec, and the allocator's own entries for a Service. */
   private static final int EXTRA_BYTES = 500;
@@ -54,8 +55,8 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
   }
 
   private final class Draft {
-    private final Metadata metadata =
-        Metadata.whole(name -> Annotations.READ.contains(name) || name.equals(PURELB), shared);
+    private final Metadata metadata = Metadata.whole(this::wantsValue, shared);
+    private final List<String> unknown = new ArrayList<>();
     private String type = "";
     private String loadBalancerClass = "";
     private String loadBalancerIp = "";
@@ -67,6 +68,13 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
     private SortedMap<String, String> selector = Collections.emptySortedMap();
     private List<SortedMap<String, String>> ingress = List.of();
     private List<String> conditions = List.of();
+
+    private boolean wantsValue(String annotation) {
+      if (unknown.size() < IgnoredKeys.KEYS_MAX && IgnoredKeys.isUnknown(annotation)) {
+        unknown.add(annotation);
+      }
+      return Annotations.READ.contains(annotation) || annotation.equals(PURELB);
+    }
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
@@ -122,6 +130,7 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
     Service service() {
       Map<String, String> annotations = new HashMap<>(metadata.annotations());
       annotations.remove(PURELB);
+      unknown.forEach(name -> annotations.put(name, ""));
       List<ServiceIp> ips = parse(ingress("ip"));
       var spec =
           new Service.Spec(
@@ -147,7 +156,10 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
           Map.copyOf(annotations),
           spec,
           ips,
-          foreignMark(ips));
+          foreignMark(ips),
+          new Leftovers(
+              conditions.stream().filter(Leftovers.CONDITIONS::contains).distinct().toList(),
+              metadata.awaitedFinalizers()));
     }
 
     private static List<ServiceIp> parse(List<String> texts) {
@@ -155,17 +167,11 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
     }
 
     private String foreignMark(List<ServiceIp> ips) {
-      if ("kube-vip".equals(metadata.labels().get("implementation"))) {
-        return "the label implementation=kube-vip";
-      }
+
       if (metadata.annotations().containsKey(PURELB)) {
         return "the annotation " + PURELB;
       }
-      for (String condition : conditions) {
-        if (CILIUM.contains(condition)) {
-          return "the condition " + condition;
-        }
-      }
+
       if (!ingress("hostname").isEmpty()) {
         return "a host name in its status";
       }
@@ -183,6 +189,8 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
           + EXTRA_BYTES
           + Weight.of(List.of(loadBalancerClass, loadBalancerIp))
           + Weight.of(ports)
+          + Weight.of(unknown)
+          + Weight.of(metadata.awaitedFinalizers())
           + Weight.of(ingress("ip"))
           + (local ? Weight.of(selector) : 0);
     }

@@ -8,13 +8,16 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.IpRange;
+import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.rules.AddressBook;
 import dev.starling.ipam.rules.Decision;
+import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.ipam.rules.Namespaces;
 import dev.starling.ipam.rules.PoolTable;
+import dev.starling.ipam.rules.Responsibility;
 import dev.starling.ipam.rules.Rules;
 import dev.starling.speaker.kube.inputs.ApiObject;
 import dev.starling.speaker.kube.inputs.Json;
@@ -66,7 +69,8 @@ final class AssignCheck {
     if (service != null) {
       assertThat(service.version()).isPositive();
       assertThat(service.uid()).isNotEmpty();
-      assertThat(Annotations.READ).containsAll(service.annotations().keySet());
+      assertThat(service.annotations().keySet())
+          .allMatch(name -> Annotations.READ.contains(name) || IgnoredKeys.isUnknown(name));
       assertThat(service.spec().families()).doesNotHaveDuplicates();
       checkDecision(service);
     }
@@ -81,19 +85,29 @@ final class AssignCheck {
       assertThat(ClaimFormat.holders(ClaimFormat.text(claim.holders()))).isEqualTo(claim.holders());
     }
     read(new NamespaceReader(), text);
-    read(new ControllerPodReader(""), text);
+    read(new KubeVipPodReader(), text);
+    read(new ControllerPodReader(List.of("")), text);
   }
 
-  /** Whatever a Service requests, it gets at most one address of each family, from the pool. */
+  /**
+   * Whatever a Service requests, it gets addresses of the pool: by MetalLB's rules one a family.
+   */
   private static void checkDecision(Service service) {
     var book = new AddressBook(_ -> {});
     book.put(service);
     var table = new PoolTable(new Pools(List.of(POOL), false));
     var rules =
-        new Rules(service.spec().loadBalancerClass(), table, new Namespaces(Map.of()), book);
+        new Rules(
+            Responsibility.alone(List.of(service.spec().loadBalancerClass())),
+            table,
+            new Namespaces(Map.of()),
+            book);
+    assertThat(IgnoredKeys.of(service)).doesNotHaveDuplicates();
     if (rules.decide(service) instanceof Decision.Write write) {
       assertThat(write.ips()).allMatch(POOL::contains);
-      assertThat(write.ips().stream().map(ServiceIp::isIpv6)).doesNotHaveDuplicates();
+      if (Origin.of(service) == null) {
+        assertThat(write.ips().stream().map(ServiceIp::isIpv6)).doesNotHaveDuplicates();
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.model.Family;
+import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.speaker.kube.inputs.ApiObject;
@@ -59,7 +60,8 @@ class ReadersTest {
                     Set.of("TCP/80", "UDP/53"),
                     Map.of("app", "web")),
                 List.of(ServiceIp.of("2001:db8::1"), ServiceIp.of("192.0.2.1")),
-                ""));
+                "",
+                Leftovers.NONE));
     assertThat(service(seed("service").replace("Local", "Cluster")).spec().localSelector())
         .isEmpty();
     assertThat(
@@ -73,11 +75,9 @@ class ReadersTest {
       quoteCharacter = '"',
       textBlock =
           """
-          'team':'web'       | 'implementation':'kube-vip'   | the label implementation=kube-vip
           'note'             | 'purelb.io/allocated-by'      | the annotation purelb.io/allocated-by
           'ip':'2001:db8::1' | 'hostname':'lb.example.com'   | a host name in its status
           2001:db8::1        | 010.0.0.1                     | a malformed IP in its status
-          'status':{ | 'status':{'conditions':[{'type':'cilium.io/IPAMRequestSatisfied'}], | Cilium
           """)
   void aForeignMarkIsNamedAndTheIpsStayKnown(String from, String to, String mark)
       throws IOException {
@@ -132,13 +132,15 @@ class ReadersTest {
          'spec':{'containers':[{'args':[%s]}]},'status':{'phase':'%s'}}
         """
             .formatted(app, arguments, phase);
-    assertThat(kept(new ControllerPodReader(ours, "lb"), pod) != null).isEqualTo(inTheWay);
-    assertThat(kept(new ControllerPodReader(ours, "other"), pod)).as("a tenant's Pod").isNull();
+    assertThat(kept(new ControllerPodReader(List.of(ours), "lb"), pod) != null).isEqualTo(inTheWay);
+    assertThat(kept(new ControllerPodReader(List.of(ours), "other"), pod))
+        .as("a tenant's Pod")
+        .isNull();
   }
 
   @Test
   void aRenamedControllerIsKnownByItsVariable() throws IOException {
-    assertThat(kept(new ControllerPodReader(""), seed("pod").replace("'metallb'", "'lb'")))
+    assertThat(kept(new ControllerPodReader(List.of("")), seed("pod").replace("'metallb'", "'lb'")))
         .isEqualTo(new ObjectName("metallb-system", "controller"));
   }
 

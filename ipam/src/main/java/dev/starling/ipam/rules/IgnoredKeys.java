@@ -1,0 +1,113 @@
+package dev.starling.ipam.rules;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.Annotations;
+import dev.starling.ipam.model.Leftovers;
+import dev.starling.ipam.model.Service;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the annotations and fields of MetalLB, kube-vip and Cilium that have no effect. */
+public final class IgnoredKeys {
+  /** A reader keeps this many unknown annotations of one Service. */
+  public static final int KEYS_MAX = 32;
+
+  /** Cilium's other annotations are for its data path, which stays. These two also place the IP. */
+  private static final String CILIUM_NODES = "service.cilium.io/node";
+
+  private static final List<String> PREFIXES =
+      List.of(
+          Annotations.PREFIX,
+          Annotations.OLD_PREFIX,
+          "kube-vip.io/",
+          Annotations.CILIUM_PREFIX,
+          Annotations.CILIUM_OLD_PREFIX,
+          CILIUM_NODES);
+
+  private static final Set<String> REQUESTS =
+      Set.of(
+          Annotations.PREFIX + Annotations.IPS,
+          Annotations.OLD_PREFIX + Annotations.IPS,
+          Annotations.CILIUM_PREFIX + Annotations.CILIUM_IPS,
+          Annotations.CILIUM_OLD_PREFIX + Annotations.CILIUM_IPS,
+          Annotations.KUBE_VIP_IPS);
+
+  private IgnoredKeys() {}
+
+  /**
+   * Returns whether a name has a prefix of the three, in any case, and Starling does not read it.
+   */
+  public static boolean isUnknown(String name) {
+    return PREFIXES.stream().anyMatch(each -> name.regionMatches(true, 0, each, 0, each.length()))
+        && !Annotations.READ.contains(name)
+        && !Leftovers.ANNOTATIONS.contains(name);
+  }
+
+  /** Returns one sentence for each annotation or field that is ignored. */
+  public static List<String> of(Service service) {
+    List<String> warnings = new ArrayList<>();
+    for (String name : new TreeSet<>(service.annotations().keySet())) {
+      String why = isUnknown(name) ? advice(name) : overridden(service, name);
+      if (why != null) {
+        warnings.add("Starling ignores the annotation " + name + ": " + why);
+      }
+    }
+    String field = service.spec().loadBalancerIp();
+    if (RequestedIps.asksForDhcp(service)) {
+      warnings.add(
+          "Starling ignores the request for DHCP, and renews no lease: the IP must be in a pool,"
+              + " and outside the DHCP server's range");
+    } else if (Annotations.requestingIps(service.annotations()).equals(Annotations.KUBE_VIP_IPS)
+        && !isRequested(service, field)) {
+      warnings.add(
+          "Starling ignores spec.loadBalancerIP: " + Annotations.KUBE_VIP_IPS + " overrides it");
+    }
+    return warnings;
+  }
+
+  private static String advice(String name) {
+    for (String known : Annotations.READ) {
+      if (known.equalsIgnoreCase(name)) {
+        return "names are case-sensitive; write " + known;
+      }
+    }
+    return switch (name) {
+      case "kube-vip.io/serviceInterface", "kube-vip.io/serviceVLAN" ->
+          "set interfaces in the pool or its advertisement";
+      case "kube-vip.io/ignore" -> "only a loadBalancerClass keeps a Service from Starling";
+      case CILIUM_NODES, CILIUM_NODES + "-selector" -> "select the same nodes in an advertisement";
+      default -> "it is misspelt, or has no counterpart";
+    };
+  }
+
+  private static @Nullable String overridden(Service service, String name) {
+    Map<String, String> all = service.annotations();
+    String value = all.getOrDefault(name, "");
+    if (name.equals(Annotations.KUBE_VIP_LEASE)) {
+      return RequestedIps.asksForDhcp(service) || isRequested(service, value)
+          ? null
+          : "it is for DHCP; request the IP with " + Annotations.KUBE_VIP_IPS;
+    }
+    String request = Annotations.requestingIps(all);
+    if (REQUESTS.contains(name) && !request.isEmpty()) {
+      return name.equals(request) || isRequested(service, value) ? null : request + " overrides it";
+    }
+    String current =
+        name.replace(Annotations.OLD_PREFIX, Annotations.PREFIX)
+            .replace(Annotations.CILIUM_OLD_PREFIX, Annotations.CILIUM_PREFIX);
+    return name.endsWith(Annotations.FROM_POOL) || all.getOrDefault(current, value).equals(value)
+        ? null
+        : current + " overrides it";
+  }
+
+  private static boolean isRequested(Service service, String text) {
+    List<ServiceIp> ips = RequestedIps.of(service).ips();
+    return RequestedIps.split(text).stream()
+        .map(ServiceIp::parse)
+        .allMatch(ip -> ip != null && ips.contains(ip));
+  }
+}
