@@ -54,6 +54,9 @@ spec:
             - {name: STARLING_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: STARLING_POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
             - {name: STARLING_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            {{- if ne (include "starling.name" .) "starling" }}
+            - {name: STARLING_DAEMON_SET, value: {{ include "starling.speaker" . }}}
+            {{- end }}
             {{- with .Values.restartGrace }}
             - {name: STARLING_RESTART_GRACE, value: {{ quote . }}}
             {{- end }}

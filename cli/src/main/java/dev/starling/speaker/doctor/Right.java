@@ -27,7 +27,8 @@ public record Right(
   private static final List<String> PATCH = List.of("patch");
 
   /** Returns what a speaker with these settings asks of the API server. */
-  public static List<Right> neededBy(SpeakerSettings config, KubernetesSection kube) {
+  public static List<Right> neededBy(
+      SpeakerSettings config, KubernetesSection kube, String daemonSet) {
     String home = kube.namespace();
     String metallb = kube.metallbNamespace();
     List<Right> rights = new ArrayList<>();
@@ -42,9 +43,8 @@ public record Right(
       rights.add(new Right(List.of("create"), "", "events", "", "", "kubernetes.events", false));
     }
     if (config.restartGrace().isPositive()) {
-      String name = "starling-speaker";
       rights.add(
-          new Right(List.of("list"), "apps", "daemonsets", home, name, "restartGrace", false));
+          new Right(List.of("list"), "apps", "daemonsets", home, daemonSet, "restartGrace", false));
     }
     if (kube.status()) {
       rights.addAll(statuses("servicel2statuses", home));

@@ -20,14 +20,16 @@ public final class RightsCheck {
    * @param user who the API server takes this process for; empty if it does not say
    * @param denied the denied verbs of each right that was reviewed
    */
-  public static List<Finding> judge(String user, Map<Right, List<String>> denied) {
+  public static List<Finding> judge(
+      String user, String daemonSet, Map<Right, List<String>> denied) {
     String who = user.isEmpty() ? "This account" : user;
     List<Finding> found = new ArrayList<>();
     denied.forEach(
         (right, verbs) -> {
           if (!verbs.isEmpty() && right.equals(Right.toMarkPods(right.namespace()))) {
             Finding finding = denial(who, right, verbs, MARK_REMEDY);
-            found.add(user.isEmpty() ? finding : finding.fixedBy(bindMarking(user, right)));
+            found.add(
+                user.isEmpty() ? finding : finding.fixedBy(bindMarking(user, daemonSet, right)));
           } else if (!verbs.isEmpty()) {
             Finding finding = denial(who, right, verbs, REMEDY);
             found.add(user.isEmpty() ? finding : finding.fixedBy(grant(user, right, verbs)));
@@ -58,10 +60,10 @@ public final class RightsCheck {
   }
 
   /* A role of its own would lack the admission policy that is installed with this one. */
-  private static String bindMarking(String user, Right right) {
+  private static String bindMarking(String user, String daemonSet, Right right) {
     return "kubectl -n %1$s create rolebinding %2$s --clusterrole=%2$s --user=%3$s"
         .formatted(
-            Phrases.quoted(right.namespace()), "starling-speaker-dead-nodes", Phrases.quoted(user));
+            Phrases.quoted(right.namespace()), daemonSet + "-dead-nodes", Phrases.quoted(user));
   }
 
   private static String grant(String user, Right right, List<String> verbs) {

@@ -20,4 +20,9 @@ public record Variables(Map<String, String> environment) {
   public static final String CONNECTIONS_RESET = "STARLING_CONNECTIONS_RESET";
 
   public static final Variables NONE = new Variables(Map.of());
+
+  /** Returns the name of the speakers' DaemonSet and ServiceAccount, which the chart can change. */
+  public String daemonSet() {
+    return environment.getOrDefault("STARLING_DAEMON_SET", "starling-speaker");
+  }
 }

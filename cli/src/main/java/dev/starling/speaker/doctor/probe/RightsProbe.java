@@ -3,6 +3,7 @@ package dev.starling.speaker.doctor.probe;
 import dev.starling.speaker.config.DeadNodeMode;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.config.Variables;
 import dev.starling.speaker.doctor.Finding;
 import dev.starling.speaker.doctor.Right;
 import dev.starling.speaker.doctor.RightsCheck;
@@ -86,7 +87,8 @@ final class RightsProbe {
     try (ApiConnection api = new ApiConnection(access, times)) {
       RightsProbe probe = new RightsProbe(new ApiRequests(api, times));
       Map<Right, List<String>> denied = new LinkedHashMap<>();
-      for (Right right : Right.neededBy(config, kube)) {
+      String daemonSet = new Variables(System.getenv()).daemonSet();
+      for (Right right : Right.neededBy(config, kube, daemonSet)) {
         denied.put(right, probe.deniedVerbs(right));
       }
       Set<String> optedIn =
@@ -97,7 +99,7 @@ final class RightsProbe {
           denied.put(right, probe.deniedVerbs(right));
         }
       }
-      List<Finding> found = new ArrayList<>(RightsCheck.judge(probe.user(), denied));
+      List<Finding> found = new ArrayList<>(RightsCheck.judge(probe.user(), daemonSet, denied));
       if (optedIn != null && optedIn.isEmpty()) {
         found.add(RightsCheck.noServiceOptsIn());
       }

@@ -20,7 +20,7 @@ final class DeadNodeProblems {
         "Restart this speaker, and report the error with its log.");
   }
 
-  static List<Problem> of(MarkerStatus status, List<String> misspelt, String home) {
+  static List<Problem> of(MarkerStatus status, List<String> misspelt, String home, String account) {
     List<Problem> problems = new ArrayList<>();
     if (!misspelt.isEmpty()) {
       problems.add(
@@ -44,10 +44,8 @@ final class DeadNodeProblems {
                   + ".",
               "Install the component dead-nodes, and run: kubectl -n "
                   + status.denied().getFirst()
-                  + " create rolebinding starling-speaker-dead-nodes"
-                  + " --clusterrole=starling-speaker-dead-nodes --serviceaccount="
-                  + home
-                  + ":starling-speaker"));
+                  + " create rolebinding %1$s --clusterrole=%1$s --serviceaccount=%2$s:%3$s"
+                      .formatted(account + "-dead-nodes", home, account)));
     } else if (!status.refusal().isEmpty()) {
       problems.add(
           new Problem(

@@ -4,6 +4,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Problem;
 import dev.starling.membership.View;
+import dev.starling.speaker.config.Variables;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.deadnode.MarkClient;
@@ -149,7 +150,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   /** Returns what would keep Pods from being marked; {@code home} is the speakers' namespace. */
   public List<Problem> problems(String home) {
     return failure.isEmpty()
-        ? DeadNodeProblems.of(status(), misspelt, home)
+        ? DeadNodeProblems.of(status(), misspelt, home, new Variables(System.getenv()).daemonSet())
         : List.of(DeadNodeProblems.ended(failure));
   }
 

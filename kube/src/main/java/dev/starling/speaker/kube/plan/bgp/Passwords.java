@@ -102,7 +102,8 @@ final class Passwords {
 
   private static String remedy(String error) {
     return error.startsWith("403")
-        ? "; add its name to resourceNames in the Role starling-speaker-bgp"
+        ? "; add its name to the chart's bgp.passwordSecrets,"
+            + " or to resourceNames in the Role starling-speaker-bgp"
         : "";
   }
 
