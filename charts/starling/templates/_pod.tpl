@@ -49,11 +49,14 @@ rollingUpdate:
 {{- end }}
 {{- end }}
 
-{{/* Refuses labels, volumes and mounts that would replace the chart's own. */}}
+{{/* Refuses labels, volumes and mounts that are invalid, or would replace the chart's own. */}}
 {{- define "starling.checkPod" -}}
+{{- $selector := include "starling.selector" . | fromYaml }}
 {{- range $value := list "commonLabels" "podLabels" }}
-  {{- range $label, $own := include "starling.selector" $ | fromYaml }}
-    {{- if ne (dig $label $own (get $.Values $value | default dict) | toString) $own }}
+  {{- range $label, $text := include "starling.strings" (list (get $.Values $value)) | fromYaml }}
+    {{- if not (regexMatch `^([[:alnum:]]([-.\w]{0,61}[[:alnum:]])?)?$` $text) }}
+      {{- fail (printf "%s.%s is %q. A label has up to 63 letters and digits, with -, _ or . between them." $value $label $text) }}
+    {{- else if ne $text (dig $label $text $selector) }}
       {{- fail (printf "%s cannot change %s, by which the speakers find one another. Use another label, such as app.kubernetes.io/part-of." $value $label) }}
     {{- end }}
   {{- end }}

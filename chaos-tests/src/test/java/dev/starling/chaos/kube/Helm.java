@@ -9,6 +9,8 @@ import java.util.List;
 
 /** A Helm program, as {@code chaos-tests/kube/helm} installs it. */
 public record Helm(Path program) {
+  public static final Path CHART = Needs.home().resolve("charts/starling");
+
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   /** Installs Helm 3 or 4 if it is missing. Without it a test is skipped, or fails in CI. */
@@ -18,8 +20,12 @@ public record Helm(Path program) {
 
   /** Runs {@code helm template} on the project's chart, which needs no cluster. */
   public Outcome template(List<String> flags) {
-    String chart = Needs.home().resolve("charts/starling").toString();
-    List<String> words = new ArrayList<>(List.of(program.toString(), "template", chart));
+    return template(CHART, flags);
+  }
+
+  /** The same for another chart. */
+  public Outcome template(Path chart, List<String> flags) {
+    List<String> words = new ArrayList<>(List.of(program.toString(), "template", chart.toString()));
     words.addAll(flags);
     return Processes.run(new ProcessBuilder(words), LIMIT);
   }

@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("parallel")
 final class ChartIT {
-  private static final Path CHART = PackageFiles.HOME.resolve("charts/starling");
   private static final String NAMESPACE = "mine";
   private static final String DIGEST = "starling.dev/restart-settings";
   private static final String DASHBOARD = "ConfigMap starling-dashboard";
@@ -283,7 +282,7 @@ final class ChartIT {
   void theDigestLeavesOutNoSettingThatNeedsARestart() throws IOException {
     List<String> omitted = new ArrayList<>();
     Pattern.compile("\\$(\\w+) := omit [^\"]+(\".*\")")
-        .matcher(Files.readString(CHART.resolve("templates/_settings.tpl")))
+        .matcher(Files.readString(Helm.CHART.resolve("templates/_settings.tpl")))
         .results()
         .forEach(
             line ->
@@ -306,7 +305,7 @@ final class ChartIT {
 
   @Test
   void theSchemaHasEveryFieldOfAPoolAndThePageEveryValue() throws IOException {
-    JsonNode schema = PackageFiles.documents(CHART.resolve("values.schema.json")).getFirst();
+    JsonNode schema = PackageFiles.documents(Helm.CHART.resolve("values.schema.json")).getFirst();
     for (Setting setting : Settings.ALL) {
       if (setting.key().startsWith("kubernetes.pools[].")) {
         assertThat(schema.path("definitions").findValue(setting.name()))
@@ -315,7 +314,7 @@ final class ChartIT {
       }
     }
     String page = Files.readString(KubernetesPages.REFERENCE);
-    JsonNode values = PackageFiles.documents(CHART.resolve("values.yaml")).getFirst();
+    JsonNode values = PackageFiles.documents(Helm.CHART.resolve("values.yaml")).getFirst();
     values
         .fieldNames()
         .forEachRemaining(key -> assertThat(page).containsPattern("`" + key + "[`.]"));

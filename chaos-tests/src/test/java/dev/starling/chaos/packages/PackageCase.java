@@ -1,6 +1,7 @@
 package dev.starling.chaos.packages;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.starling.chaos.doctor.Diagnosis;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.ControlPlaneSetup;
 import dev.starling.chaos.kube.KubeEvidence;
@@ -9,6 +10,9 @@ import dev.starling.chaos.kube.Kubectl;
 import dev.starling.chaos.kube.MetalLbObjects;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +57,7 @@ abstract class PackageCase {
     copy = temporary;
     PackageFiles.copyKustomize(temporary);
     writeKey(KEY);
-    plane = ControlPlane.start(ControlPlaneSetup.of(KubeNeeds.assumeKube()));
+    plane = ControlPlane.start(setup());
     started = plane;
     kubectl = plane.kubectl();
     MetalLbObjects.define(kubectl);
@@ -65,6 +69,10 @@ abstract class PackageCase {
         "crd/servicemonitors.monitoring.coreos.com",
         "crd/prometheusrules.monitoring.coreos.com");
     kubectl.run("create", "namespace", METALLB);
+  }
+
+  ControlPlaneSetup setup() {
+    return ControlPlaneSetup.of(KubeNeeds.assumeKube());
   }
 
   @AfterAll
@@ -92,6 +100,20 @@ abstract class PackageCase {
   /** The objects that a folder stands for. */
   List<JsonNode> build(Path folder) {
     return PackageFiles.documents(kubectl.kustomize(folder));
+  }
+
+  /** Runs the doctor as a ServiceAccount, with {@code more} settings of {@code kubernetes}. */
+  Diagnosis doctor(List<String> wrapper, String namespace, String account, String more)
+      throws IOException {
+    // The port is bound and does not listen, so the doctor finds no speaker there.
+    try (Socket closed = new Socket()) {
+      closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String settings =
+          "{node: n1, bind: 192.0.2.11, keyFile: key, kubernetes: {namespace: %s, kubeconfig: %s%s}}"
+              .formatted(namespace, plane.kubeconfig(namespace, account), more);
+      Path file = Files.writeString(copy.resolve("doctor.yaml"), settings);
+      return Diagnosis.of(wrapper, file, "--address=127.0.0.1:" + closed.getLocalPort());
+    }
   }
 
   private static String resource(String name) throws IOException {

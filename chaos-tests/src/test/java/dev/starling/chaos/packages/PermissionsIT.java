@@ -10,11 +10,6 @@ import dev.starling.chaos.doctor.Diagnosis;
 import dev.starling.chaos.kube.Kubectl;
 import dev.starling.chaos.kube.Outcome;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -209,15 +204,7 @@ final class PermissionsIT extends PackageCase {
   }
 
   private Diagnosis doctor(String account, String more) throws IOException {
-    // The port is bound and does not listen, so the doctor finds no speaker there.
-    try (Socket closed = new Socket()) {
-      closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      String settings =
-          "{node: n1, bind: 192.0.2.11, keyFile: key, kubernetes: {namespace: %s, kubeconfig: %s%s}}"
-              .formatted(NAMESPACE, plane.kubeconfig(NAMESPACE, account), more);
-      Path file = Files.writeString(copy.resolve("doctor.yaml"), settings);
-      return Diagnosis.of(List.of(), file, "--address=127.0.0.1:" + closed.getLocalPort());
-    }
+    return doctor(List.of(), NAMESPACE, account, more);
   }
 
   @Test
