@@ -53,6 +53,9 @@
   {{- $_ = set $kubernetes "loadBalancerClass" . }}
 {{- end }}
 {{- with .Values.loadBalancerClasses }}
+  {{- if $.Values.loadBalancerClass }}
+    {{- fail "loadBalancerClasses is set beside loadBalancerClass. Move that class into the list." }}
+  {{- end }}
   {{- $_ = set $kubernetes "loadBalancerClasses" . }}
 {{- end }}
 {{- if .Values.ignoreExcludeLabel }}

@@ -109,6 +109,16 @@ final class ChartValuesIT {
   }
 
   @Test
+  void theClassesAndTheSpreadBecomeSettings() {
+    String text = PackageFiles.settings(render("--set=spread=even,loadBalancerClasses={,a/b}"));
+
+    JsonNode settings = PackageFiles.documents(text).getFirst();
+    assertThat(settings.path("spread").asText()).isEqualTo("even");
+    assertThat(PackageFiles.texts(settings.at("/kubernetes/loadBalancerClasses")))
+        .containsExactly("", "a/b");
+  }
+
+  @Test
   void globalValuesCoverBothImagesAndBothFormsOfAPullSecret() {
     List<JsonNode> objects =
         render(
@@ -137,6 +147,7 @@ final class ChartValuesIT {
           {extraVolumes: [{name: cache}]}                      | "cache" is taken
           {extraVolumeMounts: [{name: a, mountPath: /a}]}      | no volume named "a"
           {extraVolumeMounts: [{name: tmp, mountPath: /tmp/}]} | /tmp/ is taken
+          {loadBalancerClass: a, loadBalancerClasses: [b]}     | Move that class into the list
           {image: {tag: ""}}                                   | needs a tag or a digest
           {global: {imageRegistry: "https://m.example"}}       | without a scheme
           {monitoring: {relabelings: [{target_label: a}]}}     | target_label
