@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Records the phases of each failover in which this speaker became the owner. */
 public final class FailoverTracker {
@@ -22,12 +23,19 @@ public final class FailoverTracker {
 
   private record Suspicion(long lastHeardNanos, long nanos, boolean held) {}
 
+  /** A failover that waits for its first announcement, with all of its IPs. */
+  private record Open(FlightRecord flight, List<ServiceIp> ips) {}
+
   private final SortedMap<String, Suspicion> suspicions = new TreeMap<>();
-  private final List<FlightRecord> open = new ArrayList<>();
+  private final List<Open> open = new ArrayList<>();
   private final Deque<FlightRecord> last = new ArrayDeque<>();
 
   public void suspected(String node, long lastHeardNanos, long nowNanos) {
     remember(node, new Suspicion(lastHeardNanos, nowNanos, false));
+  }
+
+  void unsuspected(String node) {
+    suspicions.remove(node);
   }
 
   /** The node was serving in its restart grace, which is no part of a later failover. */
@@ -56,16 +64,24 @@ public final class FailoverTracker {
     claims.forEach(
         (cause, byOwner) ->
             byOwner.forEach(
-                (from, ips) -> open.add(record(cause, from, to, epoch, ips, viewNanos, nowNanos))));
+                (from, ips) ->
+                    open.add(
+                        new Open(record(cause, from, to, epoch, ips, viewNanos, nowNanos), ips))));
     while (open.size() > KEPT) {
       open.removeFirst();
     }
   }
 
+  /** Drops each open record whose IPs were all released: another IP's frame would close it. */
+  void retain(Predicate<ServiceIp> owned) {
+    open.removeIf(each -> each.ips().stream().noneMatch(owned));
+  }
+
   /** The first announcements are on the wire: closes and returns the open records. */
   List<FlightRecord> announced(long nowNanos) {
     List<FlightRecord> closed = new ArrayList<>();
-    for (FlightRecord flight : open) {
+    for (Open each : open) {
+      FlightRecord flight = each.flight();
       // The core hears of frames a step late, and may have claimed more in between.
       if (flight.claimedNanos() - nowNanos > 0) {
         break;

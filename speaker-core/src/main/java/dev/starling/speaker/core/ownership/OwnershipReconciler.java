@@ -212,6 +212,7 @@ public final class OwnershipReconciler {
   }
 
   public void unsuspected(String name) {
+    failovers.unsuspected(name);
     fencing.unsuspected(name);
   }
 
@@ -292,6 +293,7 @@ public final class OwnershipReconciler {
             table::serviceOf,
             table::isRefused,
             trigger == Claims.Trigger.CONFIGURATION);
+    failovers.retain(ip -> outcome.owned().containsKey(ip));
     failovers.claimed(outcome.claims(), node, epoch, viewNanos, nowNanos);
     outcome.notes().forEach(out::note);
   }
