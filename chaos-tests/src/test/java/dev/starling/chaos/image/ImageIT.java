@@ -115,6 +115,16 @@ class ImageIT {
   }
 
   @Test
+  void itsTrimmedJarsKeepEveryClassThatStarlingCanReach() throws IOException {
+    Set<String> needed = ReachableClasses.in(home.resolve("l2-speaker/target/starling/lib"));
+    assertThat(needed).contains("org/pcap4j/packet/UnknownPacket");
+
+    needed.removeAll(ReachableClasses.in(root.resolve("opt/starling/lib")));
+
+    assertThat(needed).as("classes that bin/image has removed").isEmpty();
+  }
+
+  @Test
   void twoBuildsAreAlikeButForTheCache() {
     assertThat(withoutCache.layerIds()).hasSize(2);
     assertThat(image.layerIds()).hasSize(3).containsAll(withoutCache.layerIds());
