@@ -57,6 +57,7 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
+  @Tag("long")
   void anAdvertisementMaySelectOneNode() {
     for (String node : lab.plan().nodes()) {
       cluster.advertise("{ipAddressPools: [lab], nodeSelectors: [%s]}".formatted(host(node)));
@@ -65,6 +66,7 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
+  @Tag("long")
   void ofSeveralNodeSelectorsOneIsEnough() {
     List<String> two = without(owner);
 
@@ -142,6 +144,7 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
+  @Tag("long")
   void twoAdvertisementsAddTheirInterfacesUp() {
     cluster.advertise("{ipAddressPools: [lab], interfaces: [eth9]}");
     awaitSilence();
@@ -188,6 +191,7 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
+  @Tag("long")
   void interfacesCountOnTheNodesThatTheirAdvertisementSelects() {
     cluster.advertise("{ipAddressPools: [lab], interfaces: [eth9]}");
     cluster.advertise("second", on(heir, "interfaces: [eth0]"));
@@ -195,6 +199,7 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
+  @Tag("long")
   void aServiceOfTcpAndUdpIsAnnouncedByOneNodeOfTheAdvertisementsThatSelectIt() {
     List<String> order = Plan.order(lab.plan().nodes(), lab.plan().ipv4());
     cluster.service(
@@ -211,6 +216,7 @@ class MetalLbRowsIT extends SpeakersCase {
 
   /** Each step has another owner than the one before, so none passes before it has arrived. */
   @Test
+  @Tag("long")
   void aPreferenceCountsOnlyWhereAllElseAllowsTheNode() {
     String last = Plan.order(lab.plan().nodes(), lab.plan().ipv4()).getLast();
     cluster.advertise("{%s}".formatted(prefer(last)));
