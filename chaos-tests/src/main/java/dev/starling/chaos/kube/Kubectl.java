@@ -80,6 +80,7 @@ public final class Kubectl {
         // kubectl remembers by address what a server offers; another server had this one before.
         builder.environment().put("KUBECACHEDIR", folder.file("cache").toString());
         builder.environment().put("KUBERC", "off");
+        builder.environment().put("GOGC", Programs.GOGC);
         Process process = builder.start();
         await(process, words);
         return new Outcome(process.exitValue(), Files.readString(out), Files.readString(error));

@@ -7,6 +7,9 @@ import java.util.List;
 
 /** The programs of a control plane and their flags. */
 final class Programs {
+  /** Go collects less often: a fifth less CPU time, for 100 MB more in kube-apiserver. */
+  static final String GOGC = "400";
+
   /** Where Services get their cluster IPs from; the first address is that of kube-apiserver. */
   private static final String SERVICE_RANGES = "10.96.0.0/16,fd96::/112";
 
@@ -67,7 +70,7 @@ final class Programs {
 
   /** A further one on a node, which reaches etcd at {@code etcdAddress}. */
   Server apiServerOn(NodeSetup node, String etcdAddress) {
-    List<String> program = new ArrayList<>(List.of(setup.tools().path("kube-apiserver")));
+    List<String> program = new ArrayList<>(launch("kube-apiserver"));
     String etcd = "http://" + etcdAddress + ":" + ETCD_PORT_IN_NAMESPACE;
     program.addAll(apiServerFlags(etcd, node.addresses().getFirst()));
     List<String> words = new ArrayList<>(Priority.newSession());
@@ -130,11 +133,15 @@ final class Programs {
         List.of("--kubeconfig=" + kubeconfig, "--leader-elect=false", "--secure-port=0"));
   }
 
+  private List<String> launch(String name) {
+    return List.of("env", "GOGC=" + GOGC, setup.tools().path(name));
+  }
+
   private Server server(String name, List<String> flags) {
     // setsid: a terminal's Ctrl-C is for the test. It and ip replace themselves, so the process id
     // is the program's own.
     List<String> words = new ArrayList<>(Priority.newSession());
-    List<String> program = new ArrayList<>(List.of(setup.tools().path(name)));
+    List<String> program = new ArrayList<>(launch(name));
     program.addAll(flags);
     program.addAll(setup.flagsOf(name));
     words.addAll(setup.command(program));

@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -118,7 +118,9 @@ public record Plan(List<String> nodes, String ipv4, String ipv6) {
    */
   public static List<String> order(List<String> nodes, String ip) {
     return nodes.stream()
-        .sorted(Comparator.comparing(node -> sha256(node + "#" + ip), Arrays::compareUnsigned))
+        .map(node -> Map.entry(node, sha256(node + "#" + ip)))
+        .sorted(Map.Entry.comparingByValue(Arrays::compareUnsigned))
+        .map(Map.Entry::getKey)
         .toList();
   }
 
