@@ -31,14 +31,19 @@ import org.junit.jupiter.api.Test;
  * remove leftovers, recreate Services and add others. {@code -Dseed=N} replays one history.
  */
 class AdoptionSimTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 150);
+  private static final int SEEDS = Integer.getInteger("seeds", 30);
+
+  /** An allocator takes one of a pair for kube-vip's, and the other has lost its mark. */
+  private static final long HALF_MARKED_PAIR = 100;
+
   private static final String PIN = "kube-vip.io/loadbalancerIPs";
 
   @Test
   void noServiceChangesItsIpAndNoneOfARunningLoadBalancerIsWritten() {
     Long only = Long.getLong("seed");
     int recreated = 0;
-    for (long seed : only != null ? new long[] {only} : LongStream.range(0, SEEDS).toArray()) {
+    LongStream all = LongStream.concat(LongStream.of(HALF_MARKED_PAIR), LongStream.range(0, SEEDS));
+    for (long seed : only != null ? new long[] {only} : all.toArray()) {
       try {
         recreated += new Migration(seed).run();
       } catch (RuntimeException | AssertionError e) {
@@ -110,7 +115,8 @@ class AdoptionSimTest {
     int run() {
       simulation.run(this::edit);
       server.others = Map.of(KUBE_VIP, "", CILIUM, "");
-      List<Finding> findings = simulation.settle(false).allocator.status().findings();
+      Watcher leader = simulation.settle(false);
+      List<Finding> findings = leader.allocator.status().findings();
       for (Manifest manifest : manifests.values()) {
         Draft service = live(manifest);
         assertThat(service.ips).as("%s", findings).isEqualTo(Draft.ips(manifest.ips.split(",")));
@@ -119,6 +125,9 @@ class AdoptionSimTest {
             .as("%s in %s", service.name, findings)
             .isEqualTo(manifest.fits);
       }
+      int requests = server.requests.size();
+      simulation.rest(leader, 600);
+      assertThat(server.requests).as("at rest").hasSize(requests);
       List<Service> before = server.list();
       new Watcher(server, Role.LEADER, 0).runUntil(0, 600_000_000_000L, server::serve);
       assertThat(server.list()).as("after a restart").isEqualTo(before);

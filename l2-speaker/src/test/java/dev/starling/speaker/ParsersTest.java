@@ -77,6 +77,7 @@ class ParsersTest {
           Map.entry("dev.starling.netfilter.Reply", "ReplyFuzzTest"),
           Map.entry("dev.starling.frr.vty.Replies", "RepliesFuzzTest"),
           Map.entry("dev.starling.ipam.rules.RequestedIps", "AssignFuzzTest"),
+          Map.entry("dev.starling.ipam.rules.Sharing", "AssignFuzzTest"),
           Map.entry(MEMBERSHIP + "KeyFile", "KeyFileFuzzTest"),
           Map.entry(MEMBERSHIP + "diagnose.ClusterNotice", "InquiryFuzzTest"),
           Map.entry(MEMBERSHIP + "diagnose.Inquiry", "InquiryFuzzTest"),
@@ -143,6 +144,7 @@ class ParsersTest {
 
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
+          Map.entry(SPEAKER + "kube.model.Rules", "splits the classes that it has joined"),
           Map.entry(ARP_NDP + "link.InterfaceFiles", "one number of the kernel's in each file"),
           Map.entry(ARP_NDP + "link.Netlink", "one number of the kernel's in each sysctl"),
           Map.entry(ARP_NDP + "link.NetlinkRequests", "writes"),

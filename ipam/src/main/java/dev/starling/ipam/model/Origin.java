@@ -49,7 +49,12 @@ public enum Origin {
     if (Leftovers.hasLabel(service.labels())) {
       return "the label implementation=kube-vip";
     }
-    return service.annotations().containsKey(Annotations.KUBE_VIP_HOST)
+    // Without a request, kube-vip chooses no IP, and marks whatever another allocator has assigned.
+    boolean chose =
+        service.annotations().containsKey(Annotations.KUBE_VIP_IPS)
+            || !service.spec().loadBalancerIp().isEmpty()
+            || (service.recordedPool().isEmpty() && !service.ips().isEmpty());
+    return chose && service.annotations().containsKey(Annotations.KUBE_VIP_HOST)
         ? "the annotation " + Annotations.KUBE_VIP_HOST
         : null;
   }

@@ -139,7 +139,11 @@ public record Rules(
       var adoption = new Adoption(this);
       withdrawal =
           sharingConflict(
-              service, other -> book.outranks(other, service) && !adoption.isPending(other));
+              service,
+              other ->
+                  book.outranks(other, service)
+                      && responsibility.covers(other)
+                      && !adoption.isPending(other));
     }
     if (withdrawal != null) {
       return replace(service, withdrawal, chooser.choose(requested));
@@ -187,8 +191,8 @@ public record Rules(
   @Nullable Withdrawal sharingConflict(Service service, Predicate<Service> counts) {
     for (ServiceIp ip : service.ips()) {
       for (Service other : book.holders(ip)) {
-        boolean rival = counts.test(other) && responsibility.covers(other);
-        String conflict = rival ? Sharing.conflict(service, other, responsibility) : null;
+        String conflict =
+            counts.test(other) ? Sharing.conflict(service, other, responsibility) : null;
         if (conflict != null) {
           String why = "Service " + other.key() + " has " + ip + ", and " + conflict;
           return new Withdrawal(why, false, other.key());

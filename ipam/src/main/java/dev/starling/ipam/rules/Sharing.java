@@ -34,7 +34,7 @@ public final class Sharing {
 
   /** Returns whether only kube-vip's rule lets the two share. */
   static boolean needsKubeVipRule(Service service, Service other) {
-    return kubeVipAllows(service, other) && refusalByKey(service, other) != null;
+    return refusalByKey(service, other) != null && kubeVipAllows(service, other);
   }
 
   private static @Nullable String refusalByKey(Service service, Service other) {

@@ -87,6 +87,23 @@ class AdoptionTest extends RulesCase {
   }
 
   @Test
+  void aServiceThatKubeVipOnlyAnnouncesStaysStarlings() {
+    responsibility = new Responsibility(List.of(""), Map.of(KUBE_VIP, "it runs"));
+    assertThat(decide(web.servedBy(KUBE_VIP).holding("lan", "10.0.0.1"))).isEqualTo("leave");
+    assertThat(decide(web.requesting("10.0.0.2"))).startsWith("lan [10.0.0.2] since");
+  }
+
+  @Test
+  void onlyAServiceOfKubeVipCanBeJoinedWithoutAKey() {
+    Draft joiner = service("joiner").onPort(81).noted(KUBE_VIP_IPS, "10.0.0.2");
+    exists(web.holding("lan", "10.0.0.2"));
+    assertThat(decide(joiner)).startsWith("conflict");
+    exists(web.noted(KUBE_VIP_IPS, "10.0.0.2"));
+    assertThat(decide(joiner)).isEqualTo("lan [10.0.0.2]");
+    assertThat(decide(joiner.onPort(80))).endsWith("both use port TCP/80");
+  }
+
+  @Test
   void aRequestThatAnEarlierVersionIgnoredRenumbersOnlyWhenItIsEdited() {
     exists(web.holding("lan", "10.0.0.1").noted(CILIUM_IPS, "10.0.0.2"));
     assertThat(decide(web)).startsWith("kept").contains("requests [10.0.0.2]");

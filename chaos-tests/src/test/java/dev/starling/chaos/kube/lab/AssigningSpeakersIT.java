@@ -44,7 +44,8 @@ class AssigningSpeakersIT extends SpeakersCase {
   @Override
   String moreOf(String node) {
     return ", assign: true, pools: [{name: lan, addresses: %s}, {name: office, addresses: %s}]"
-        .formatted(Workload.POOL, SHARED_RANGES);
+            .formatted(Workload.POOL, SHARED_RANGES)
+        + ", loadBalancerClasses: ['', kube-vip.io/kube-vip-class]";
   }
 
   @Test
@@ -76,6 +77,38 @@ class AssigningSpeakersIT extends SpeakersCase {
     restart(List.of(owner), Posix.SIGTERM);
 
     Steadiness.await(lab);
+  }
+
+  @Test
+  void anIpThatKubeVipSharedIsServedForItsYoungerServiceOfAnotherClass() {
+    String pin = "kube-vip.io/loadbalancerIPs";
+    String ips = String.join(",", lab.plan().serviceIps());
+    undo.add(() -> cluster.annotate("service", "web", pin + "-"));
+    undo.add(() -> cluster.removeServices("tcp"));
+    undo.add(() -> cluster.endpoints(lab.plan().nodes()));
+    cluster.annotate("service", "web", pin + "=" + ips);
+    cluster.endpoints(List.of());
+    awaitSilence();
+
+    plane
+        .kubectl()
+        .apply(
+            """
+            apiVersion: v1
+            kind: Service
+            metadata: {name: tcp, labels: {implementation: kube-vip}, annotations: {%s: "%s"}}
+            spec:
+              type: LoadBalancer
+              loadBalancerClass: kube-vip.io/kube-vip-class
+              externalTrafficPolicy: Local
+              ipFamilyPolicy: RequireDualStack
+              selector: {app: tcp}
+              ports: [{port: 7777}]
+            """
+                .formatted(pin, ips));
+    cluster.endpoints("tcp", List.of(heir));
+
+    awaitOwnerAmong(List.of(heir));
   }
 
   private String awaitEvent(String service, String reason) {

@@ -414,6 +414,26 @@ class AssignerIT {
   }
 
   @Test
+  void kubeVipsServicesAreAdoptedAndReleasedOnceItIsGone() throws Exception {
+    adoptions().fromKubeVip();
+  }
+
+  @Test
+  void ciliumsServicesAreAdoptedOnceItHasNoPool() throws Exception {
+    adoptions().fromCilium();
+  }
+
+  @Test
+  void anIgnoredAnnotationGetsOneWarningFromAllLeaders() throws Exception {
+    adoptions().warnings();
+  }
+
+  private Adoptions adoptions() {
+    cluster.createPool("lan", "{'addresses':['192.0.2.10-192.0.2.20']}");
+    return new Adoptions(cluster, this::leader);
+  }
+
+  @Test
   void theServerEnforcesTheConditionsOfEachWrite() {
     RequestSender sender = cluster.sender(cluster.admin);
     ServiceIp ip = ServiceIp.of("2001:db8::1");

@@ -163,8 +163,8 @@ public final class KubernetesReasons {
       case "foreign" ->
           new Reason(
               "another allocator manages it",
-              "Remove that allocator's mark from the Service, if Starling should assign its"
-                  + " IP.");
+              "If Starling should assign its IP, remove that allocator, and then any mark that"
+                  + " the Event names.");
       case "contested" ->
           new Reason(
               "another allocator overwrites its IPs",

@@ -12,6 +12,7 @@ import dev.starling.ipam.model.Origin;
 import dev.starling.ipam.model.Pool;
 import dev.starling.ipam.model.Pools;
 import dev.starling.ipam.model.Service;
+import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.AddressBook;
 import dev.starling.ipam.rules.Decision;
 import dev.starling.ipam.rules.IgnoredKeys;
@@ -103,6 +104,21 @@ final class AssignCheck {
             new Namespaces(Map.of()),
             book);
     assertThat(IgnoredKeys.of(service)).doesNotHaveDuplicates();
+    var twin =
+        new Service(
+            new ServiceKey("elsewhere", "twin"),
+            "twin",
+            1,
+            "",
+            service.labels(),
+            service.annotations(),
+            service.spec(),
+            service.ips(),
+            "",
+            service.leftovers());
+    if (rules.mayShare(service, twin)) {
+      assertThat(service.spec().ports()).as("common ports").isEmpty();
+    }
     if (rules.decide(service) instanceof Decision.Write write) {
       assertThat(write.ips()).allMatch(POOL::contains);
       if (Origin.of(service) == null) {

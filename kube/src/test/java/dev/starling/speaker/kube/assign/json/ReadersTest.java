@@ -86,6 +86,28 @@ class ReadersTest {
     assertThat(service.ips()).contains(ServiceIp.of("192.0.2.1"));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          'image':'kube-vip','env':[{'name':'svc_enable','value':'true'}]  | Running | true
+          'image':'kube-vip','env':[{'name':'svc_enable','value':'true'}]  | Failed  | false
+          'image':'kube-vip','env':[{'name':'cp_enable','value':'true'}]   | Running | false
+          'name':'kube-vip','env':[{'name':'svc_enable','valueFrom':{}}]   | Pending | true
+          'envFrom':[{'configMapRef':{'name':'a'}}],'name':'kube-vip'      | Running | true
+          'name':'kube-vip','args':['manager','--services']                | Running | true
+          'name':'other','args':['--services']                             | Running | false
+          'image':'kube-vip/kube-vip-cloud-provider:v0.0.12'               | Running | true
+          """)
+  void kubeVipCountsIfItMayServeServices(String container, String phase, boolean counts) {
+    String pod =
+        "{'metadata':{'name':'a'},'spec':{'containers':[{%s}]},'status':{'phase':'%s'}}"
+            .formatted(container, phase);
+    assertThat(kept(new KubeVipPodReader(), pod) != null).isEqualTo(counts);
+  }
+
   @Test
   void aServiceWithTooManyLabelsIsLeftAloneAndNotLeftOut() throws IOException {
     String labels =
