@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,12 @@ public final class Election {
       lacks |= exclusion == Exclusion.NO_USABLE_LINK;
     }
     return lacks;
+  }
+
+  /** Whether the node may own the IP, and not only as a last resort. */
+  @Internal
+  public static boolean isCandidate(Demand demand, NodeFacts facts) {
+    return exclusionOf(demand, facts.node(), facts) == null;
   }
 
   private static @Nullable Exclusion exclusionOf(

@@ -18,6 +18,8 @@ public final class ServiceIp implements Comparable<ServiceIp> {
   private final InetAddress address;
   private final long high;
   private final long low;
+  private final int hash;
+  private final boolean ipv6;
 
   /**
    * The IP of this address; a scope is taken off, and an IPv4-mapped IPv6 address is IPv4.
@@ -44,6 +46,8 @@ public final class ServiceIp implements Comparable<ServiceIp> {
     int middle = Math.max(0, bytes.length - Long.BYTES);
     high = number(bytes, 0, middle);
     low = number(bytes, middle, bytes.length);
+    hash = address.hashCode();
+    ipv6 = address instanceof Inet6Address;
   }
 
   /** The address, without a scope. */
@@ -98,7 +102,7 @@ public final class ServiceIp implements Comparable<ServiceIp> {
 
   /** Whether the address is of the IPv6 family; false for an IPv4-mapped one. */
   public boolean isIpv6() {
-    return address instanceof Inet6Address;
+    return ipv6;
   }
 
   /**
@@ -128,12 +132,15 @@ public final class ServiceIp implements Comparable<ServiceIp> {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof ServiceIp that && address.equals(that.address);
+    return other instanceof ServiceIp that
+        && low == that.low
+        && high == that.high
+        && ipv6 == that.ipv6;
   }
 
   @Override
   public int hashCode() {
-    return address.hashCode();
+    return hash;
   }
 
   @Override

@@ -30,6 +30,8 @@ public final class MemberCheck {
           "unexpected_sender",
           "address_permanent",
           "placement_waiting",
+          "spread_waiting",
+          "spread_too_large",
           "fast_withdrawal_waiting",
           "bgp_hold_time_pending",
           "bfd_echo_lost",

@@ -81,7 +81,8 @@ public final class EventQueue {
         later.placement(),
         later.addresses(),
         later.bgp(),
-        later.connections());
+        later.connections(),
+        later.orders());
   }
 
   /** Adds an event that may be lost; says whether it was taken. */

@@ -53,6 +53,7 @@ final class MixedHistory {
       for (int i = 0; i < OPERATIONS; i++) {
         history.operate();
         history.rest();
+        history.invariants.checkSpread();
       }
       if (history.settings.drains()) {
         history.clients.close();
@@ -113,6 +114,10 @@ final class MixedHistory {
       }
     }
     if (ips.stream().anyMatch(ip -> hosts.stream().allMatch(each -> each.ips.contains(ip)))) {
+      if (settings.even() && settings.failsBack()) {
+        // A rebalancing waits for files that agree.
+        invariants.primary = null;
+      }
       host.ips = ips;
       host.save();
     }
@@ -279,7 +284,7 @@ final class MixedHistory {
     while (!hosts.stream().allMatch(MixedHost::isChecking)) {
       pass(100);
     }
-    pass(4_500);
+    pass(settings.even() ? 10_000 : 4_500);
     invariants.checkAtRest();
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.report.overview.Verdicts;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -153,6 +155,27 @@ final class MixedInvariants {
     stale.clear();
     where(host -> !host.isAwake()).forEach(host -> stale.put(host, host.promotions));
     primary = serving.stream().findFirst().orElse(null);
+  }
+
+  /** Checks that each spread IP has one owner, and that equal hosts have equal shares. */
+  void checkSpread() {
+    List<MixedHost> able = where(MixedHost::isInService);
+    if (!settings.even() || able.isEmpty()) {
+      return;
+    }
+    List<MixedHost> owners = new ArrayList<>(serving(cluster.ips));
+    for (ServiceIp ip : MixedSettings.OTHERS) {
+      assertThat(serving(List.of(ip))).as("owners of " + ip).hasSize(1);
+      owners.addAll(serving(List.of(ip)));
+    }
+    if (hosts.stream().allMatch(host -> host.ips.equals(able.getFirst().ips))) {
+      List<Integer> loads =
+          able.stream()
+              .filter(host -> !host.sick && !settings.prefer().contains(host.name))
+              .map(host -> Collections.frequency(owners, host))
+              .toList();
+      assertThat(loads).as("loads").allMatch(load -> load <= Collections.min(loads) + 1);
+    }
   }
 
   /** Returns what differs from the right state, or an empty text. */

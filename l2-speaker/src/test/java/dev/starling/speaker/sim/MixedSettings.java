@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
  * @param minorCheckFails whether a check of little weight fails on all hosts
  * @param connections whether the top of the file has that section
  * @param drains whether the database asks for a drain, which it does not inherit
+ * @param even whether the file has {@code spread: even}, and more IPs to spread
  */
 record MixedSettings(
     int size,
@@ -28,7 +29,10 @@ record MixedSettings(
     boolean minorCheckFails,
     String address,
     boolean connections,
-    boolean drains) {
+    boolean drains,
+    boolean even) {
+  static final List<ServiceIp> OTHERS =
+      IntStream.range(211, 216).mapToObj(i -> ServiceIp.of("192.0.2." + i)).toList();
   static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
   static final long GRACE_MILLIS = 15_000;
   static final long STALL_MILLIS = 3_000;
@@ -58,7 +62,8 @@ record MixedSettings(
         minorCheckFails,
         onCard ? "link" : "owner",
         connections,
-        connections && seed % 16 > 0 && !unique && !onCard);
+        connections && seed % 16 > 0 && !unique && !onCard,
+        seed % 6 == 5);
   }
 
   boolean failsBack() {
@@ -111,6 +116,11 @@ record MixedSettings(
         bgp: {localAs: 65001, peers: [{name: router, address: %s, as: 65000, gracefulRestart: %s}]}
         """
             .formatted(WEB.text(), ServiceNetwork.ROUTER.text(), gracefulRestart);
+    if (even) {
+      text =
+          "spread: even\n%s  - {name: others, ips: %s, interfaces: [eth0]}\n"
+              .formatted(text, OTHERS);
+    }
     return Configs.extended(routed ? text + routes : text);
   }
 }

@@ -85,6 +85,7 @@ final class ConfigReader {
         byFile ? new ServicesReader(nodes, hosts, bgpReader, connections).read(file) : List.of();
     Preference defaults =
         PreferenceReader.read(file.get(Settings.PREFER), file.get(Settings.FAILBACK), nodes, null);
+    boolean even = "even".equals(file.get(Settings.SPREAD).choice("hash", "even"));
     List<InetAddress> witness = witness(file, hosts, services);
     boolean drain = isDrained(file);
     Section detecting = file.subsection("detection");
@@ -108,6 +109,7 @@ final class ConfigReader {
         kubernetes,
         services,
         defaults,
+        even,
         connections,
         bgp,
         witness,

@@ -63,6 +63,8 @@ public record Setting(
     LABELS("map of labels"),
     /** What to do about the Pods on a dead node. */
     DEAD_NODE_MODE("ignore, log or mark"),
+    /** How the IPs are divided among the nodes. */
+    SPREAD("hash or even"),
     /** Which nodes run a health check. */
     CHECK_SCOPE("always or owner");
 
@@ -104,6 +106,7 @@ public record Setting(
           REMOTE_AS,
           BFD,
           DEAD_NODE_MODE,
+          SPREAD,
           CHECK_SCOPE ->
           "";
     };

@@ -143,6 +143,10 @@ public final class Settings {
       ROWS.row("failback", Kind.DURATION, 0, FAILBACK_MILLIS_MAX)
           .otherwise("`0s`")
           .doc("The default of `services[].failback`, also for Kubernetes Services.");
+  static final Setting SPREAD =
+      ROWS.row("spread", Kind.SPREAD)
+          .byDefault("hash")
+          .doc("`even` gives the nodes [equal numbers of IPs](../guides/spread.md).");
   static final Setting CONNECTIONS_DRAIN =
       ROWS.row("connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
           .fromVariable(Variables.CONNECTIONS_DRAIN, "0s")

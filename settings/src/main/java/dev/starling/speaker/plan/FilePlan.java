@@ -147,7 +147,7 @@ public final class FilePlan {
         rules.put(service.name(), rule);
       }
     }
-    return new PlacementRules(config.defaults(), rules);
+    return new PlacementRules(config.defaults(), rules, config.evenSpread());
   }
 
   /** A node that cannot test its application must not take the IPs from one that works. */

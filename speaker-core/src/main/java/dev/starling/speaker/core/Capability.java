@@ -43,7 +43,10 @@ public enum Capability {
   STALL_GRACE(8, "stall-grace"),
 
   /** The speaker orders unhealthy nodes by the weight of their failing checks. */
-  CHECK_WEIGHTS(13, "check-weights");
+  CHECK_WEIGHTS(13, "check-weights"),
+
+  /** The speaker elects by the shares of {@code spread: even}. */
+  EVEN_SPREAD(14, "even-spread");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;

@@ -1,16 +1,21 @@
 package dev.starling.speaker.core;
 
+import dev.starling.membership.Problem;
 import dev.starling.speaker.core.bgp.BgpAdvertiser;
+import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.connections.Connections;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
+import dev.starling.speaker.core.spread.EvenSpread;
 import dev.starling.speaker.core.stale.StalePlans;
 import dev.starling.speaker.core.stall.StallGrace;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parts that add a field to this speaker's description, and share its limited size. */
@@ -36,6 +41,26 @@ record DescriptionFields(
 
   private static int size(@Nullable List<Byte> field) {
     return field == null ? 0 : field.size();
+  }
+
+  /** Returns what these parts, and the two without a field of their own, have found. */
+  Diagnosis diagnosis(UniqueGuard guard, EvenSpread spread) {
+    List<Problem> problems = new ArrayList<>(linkChecks.problems());
+    Stream.of(
+            placement.problems(),
+            spread.problems(),
+            bgp.problems(),
+            guard.problems(),
+            stale.problems(),
+            connections.problems())
+        .forEach(problems::addAll);
+    return new Diagnosis(
+        linkChecks.evidence(),
+        problems,
+        serviceLists.problems(),
+        restarts.graces(),
+        stalls.stalls(),
+        connections.status());
   }
 
   SortedMap<Integer, List<Byte>> all() {

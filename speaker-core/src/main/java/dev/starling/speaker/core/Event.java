@@ -11,6 +11,7 @@ import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.connections.KernelReport;
 import dev.starling.speaker.core.linkcheck.ReplyPath;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.restart.RestartState;
@@ -56,8 +57,31 @@ public sealed interface Event {
       PlacementRules placement,
       Map<String, AddressMode> addresses,
       BgpPlan bgp,
-      Map<ServiceIp, ConnectionRule> connections)
+      Map<ServiceIp, ConnectionRule> connections,
+      HashOrders orders)
       implements Event {
+    /** A plan whose hashes the speaker computes itself. */
+    public PlanChanged(
+        Plan plan,
+        LinkPolicy linkPolicy,
+        boolean asked,
+        boolean fromFile,
+        PlacementRules placement,
+        Map<String, AddressMode> addresses,
+        BgpPlan bgp,
+        Map<ServiceIp, ConnectionRule> connections) {
+      this(
+          plan,
+          linkPolicy,
+          asked,
+          fromFile,
+          placement,
+          addresses,
+          bgp,
+          connections,
+          HashOrders.NONE);
+    }
+
     /** A plan that keeps no connections. */
     public PlanChanged(
         Plan plan,

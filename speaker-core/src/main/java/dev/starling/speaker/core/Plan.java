@@ -4,12 +4,13 @@ import dev.starling.election.Eligibility;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Terms;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
@@ -43,8 +44,8 @@ public record Plan(SortedSet<String> expected, List<ServicePlan> services, Strin
 
   /** The IPs that are elected by each key. Services that share an IP have one key. */
   @Internal
-  public SortedMap<ServiceIp, SortedSet<ServiceIp>> ipsByKey() {
-    SortedMap<ServiceIp, SortedSet<ServiceIp>> ips = new TreeMap<>();
+  public Map<ServiceIp, SortedSet<ServiceIp>> ipsByKey() {
+    Map<ServiceIp, SortedSet<ServiceIp>> ips = new HashMap<>();
     for (ServicePlan service : services) {
       if (service.key() != null) {
         ips.merge(service.key(), service.ips(), Plan::union);

@@ -4,7 +4,6 @@ import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
-import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.membership.ViewId;
 import dev.starling.speaker.core.address.HostAddresses;
@@ -35,6 +34,7 @@ import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.restart.ProxyAdvertiser;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
+import dev.starling.speaker.core.spread.EvenSpread;
 import dev.starling.speaker.core.stale.StalePlans;
 import dev.starling.speaker.core.stall.StallGrace;
 import dev.starling.speaker.core.time.Instants;
@@ -46,7 +46,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +88,7 @@ public final class Speaker {
   private final LinkChecks linkChecks;
   private final ServiceLists serviceLists;
   private final Placement placement;
+  private final EvenSpread spread;
   private final HostAddresses addresses;
   private final RestartGrace restarts;
   private final StallGrace stalls;
@@ -147,6 +147,7 @@ public final class Speaker {
     var proxies = new ProxyAdvertiser(node, restarts, links, listening, stalls::heldIps);
     advertisers = List.of(stalls, proxies, l2, bgp);
     ownership = new OwnershipReconciler(node, patience.leaseNanos(), table, advertisers);
+    spread = new EvenSpread(node, memberTable, own, placement, ownership);
     serviceLists = new ServiceLists(node, memberTable, ownership.table());
     stale = new StalePlans(node, memberTable, exchange, ownership);
     connections = new Connections(node, memberTable, table, placement.health());
@@ -195,6 +196,9 @@ public final class Speaker {
         Part.due(() -> listening.when(isolation.deadlineNanos())).advances(this::checkIsolation),
         Part.due(serviceLists::deadlineNanos).advances((now, _) -> compareServices(now)),
         Part.due(settling::deadlineNanos).advances(this::describe),
+        Part.due(spread::deadlineNanos)
+            .handles((event, _, _) -> spread.handle(event))
+            .advances((now, _) -> spread.advance(() -> isCalm(now), now)),
         Part.due(this::electionDeadlineNanos).advances(this::elect),
         Part.due(own::deadlineNanos).advances(this::describeOutcome),
         Part.due(drainState::deadlineNanos).advances(this::finishDrain),
@@ -329,21 +333,7 @@ public final class Speaker {
   /** Returns what the link checks and the comparison of the files have found. */
   @Internal
   public Diagnosis diagnosis() {
-    List<Problem> problems = new ArrayList<>(linkChecks.problems());
-    Stream.of(
-            placement.problems(),
-            bgp.problems(),
-            guard.problems(),
-            stale.problems(),
-            connections.problems())
-        .forEach(problems::addAll);
-    return new Diagnosis(
-        linkChecks.evidence(),
-        problems,
-        serviceLists.problems(),
-        restarts.graces(),
-        stalls.stalls(),
-        connections.status());
+    return fields.diagnosis(guard, spread);
   }
 
   /** Returns, for each capability of this build, the members that lack it. */
@@ -356,6 +346,7 @@ public final class Speaker {
     switch (event) {
       case Event.Configured(Plan next, boolean asked) -> configured(next, BgpPlan.NONE, asked, out);
       case Event.PlanChanged changed -> {
+        ownership.table().prepare(changed.orders());
         configured(changed.plan(), changed.bgp(), changed.asked(), out);
         serviceLists.plan(changed, nowNanos);
       }
@@ -462,7 +453,17 @@ public final class Speaker {
   }
 
   private void place(long nowNanos) {
-    placement.update(ownership.table().owners(), fields.fit(), nowNanos);
+    int room = fields.fit();
+    placement.update(ownership.table().owners(), room, nowNanos);
+    spread.update(room, nowNanos);
+  }
+
+  private boolean isCalm(long nowNanos) {
+    return quorum(nowNanos).majority()
+        && isolation.permitHeld()
+        && guard.verdict() == UniqueGuard.Verdict.FREE
+        && !restarts.isAnyUnderWay()
+        && !stalls.isAnyPeerSilent();
   }
 
   private void checkIsolation(long nowNanos, StepEffects out) {
@@ -541,9 +542,10 @@ public final class Speaker {
     for (Advertiser advertiser : advertisers) {
       advertiser.prepare(conditions, nowNanos);
     }
+    var delayed = placement.delayed().and(spread.waiting());
     var group =
         new OwnershipReconciler.GroupState(
-            facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos), placement.delayed());
+            facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos), delayed);
     ownership.place(placement.standings());
     stale.update(facts, nowNanos, out);
     ownership.resume(restarts.isResuming());

@@ -128,6 +128,12 @@ final class DrainProgress {
               + count(waiting, "IP")
               + " on other nodes until its time has passed, or for good if it is never.");
     }
+    if (now.node.evenSpread() && before.node.isDraining()) {
+      notes.add(
+          "With spread: even, "
+              + name
+              + " takes its share after the failback time, and in 4 s at the earliest. With failback: never it gets only new IPs.");
+    }
     if (now.node.routes() == 0 && now.node.sessionsUp() + now.node.sessionsDown() > 0) {
       notes.add(name + " announces no BGP route yet. 'starling why IP' gives the reason.");
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** One node's entry in {@code /api/cluster}. A speaker of an older release sends no report. */
-record NodeState(ClusterStatus.Node entry) {
+record NodeState(ClusterStatus.Node entry, boolean evenSpread) {
   static NodeState read(SpeakerClient client, String node) {
     return in(client.get("/api/cluster", ClusterStatus.class), client, node);
   }
@@ -18,7 +18,7 @@ record NodeState(ClusterStatus.Node entry) {
   static NodeState in(ClusterStatus cluster, SpeakerClient client, String node) {
     return cluster.nodes().stream()
         .filter(each -> each.name().equals(node))
-        .map(NodeState::new)
+        .map(each -> new NodeState(each, "even".equals(cluster.spread())))
         .findFirst()
         .orElseThrow(
             () -> new Failure("the speaker at " + client.address() + " knows no node " + node));

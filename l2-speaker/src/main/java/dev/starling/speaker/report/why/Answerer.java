@@ -22,6 +22,7 @@ import dev.starling.speaker.status.why.NodeAnswer;
 import dev.starling.speaker.status.why.Reason;
 import dev.starling.speaker.status.why.Subject;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -158,6 +159,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
       // The election knows only the Nodes that have a speaker's Pod.
       nodes.keySet().forEach(name -> excluded.putIfAbsent(name, "noOwnPod"));
     }
+    IpFacts.Spread spread = spread(ip, status.candidates());
     boolean preferred = outcome != null && outcome.isPreferred(ip, status.candidates());
     return new IpFacts.Election(
         true,
@@ -171,10 +173,25 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         status.candidates().indexOf(self) + 1,
         excluded.get(self),
         status.candidates().size(),
-        !preferred && Rendezvous.order(key, status.candidates()).indexOf(self) == 0,
+        spread == null
+            && !preferred
+            && Rendezvous.order(key, status.candidates()).indexOf(self) == 0,
+        spread,
         whole ? status.candidates() : null,
         whole ? excluded : null,
         grace(ip));
+  }
+
+  private IpFacts.@Nullable Spread spread(ServiceIp ip, List<String> candidates) {
+    if (outcome == null
+        || candidates.indexOf(node.node()) != 0
+        || !outcome.isSpread(ip, candidates)) {
+      return null;
+    }
+    Map<String, Integer> owned = new HashMap<>();
+    outcome.owners().values().forEach(owner -> owned.merge(owner, 1, Integer::sum));
+    var all = candidates.stream().mapToInt(name -> owned.getOrDefault(name, 0)).summaryStatistics();
+    return new IpFacts.Spread(owned.getOrDefault(node.node(), 0), all.getMin(), all.getMax());
   }
 
   private IpFacts.@Nullable Grace grace(ServiceIp ip) {

@@ -47,6 +47,7 @@ final class DrainSwitch {
         change.placement(),
         change.addresses(),
         change.bgp(),
-        change.connections());
+        change.connections(),
+        change.orders());
   }
 }

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.kube.model.Admissions;
 import dev.starling.speaker.kube.model.Admitted;
@@ -301,7 +302,9 @@ final class ClusterPlanner {
     Planned shared = last == null ? next : next.after(last);
     services = () -> ClusterService.all(known, shared);
     if (begun || next.absence() == null) {
-      apply(shared, placement.rules(), result.bgp(), kubernetes);
+      var rules =
+          new PlacementRules(config.defaults(), placement.rules().services(), config.evenSpread());
+      apply(shared, rules, result.bgp(), kubernetes);
     }
   }
 
@@ -365,6 +368,8 @@ final class ClusterPlanner {
       Planned next, PlacementRules placement, BgpPlan bgp, KubernetesSection kubernetes) {
     Planned before = last;
     last = next;
+    HashOrders orders =
+        (posted == null ? HashOrders.NONE : posted.orders()).next(next.plan(), config.node());
     boolean peersChanged = before == null || !before.peers().equals(next.peers());
     if (peersChanged) {
       targets.expect().accept(peers(next));
@@ -386,7 +391,8 @@ final class ClusterPlanner {
             placement,
             Map.of(),
             bgp,
-            connections.rules());
+            connections.rules(),
+            orders);
     if (!change.equals(posted)) {
       posted = change;
       targets.plans().accept(change);

@@ -24,6 +24,11 @@ public record ElectionSnapshot(
     List<String> expected,
     List<Reporter> reporters,
     List<Grace> graces) {
+  /** Whether all members have {@code spread: even}. */
+  public boolean spreadsEvenly() {
+    return !facts.isEmpty() && facts.keySet().stream().allMatch(outcome.standings()::spreads);
+  }
+
   /** A member and the name of its node. */
   public record Reporter(MemberId member, String node) {}
 }

@@ -69,8 +69,8 @@ final class Claims {
     SortedMap<ServiceIp, ServicePlan> owned = new TreeMap<>();
     now.forEach(
         (ip, owner) -> {
-          ServicePlan service = ownership.serviceOf(ip);
-          if (!owner.equals(self) || service == null) {
+          ServicePlan service = owner.equals(self) ? ownership.serviceOf(ip) : null;
+          if (service == null) {
             return;
           }
           owned.put(ip, service);

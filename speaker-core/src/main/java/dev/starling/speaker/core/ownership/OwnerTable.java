@@ -2,12 +2,10 @@ package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.Demand;
 import dev.starling.election.Election;
-import dev.starling.election.Eligibility;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.Ranking;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
-import dev.starling.election.Terms;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.cluster.QuorumStatus;
@@ -26,6 +24,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +69,18 @@ public final class OwnerTable {
       return Instants.millisBetween(sinceNanos.getOrDefault(ip, nowNanos), nowNanos);
     }
 
+    /** Whether only its share ranks the first of {@code candidates} before the second. */
+    public boolean isSpread(ServiceIp ip, List<String> candidates) {
+      Wanted it = wanted.get(ip);
+      if (it == null || candidates.size() < 2 || !standings.share(candidates.getFirst()).has(ip)) {
+        return false;
+      }
+      List<String> swapped = List.of(candidates.get(1), candidates.getFirst());
+      return Rendezvous.preferring(swapped, it.service().eligibility()).equals(swapped)
+          && standings.rank(swapped.getFirst(), ip, it.service(), true)
+              == standings.rank(swapped.getLast(), ip, it.service(), true);
+    }
+
     /** Whether a setting ranks the first of {@code candidates} first, whatever the hash says. */
     public boolean isPreferred(ServiceIp ip, List<String> candidates) {
       Wanted it = wanted.get(ip);
@@ -101,14 +113,20 @@ public final class OwnerTable {
 
   private SortedMap<ServiceIp, Wanted> wanted = new TreeMap<>();
   private List<String> nodes = List.of();
+  private HashOrders hashes = HashOrders.NONE;
   private SortedMap<ServiceIp, SortedSet<String>> refusals = new TreeMap<>();
   private SortedMap<ServiceIp, Long> sinceNanos = new TreeMap<>();
   private Set<String> stale = Set.of();
   private boolean sinceIsShared;
-  private SortedMap<ServiceIp, SortedSet<ServiceIp>> companions = new TreeMap<>();
+  private Map<ServiceIp, SortedSet<ServiceIp>> companions = Map.of();
   private Standings standings = Standings.NONE;
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
-  private final SortedMap<ServiceIp, String> lastBefore = new TreeMap<>();
+  private final Map<ServiceIp, String> lastBefore = new HashMap<>();
+
+  /** The new owners of the last election, which {@link #lastBefore} gets at the next. */
+  private Map<ServiceIp, String> gained = Map.of();
+
+  private boolean lostIps;
 
   /** The owners that the previous speaker knew. They only let a restart grace hold an IP. */
   private final Map<ServiceIp, String> remembered = new HashMap<>();
@@ -124,55 +142,37 @@ public final class OwnerTable {
     nodes = List.copyOf(new TreeSet<>(known));
     companions = plan.ipsByKey();
     refusals = new TreeMap<>();
-    Map<List<Object>, Eligibility> shared = new HashMap<>();
+    var builder = new WantedBuilder(nodes, standings, standings, refusals, companions);
+    int kept = 0;
+    Function<ServiceIp, List<String>> orders = hashes.among(nodes);
     for (ServicePlan service : plan.services()) {
       for (ServiceIp ip : service.ips()) {
-        Wanted old = sameNodes ? before.get(ip) : null;
+        Wanted old = before.get(ip);
+        kept += old == null ? 0 : 1;
         ServiceIp key = service.keyOf(ip);
-        List<String> hashed =
-            old != null && old.service().keyOf(ip).equals(key)
-                ? old.hashed()
-                : Rendezvous.order(key, nodes);
-        List<String> order =
-            old != null && ranksAlike(old, service, hashed)
-                ? old.order()
-                : order(ip, service, hashed);
-        next.put(ip, new Wanted(service, demand(ip, service, shared), hashed, order));
+        next.put(
+            ip,
+            sameNodes && old != null && old.service().keyOf(ip).equals(key)
+                ? builder.replan(old, service)
+                : builder.build(ip, service, orders.apply(key)));
       }
     }
     wanted = next;
-    unshare();
-    sinceNanos.keySet().retainAll(wanted.keySet());
-  }
-
-  /* A large cluster gets a new plan every second, and sorting 10,000 IPs takes up to 0.3 s. */
-  private boolean ranksAlike(Wanted old, ServicePlan service, List<String> hashed) {
-    return !standings.isNeutral()
-        && old.service().name().equals(service.name())
-        && Rendezvous.preferring(old.hashed(), old.service().eligibility())
-            .equals(Rendezvous.preferring(hashed, service.eligibility()));
-  }
-
-  private List<String> order(ServiceIp ip, ServicePlan service, List<String> hashed) {
-    return standings.order(ip, service, Rendezvous.preferring(hashed, service.eligibility()));
-  }
-
-  /**
-   * Applies the refusals and the standings. IPs with equal candidates use one of {@code shared}.
-   */
-  private Demand demand(ServiceIp ip, ServicePlan service, Map<List<Object>, Eligibility> shared) {
-    Eligibility planned = service.eligibility();
-    SortedSet<String> out = standings.excluded(ip);
-    out.addAll(refusals.getOrDefault(ip, Collections.emptySortedSet()));
-    Eligibility left =
-        out.isEmpty()
-            ? planned
-            : shared.computeIfAbsent(List.of(planned, out), _ -> without(planned, out));
-    SortedSet<ServiceIp> with = standings.companions(ip);
-    if (with.isEmpty()) {
-      with = companions.getOrDefault(service.keyOf(ip), Collections.emptySortedSet());
+    if (kept < before.size()) {
+      lostIps = true;
+      unshare();
+      sinceNanos.keySet().retainAll(wanted.keySet());
     }
-    return new Demand(ip, left, with);
+  }
+
+  /** Takes the orders that the next plan will need. */
+  public void prepare(HashOrders next) {
+    hashes = next;
+  }
+
+  /** Whether the file or the stale plan of any node keeps it from owning an IP. */
+  public boolean hasRefusals() {
+    return !refusals.isEmpty();
   }
 
   /**
@@ -187,7 +187,7 @@ public final class OwnerTable {
     SortedSet<ServiceIp> affected = new TreeSet<>(refusals.keySet());
     affected.addAll(next.keySet());
     refusals = next;
-    renew(affected);
+    renew(standings, want -> affected.contains(want.ip()));
     return true;
   }
 
@@ -202,12 +202,21 @@ public final class OwnerTable {
       return false;
     }
     SortedSet<ServiceIp> affected = next.changedSince(standings);
+    Standings before = standings;
     standings = next;
     if (affected != null && affected.isEmpty()) {
       return false;
     }
-    renew(affected == null ? wanted.keySet() : affected);
-    return true;
+    if (affected == null) {
+      return renew(before, _ -> true);
+    }
+    Set<ServiceIp> ips = new HashSet<>(affected);
+    return renew(
+        before,
+        want ->
+            ips.contains(want.ip())
+                || (want.demand().companions().size() > 1
+                    && !Collections.disjoint(ips, want.demand().companions())));
   }
 
   /** Returns the nodes that yield because of a stale plan. */
@@ -223,30 +232,29 @@ public final class OwnerTable {
     return standings;
   }
 
-  private void renew(Collection<ServiceIp> ips) {
+  /** Returns false if each IP still has its owner in the first place, on the same terms. */
+  private boolean renew(Standings before, Predicate<Wanted> affected) {
     // Snapshots on other threads hold the old map.
     SortedMap<ServiceIp, Wanted> next = new TreeMap<>(wanted);
-    Map<List<Object>, Eligibility> shared = new HashMap<>();
-    for (ServiceIp ip : ips) {
-      Wanted old = wanted.get(ip);
-      if (old != null) {
-        ServicePlan service = old.service();
-        List<String> order = order(ip, service, old.hashed());
-        next.put(ip, new Wanted(service, demand(ip, service, shared), old.hashed(), order));
+    var builder = new WantedBuilder(nodes, standings, before, refusals, companions);
+    boolean same = true;
+    var present = new OwnerChanges(owners);
+    for (Map.Entry<ServiceIp, Wanted> entry : next.entrySet()) {
+      Wanted old = entry.getValue();
+      if (affected.test(old)) {
+        Wanted now = builder.renew(old);
+        entry.setValue(now);
+        String first = now.order().getFirst();
+        same =
+            same
+                && first.equals(old.order().getFirst())
+                && first.equals(present.advanceTo(old.ip()))
+                && now.demand().equals(old.demand())
+                && standings.companions(old.ip()).isEmpty();
       }
     }
     wanted = next;
-  }
-
-  private Eligibility without(Eligibility planned, SortedSet<String> out) {
-    SortedMap<String, Terms> left = new TreeMap<>();
-    for (String node : nodes) {
-      Terms terms = planned.of(node);
-      if (terms != null && !out.contains(node)) {
-        left.put(node, terms);
-      }
-    }
-    return new Eligibility.Listed(left);
+    return !same;
   }
 
   /** Whether a node that the plan lists for {@code ip} refuses it. */
@@ -293,55 +301,64 @@ public final class OwnerTable {
       Gate gate,
       Holder holder,
       long nowNanos) {
-    SortedMap<ServiceIp, String> next = new TreeMap<>();
     Rules rules = new Rules(quorum, patient, gate);
+    var next = new OwnerChanges(owners);
+    var winners = new Winners(facts);
     Map<ServiceIp, String> held = new HashMap<>();
     withheld.clear();
     List<ServiceIp> vacant = new ArrayList<>();
     SortedMap<ServiceIp, String> grouped = new TreeMap<>();
-    wanted.forEach(
-        (ip, want) -> {
-          String owner = Election.owner(want.demand(), want.order(), facts);
-          // A unique IP may lack an owner for a moment before a view arrives.
-          String previous = owners.getOrDefault(ip, lastBefore.get(ip));
-          previous = previous == null ? remembered.get(ip) : previous;
-          if (previous != null && !previous.equals(owner) && holder.holds(want, previous, owner)) {
-            held.put(ip, previous);
-          } else if (owner == null
-              && previous != null
-              && standings.excluded(ip).contains(previous)) {
-            vacant.add(ip);
-          } else if (owner != null && standings.together(ip).size() > 1) {
-            grouped.put(ip, owner);
-          } else if (owner != null && isOwner(ip, want, owner, rules)) {
-            next.put(ip, owner);
-          }
-        });
-    next.putAll(held);
+    for (Wanted want : wanted.values()) {
+      ServiceIp ip = want.ip();
+      String owner = winners.of(want);
+      String current = next.advanceTo(ip);
+      // A unique IP may lack an owner for a moment before a view arrives.
+      String previous = current != null ? current : lastBefore.getOrDefault(ip, remembered.get(ip));
+      if (previous != null && !previous.equals(owner) && holder.holds(want, previous, owner)) {
+        held.put(ip, previous);
+        next.set(ip, current, previous);
+      } else if (owner == null) {
+        next.set(ip, current, null);
+        if (previous != null && standings.excluded(ip).contains(previous)) {
+          vacant.add(ip);
+        }
+      } else if (standings.together(ip).size() > 1) {
+        grouped.put(ip, owner);
+      } else {
+        next.set(ip, current, isOwner(want, owner, current, rules) ? owner : null);
+      }
+    }
     grouped.forEach(
         (ip, winner) -> {
-          if (splitsService(ip, winner, grouped, held)) {
+          boolean splits = splitsService(ip, winner, grouped, held);
+          if (splits) {
             vacant.add(ip);
             withheld.add(ip);
-          } else if (isOwner(ip, Objects.requireNonNull(wanted.get(ip)), winner, rules)) {
-            next.put(ip, winner);
           }
+          Wanted want = Objects.requireNonNull(wanted.get(ip));
+          String current = owners.get(ip);
+          next.set(ip, current, !splits && isOwner(want, winner, current, rules) ? winner : null);
         });
+    record(next, vacant, nowNanos);
+  }
+
+  private void record(OwnerChanges next, List<ServiceIp> vacant, long nowNanos) {
+    owners = next.apply();
     unshare();
-    boolean same = owners.size() == next.size();
-    for (ServiceIp ip : wanted.keySet()) {
-      boolean keeps = Objects.equals(owners.get(ip), next.get(ip));
-      if (!keeps || !sinceNanos.containsKey(ip)) {
-        sinceNanos.put(ip, nowNanos);
-      }
-      same &= keeps;
+    next.gained.keySet().forEach(ip -> sinceNanos.put(ip, nowNanos));
+    next.lost.forEach(ip -> sinceNanos.replace(ip, nowNanos));
+    if (sinceNanos.size() < wanted.size()) {
+      wanted.keySet().forEach(ip -> sinceNanos.putIfAbsent(ip, nowNanos));
     }
-    lastBefore.putAll(owners);
+    lastBefore.putAll(gained);
+    gained = next.gained;
     // A restart of its last owner must not revive an IP that has none on purpose.
-    vacant.forEach(ip -> lastBefore.remove(ip));
+    vacant.forEach(lastBefore::remove);
     vacant.forEach(remembered::remove);
-    lastBefore.keySet().retainAll(wanted.keySet());
-    owners = same ? owners : next;
+    if (lostIps) {
+      lostIps = false;
+      lastBefore.keySet().retainAll(wanted.keySet());
+    }
   }
 
   /*
@@ -379,9 +396,8 @@ public final class OwnerTable {
     return byNode;
   }
 
-  private boolean isOwner(ServiceIp ip, Wanted want, String owner, Rules rules) {
+  private boolean isOwner(Wanted want, String owner, @Nullable String previous, Rules rules) {
     boolean unique = want.service().unique();
-    String previous = owners.get(ip);
     boolean claimable = rules.quorum().silence(unique) == null;
     boolean keeps = owner.equals(previous) && (claimable || rules.quorum().keeps(unique));
     if (owner.equals(rules.patient()) && !keeps) {

@@ -157,8 +157,10 @@ public final class OwnershipReconciler {
 
   /** Sets the health, preference and failback state of the nodes. */
   public void place(Standings standings) {
-    if (table.place(standings)) {
+    if (!standings.equals(table.standings())) {
       successors.invalidate();
+    }
+    if (table.place(standings)) {
       lastInput = null;
     }
   }
@@ -368,6 +370,9 @@ public final class OwnershipReconciler {
 
   /* Only an owner outside the view is fenced; a member releases its IPs itself. */
   private boolean isFenced(OwnerTable.Wanted want, @Nullable String previous, Input input) {
+    if (!input.fencing() && input.leftOut().isEmpty()) {
+      return false;
+    }
     String last = previous == null ? table.lastOwnerBefore(want.ip()) : previous;
     boolean unknown = last == null || !input.facts().containsKey(last);
     return unknown

@@ -6,6 +6,7 @@ import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collections;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** The moments in which the standings alone do not justify a claim. */
@@ -28,6 +29,16 @@ public final class ClaimDelays {
   public record Delayed(boolean unique, SortedSet<ServiceIp> ips, SortedSet<String> settling) {
     static final Delayed NONE =
         new Delayed(false, Collections.emptySortedSet(), Collections.emptySortedSet());
+
+    /** Returns these delays, and those of {@code more}. */
+    public Delayed and(SortedSet<ServiceIp> more) {
+      if (ips.isEmpty()) {
+        return more.isEmpty() ? this : new Delayed(unique, more, settling);
+      }
+      SortedSet<ServiceIp> both = new TreeSet<>(ips);
+      both.addAll(more);
+      return new Delayed(unique, both, settling);
+    }
 
     public boolean covers(ServiceIp ip, ServicePlan service) {
       return (unique && service.unique()) || ips.contains(ip);

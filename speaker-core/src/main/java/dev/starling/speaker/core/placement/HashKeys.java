@@ -75,8 +75,9 @@ final class HashKeys {
 
   /** Extends a test of a service's first IP to all of its IPs. */
   Predicate<ServiceIp> anyOfService(Predicate<ServiceIp> test) {
-    return first ->
-        test.test(first) || groups.getOrDefault(first, Set.of()).stream().anyMatch(test);
+    return groups.isEmpty()
+        ? test
+        : first -> test.test(first) || groups.getOrDefault(first, Set.of()).stream().anyMatch(test);
   }
 
   Map<ServiceIp, ServiceIp> all() {

@@ -2,9 +2,9 @@ package dev.starling.speaker.core.placement;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.time.Instants;
-import java.util.SortedMap;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -17,7 +17,7 @@ final class Holds {
   static final long GRACE_NANOS = 3_000_000_000L;
 
   /** By IP: when the hold ends, or {@link Instants#NEVER} while this node is the owner. */
-  private final SortedMap<ServiceIp, Long> endNanos = new TreeMap<>();
+  private final Map<ServiceIp, Long> endNanos = new HashMap<>();
 
   private long deadlineNanos = Instants.NEVER;
   private long barredNanos = Instants.NEVER;
@@ -36,7 +36,7 @@ final class Holds {
    * @param heldByPeer tests whether a settled peer holds an IP
    */
   SortedSet<ServiceIp> update(
-      SortedMap<ServiceIp, ServiceIp> leaders,
+      Map<ServiceIp, ServiceIp> leaders,
       Predicate<ServiceIp> owned,
       Predicate<ServiceIp> heldByPeer,
       long nowNanos) {

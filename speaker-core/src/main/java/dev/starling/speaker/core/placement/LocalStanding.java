@@ -8,11 +8,11 @@ import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -25,7 +25,7 @@ final class LocalStanding {
   private PlacementRules rules = PlacementRules.NONE;
   private List<ServicePlan> ownServices = List.of();
   private SortedSet<Duration> sharedTimes = new TreeSet<>();
-  private SortedMap<ServiceIp, ServiceIp> leaders = new TreeMap<>();
+  private Map<ServiceIp, ServiceIp> leaders = new HashMap<>();
   private Description last = Description.UNKNOWN;
   private long fitNanos = Instants.NEVER;
   private long stableNanos = Instants.NEVER;
@@ -44,15 +44,15 @@ final class LocalStanding {
     digest = RulesComparison.digest(changed);
     ownServices = new ArrayList<>();
     sharedTimes = new TreeSet<>();
-    leaders = new TreeMap<>();
+    leaders = new HashMap<>();
     for (ServicePlan service : changed.plan().services()) {
       ServiceRule rule = ruleOf(service);
       if (changed.fromFile()
           && (!rule.equals(ServiceRule.NONE) || changed.addresses().containsKey(service.name()))) {
         ownServices.add(service);
       }
-      Duration failback = rule.preference().orElse(rules.defaults()).failback();
-      if (failback == null || failback.isZero()) {
+      Duration failback = rules.failback(service.name());
+      if (failback.isZero()) {
         continue;
       }
       for (ServiceIp ip : service.ips()) {

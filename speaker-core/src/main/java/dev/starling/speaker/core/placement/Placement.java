@@ -8,11 +8,13 @@ import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +51,7 @@ public final class Placement {
   private SortedMap<String, Standing> peers = new TreeMap<>();
   private SortedMap<String, ServiceRule> shared = Collections.emptySortedMap();
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
+  private final Set<ServiceIp> owned = new HashSet<>();
   private List<Standing> settledPeers = List.of();
   private List<String> older = List.of();
   private Set<ServiceIp> inherited = Set.of();
@@ -56,6 +59,10 @@ public final class Placement {
   private long membersRevision = -1;
   private long healthRevision = -1;
 
+  private Standing derived = Standing.NEUTRAL;
+  private @Nullable Share share;
+  private List<ServicePlan> spreadServices = List.of();
+  private boolean shareIsNew;
   private int bytesMax;
 
   private boolean used;
@@ -96,6 +103,7 @@ public final class Placement {
       local.plan(changed);
       managesAddresses = !changed.addresses().isEmpty();
       fromFile = changed.fromFile();
+      spreadServices = changed.placement().even() ? changed.plan().services() : List.of();
       used = !changed.placement().equals(PlacementRules.NONE);
       shared = changed.fromFile() ? Collections.emptySortedMap() : changed.placement().services();
 
@@ -134,8 +142,22 @@ public final class Placement {
     wasCandidate |= candidate;
     candidate = wanted.settled();
     ownIsStale |= local.describe(wanted, mayClaim, nowNanos);
-    delays.update(
-        mayClaim, members.members().size() == 1, () -> local.unheld(own.latest()), nowNanos);
+    delays.update(mayClaim, members.members().size() == 1, this::unheld, nowNanos);
+  }
+
+  private SortedSet<ServiceIp> unheld() {
+    SortedSet<ServiceIp> ips = local.unheld(own.latest());
+    spreadServices.stream()
+        .flatMap(service -> service.ips().stream())
+        .filter(ip -> !own.latest().share().has(ip))
+        .forEach(ip -> ips.add(ip));
+    return ips;
+  }
+
+  /** Sets this node's share for the next {@link #update}; null without the even spread. */
+  public void declare(@Nullable Share next) {
+    share = next;
+    shareIsNew = true;
   }
 
   /**
@@ -157,12 +179,26 @@ public final class Placement {
         || healthRevision != health.revision()
         || Instants.hasCome(local.deadlineNanos(), nowNanos)) {
       ownIsStale = false;
+      if (elected != owners) {
+        owned.clear();
+        elected.forEach(
+            (ip, owner) -> {
+              if (owner.equals(node)) {
+                owned.add(ip);
+              }
+            });
+      }
       owners = elected;
       bytesMax = room;
       healthRevision = health.revision();
-      Standing derived = local.derive(this::isOwned, this::isHeldByPeer, room, nowNanos);
-      standingsAreStale |= own.replace(older.isEmpty() ? derived : Standing.NEUTRAL, nowNanos);
+      derived = local.derive(this::isOwned, this::isHeldByPeer, room, nowNanos);
+      shareIsNew = true;
       comparisonIsStale = true;
+    }
+    if (shareIsNew) {
+      shareIsNew = false;
+      Standing whole = share == null ? derived : derived.with(share, room);
+      standingsAreStale |= own.replace(older.isEmpty() ? whole : Standing.NEUTRAL, nowNanos);
     }
     if (comparisonIsStale || Instants.hasCome(comparison.deadlineNanos(), nowNanos)) {
       comparison.update(differingPeers(), nowNanos);
@@ -171,7 +207,8 @@ public final class Placement {
         own.expire(() -> exchange.isAcknowledged(FieldCodec.STANDING, field()), nowNanos);
   }
 
-  private SortedSet<String> differingPeers() {
+  /** Returns the hosts whose files have other placement settings. */
+  public SortedSet<String> differingPeers() {
     SortedSet<String> names = new TreeSet<>();
     if (fromFile && older.isEmpty()) {
       names.addAll(members.names(members.others()));
@@ -184,12 +221,22 @@ public final class Placement {
   }
 
   private boolean isOwned(ServiceIp ip) {
-    return node.equals(owners.get(ip)) || (inherited.contains(ip) && !isHeldByPeer(ip));
+    return owned.contains(ip) || (inherited.contains(ip) && !isHeldByPeer(ip));
   }
 
-  /** Returns the IPs that a peer holds by a failback time. */
+  /** Returns the IPs that a peer holds by a failback time, or has in its share. */
   public List<ServiceIp> heldBy(String peer) {
-    return List.copyOf(peers.getOrDefault(peer, Standing.NEUTRAL).held());
+    Standing standing = peers.getOrDefault(peer, Standing.NEUTRAL);
+    SortedSet<ServiceIp> ips = new TreeSet<>(standing.held());
+    standing.share().generations().keySet().stream()
+        .filter(standing.share()::has)
+        .forEach(ip -> ips.add(ip));
+    return List.copyOf(ips);
+  }
+
+  /** Returns the IPs of {@link #inherit}. */
+  public Set<ServiceIp> inherited() {
+    return inherited;
   }
 
   /** Returns the IP that stands for each IP in the hash, for the next speaker. */

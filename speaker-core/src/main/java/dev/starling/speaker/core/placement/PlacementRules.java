@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.placement;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,8 +11,10 @@ import java.util.TreeMap;
  * @param defaults from this node's settings file, for every service without a value of its own
  * @param services by the name of the service; services without settings are missing. Services that
  *     share an IP must have the same rule
+ * @param even whether the file has {@code spread: even}
  */
-public record PlacementRules(Preference defaults, SortedMap<String, ServiceRule> services) {
+public record PlacementRules(
+    Preference defaults, SortedMap<String, ServiceRule> services, boolean even) {
   /** The hash alone selects the owners. */
   public static final PlacementRules NONE =
       new PlacementRules(Preference.NONE, Collections.emptySortedMap());
@@ -19,5 +22,16 @@ public record PlacementRules(Preference defaults, SortedMap<String, ServiceRule>
   /** Copies the map. */
   public PlacementRules {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
+  }
+
+  public PlacementRules(Preference defaults, SortedMap<String, ServiceRule> services) {
+    this(defaults, services, false);
+  }
+
+  /** Returns the failback time of a service. */
+  public Duration failback(String service) {
+    Duration own =
+        services.getOrDefault(service, ServiceRule.NONE).preference().orElse(defaults).failback();
+    return own == null ? Duration.ZERO : own;
   }
 }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * bytes), the number of entries (2 bytes), each entry as a bid and a list of IPs, and the list of
  * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together, 16 weighted) and
  * a byte for the preference. The weight of each weighted entry follows the held IPs, as one byte.
+ * With {@code spread: even} a {@link Share} comes last.
  */
 final class Standing {
   /** The value of {@link #stableMillis} once every failback time has passed. */
@@ -56,6 +57,7 @@ final class Standing {
   private final int digest;
   private final SortedMap<ServiceIp, Entry> entries = new TreeMap<>();
   private final SortedSet<ServiceIp> held;
+  private final @Nullable Share share;
 
   private Standing(List<Byte> field, ByteBuffer in) {
     this.field = field;
@@ -72,6 +74,7 @@ final class Standing {
     held = Collections.unmodifiableSortedSet(new TreeSet<>(IpListCodec.read(in)));
     weighted.stream().forEach(i -> read.set(i, read.get(i).withWeight(in.get())));
     read.forEach(entry -> entry.ips.forEach(ip -> entries.putIfAbsent(ip, entry)));
+    share = in.hasRemaining() ? Share.read(in) : null;
   }
 
   /** Reads a field; returns null if it is malformed. */
@@ -141,9 +144,26 @@ final class Standing {
         Byte.toUnsignedInt(preference));
   }
 
-  /** Returns what is left without the entries and the held IPs. */
+  /** Appends as much of a share as fits into {@code bytesMax}. */
+  Standing with(Share wanted, int bytesMax) {
+    ByteBuffer out = ByteBuffer.allocate(Math.max(bytesMax, field.size()));
+    field.forEach(out::put);
+    wanted.write(out);
+    return Objects.requireNonNull(parse(FieldCodec.written(out)));
+  }
+
+  /** Whether the node takes part in the even spread. */
+  boolean spreads() {
+    return share != null;
+  }
+
+  Share share() {
+    return share == null ? Share.EMPTY : share;
+  }
+
+  /** Returns what is left without the entries, the held IPs and the share. */
   Standing withoutIps() {
-    return entries.isEmpty() && held.isEmpty()
+    return entries.isEmpty() && held.isEmpty() && share == null
         ? this
         : of(fallback, stableMillis, digest, List.of(), new TreeSet<>(), BYTES_MIN);
   }

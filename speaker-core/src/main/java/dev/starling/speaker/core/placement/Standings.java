@@ -1,11 +1,15 @@
 package dev.starling.speaker.core.placement;
 
+import dev.starling.election.Demand;
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.ServicePlan;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -22,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * acknowledged the reason.
  */
 public final class Standings {
+  private static final List<Standing> UNDECLARED = List.of(Standing.NEUTRAL);
+
   /** No node has placement settings. */
   public static final Standings NONE =
       new Standings("", List.of(Standing.NEUTRAL), new TreeMap<>(), new TreeMap<>());
@@ -32,6 +38,7 @@ public final class Standings {
   private final SortedMap<String, ServiceRule> shared;
   private final List<Standing> withEntries;
   private final boolean neutral;
+  private final Map<String, List<Standing>> versions = new HashMap<>();
 
   /**
    * Creates a snapshot; the caller must not change the maps afterwards.
@@ -49,6 +56,8 @@ public final class Standings {
     this.own = own;
     this.peers = peers;
     this.shared = shared;
+    peers.forEach((peer, standing) -> versions.put(peer, List.of(standing)));
+    versions.put(self, own);
     List<Standing> all = Stream.concat(own.stream(), peers.values().stream()).toList();
     withEntries = all.stream().filter(standing -> !standing.entries().isEmpty()).toList();
     neutral = shared.isEmpty() && all.stream().allMatch(Standing.NEUTRAL::equals);
@@ -61,31 +70,20 @@ public final class Standings {
 
   /** Sorts the nodes for an IP. {@code plain} is their order without placement settings. */
   public List<String> order(ServiceIp ip, ServicePlan service, List<String> plain) {
-    if (neutral) {
-      return plain;
-    }
-    List<String> worst = order(ip, service, plain, own.getFirst());
-    for (Standing mine : own.subList(1, own.size())) {
-      List<String> order = order(ip, service, plain, mine);
-      worst = order.indexOf(self) > worst.indexOf(self) ? order : worst;
-    }
-    return worst;
+    return sorter(plain, this)
+        .order(new Demand(ip, service.eligibility(), companions(ip)), service, plain, null);
   }
 
-  private List<String> order(ServiceIp ip, ServicePlan service, List<String> plain, Standing mine) {
-    List<String> hashed = hashed(ip, plain, mine);
-    long[] keys = new long[hashed.size()];
-    for (int i = 0; i < keys.length; i++) {
-      Standing standing = of(hashed.get(i), mine);
-      int rank = bid(hashed.get(i), standing, ip, service).rank(standing.held().contains(ip));
-      keys[i] = (long) rank << Integer.SIZE | i;
-    }
-    Arrays.sort(keys);
-    List<String> order = Arrays.stream(keys).mapToObj(key -> hashed.get((int) key)).toList();
-    return order.equals(plain) ? plain : order;
+  /** Returns what sorts {@code nodes} for many IPs that were last sorted by {@code before}. */
+  public NodeSorter sorter(Collection<String> nodes, Standings before) {
+    Collection<String> changed =
+        shared.equals(before.shared)
+            ? nodes.stream().filter(node -> !versions(node).equals(before.versions(node))).toList()
+            : nodes;
+    return new NodeSorter(this, self, nodes, changed);
   }
 
-  private List<String> hashed(ServiceIp ip, List<String> plain, Standing mine) {
+  List<String> hashed(ServiceIp ip, List<String> plain, Standing mine) {
     return companions(ip).isEmpty()
         ? plain
         : Rendezvous.orderBy(node -> leader(of(node, mine), ip), plain);
@@ -99,18 +97,15 @@ public final class Standings {
     return node.equals(self) ? mine : peers.getOrDefault(node, Standing.NEUTRAL);
   }
 
-  private Bid bid(String node, Standing standing, ServiceIp ip, ServicePlan service) {
+  Bid bid(String node, Standing standing, ServiceIp ip, ServicePlan service) {
     Standing.Entry entry = standing.entries().get(ip);
-    if (entry != null) {
-      return entry.bid();
-    }
+    return entry != null ? entry.bid() : bid(node, standing, sharedRule(service));
+  }
+
+  static Bid bid(String node, Standing standing, Preference rule) {
     Bid fallback = standing.fallback();
-    ServiceRule rule = shared.get(service.name());
-    if (rule == null) {
-      return fallback;
-    }
-    List<String> preferred = rule.preference().nodes();
-    Duration failback = rule.preference().failback();
+    List<String> preferred = rule.nodes();
+    Duration failback = rule.failback();
     return new Bid(
         fallback.health(),
         failback == null
@@ -119,8 +114,40 @@ public final class Standings {
         preferred == null ? fallback.preference() : Bid.position(node, preferred));
   }
 
+  Preference sharedRule(ServicePlan service) {
+    return shared.getOrDefault(service.name(), ServiceRule.NONE).preference();
+  }
+
+  /** Returns a number that is lower for a better node, with or without the failback time. */
+  public int rank(String node, ServiceIp ip, ServicePlan service, boolean afterFailback) {
+    return bid(node, versions(node).getLast(), ip, service).rank(afterFailback);
+  }
+
+  /** Returns a key that is equal for IPs that give each node the same {@link #rank}. */
+  public Object rankKey(ServiceIp ip, ServicePlan service) {
+    for (Standing standing : withEntries) {
+      if (standing.entries().containsKey(ip)) {
+        return ip;
+      }
+    }
+    return sharedRule(service);
+  }
+
+  /** Whether a node takes part in the even spread. */
+  public boolean spreads(String node) {
+    return versions(node).getLast().spreads();
+  }
+
+  /** Returns the latest share of a node. */
+  public Share share(String node) {
+    return versions(node).getLast().share();
+  }
+
   /** Returns the IPs that any node keeps together with this one; empty if none does. */
   public SortedSet<ServiceIp> companions(ServiceIp ip) {
+    if (withEntries.isEmpty()) {
+      return Collections.emptySortedSet();
+    }
     SortedSet<ServiceIp> companions = new TreeSet<>();
     for (Standing standing : withEntries) {
       Standing.Entry entry = standing.entries().get(ip);
@@ -150,7 +177,8 @@ public final class Standings {
 
   /** Whether a peer declares the IP as its own. */
   public boolean isHeldBy(String peer, ServiceIp ip) {
-    return peers.getOrDefault(peer, Standing.NEUTRAL).held().contains(ip);
+    Standing standing = peers.getOrDefault(peer, Standing.NEUTRAL);
+    return standing.held().contains(ip) || standing.share().has(ip);
   }
 
   /** Returns the weight of a node's failing checks for an IP; 0 if it is healthy. */
@@ -187,7 +215,7 @@ public final class Standings {
     String winner = candidates.getFirst();
     Standing mine = own.getLast();
     int best = bid(winner, of(winner, mine), ip, service).preference();
-    boolean hashedBefore = true;
+    boolean hashedBefore = share(winner).of(ip) == 0;
     for (String node : hashed(ip, plain, mine)) {
       hashedBefore &= !node.equals(winner);
       int preference = bid(node, of(node, mine), ip, service).preference();
@@ -201,8 +229,8 @@ public final class Standings {
     return words;
   }
 
-  private List<Standing> versions(String node) {
-    return node.equals(self) ? own : List.of(peers.getOrDefault(node, Standing.NEUTRAL));
+  List<Standing> versions(String node) {
+    return versions.getOrDefault(node, UNDECLARED);
   }
 
   /** Returns the IPs whose order may differ from that in {@code before}; null for all IPs. */
@@ -233,6 +261,10 @@ public final class Standings {
 
   /** Returns false if the two differ for all IPs. */
   private static boolean addDifferences(Standing one, Standing other, SortedSet<ServiceIp> ips) {
+    Stream.of(one.share(), other.share())
+        .flatMap(share -> share.generations().keySet().stream())
+        .filter(ip -> one.share().of(ip) != other.share().of(ip))
+        .forEach(ip -> ips.add(ip));
     Stream.concat(one.entries().keySet().stream(), other.entries().keySet().stream())
         .filter(ip -> !Objects.equals(one.entries().get(ip), other.entries().get(ip)))
         .forEach(ip -> ips.add(ip));

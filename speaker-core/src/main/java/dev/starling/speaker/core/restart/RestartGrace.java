@@ -235,6 +235,13 @@ public final class RestartGrace {
     return own.graceMillis() == 0 || members.hasAllFields();
   }
 
+  /** Whether any member knows of a restart that is under way. */
+  public boolean isAnyUnderWay() {
+    return own.isRestarting()
+        || !absent.all().isEmpty()
+        || peers.all().anyMatch(each -> each.restarting() || !each.absent().isEmpty());
+  }
+
   /** Whether a member has announced its restart. */
   public boolean isAnyPeerRestarting() {
     return peers.all().anyMatch(RestartField::restarting);

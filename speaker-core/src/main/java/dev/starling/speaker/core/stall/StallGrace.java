@@ -22,6 +22,7 @@ import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ClaimRequest;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.restart.HostMonitor;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.time.Instants;
@@ -49,6 +50,7 @@ public final class StallGrace implements Advertiser {
   /** The inputs of the holds, beside the silent peers. */
   private record Input(
       long election,
+      Standings standings,
       SortedMap<String, SortedSet<String>> usableLinks,
       boolean holdsUnique,
       boolean permitHeld) {}
@@ -227,7 +229,12 @@ public final class StallGrace implements Advertiser {
     review(now.draining(), nowNanos, out);
     boolean holdsUnique = now.quorum().silence(true) == null && !guard.isSparse();
     var next =
-        new Input(assignment.election(), links.resolve(now.usableLinks()), holdsUnique, permitHeld);
+        new Input(
+            assignment.election(),
+            table.standings(),
+            links.resolve(now.usableLinks()),
+            holdsUnique,
+            permitHeld);
     if (!next.equals(input)) {
       input = next;
       holds = new TreeMap<>();

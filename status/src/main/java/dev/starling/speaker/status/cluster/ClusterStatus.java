@@ -23,7 +23,8 @@ public record ClusterStatus(
     List<Node> nodes,
     List<Failover> failovers,
     List<AssignmentStatus.Pool> pools,
-    long droppedMessages) {
+    long droppedMessages,
+    @Json.OmitNull @Nullable String spread) {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -74,7 +75,8 @@ public record ClusterStatus(
         state.nodes().stream().map(node -> node(node, state)).toList(),
         state.failovers(),
         pools(state),
-        droppedMessages);
+        droppedMessages,
+        state.election().spreadsEvenly() ? "even" : null);
   }
 
   private static Node node(ClusterState.Node node, ClusterState state) {

@@ -128,6 +128,13 @@ public final class Simulation {
                 + " keeps its IPs while its speaker restarts, and does not count for the quorum.");
       }
     }
+    if (moveCount > 0 && state.election().spreadsEvenly()) {
+      notes.add(
+          "With spread: even, each IP goes to the standby that was chosen for it."
+              + (down.size() > 1
+                  ? " That choice covers one node at a time, so a rebalancing may follow."
+                  : ""));
+    }
     if (!state.status().majority()) {
       notes.add(
           state.status().node() + " has no quorum now, and knows only its side of a partition.");

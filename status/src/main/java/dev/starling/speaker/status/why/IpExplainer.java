@@ -153,6 +153,16 @@ final class IpExplainer {
     if (count <= 1) {
       return "no other node is a full candidate";
     }
+    IpFacts.Spread spread = own.spread();
+    if (spread != null) {
+      return "spread: even gives it %d of the IPs, and each of the %d candidates %s"
+          .formatted(
+              spread.owned(),
+              count,
+              spread.least() == spread.most()
+                  ? "as many"
+                  : spread.least() + " to " + spread.most());
+    }
     return own.byHash()
         ? "it is the first of " + count + " candidates by the hash of node name and IP"
         : "a placement rule, such as prefer or a health check, ranks it first of " + count;

@@ -28,6 +28,7 @@ public record IpFacts(
    * @param rank the node's place among the candidates, from 1; 0 if it is excluded for a {@code
    *     reason}
    * @param byHash whether the hash alone ranks the node first
+   * @param spread null unless {@code spread: even} has chosen the node among equals
    */
   public record Election(
       boolean elected,
@@ -42,6 +43,7 @@ public record IpFacts(
       @Nullable String reason,
       int candidateCount,
       boolean byHash,
+      @Json.OmitNull @Nullable Spread spread,
       @Nullable List<String> candidates,
       @Nullable Map<String, String> excluded,
       @Json.Inline @Nullable Grace grace) {
@@ -52,6 +54,9 @@ public record IpFacts(
       return grace != null && grace.proxying();
     }
   }
+
+  /** The IPs of the node, and the fewest and the most of any candidate. */
+  public record Spread(int owned, int least, int most) {}
 
   /** The rest of the owner's restart grace, and whether this node answers in its name. */
   public record Grace(long graceMillis, boolean proxying) {}

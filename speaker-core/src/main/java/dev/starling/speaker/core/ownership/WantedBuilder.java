@@ -1,0 +1,110 @@
+package dev.starling.speaker.core.ownership;
+
+import dev.starling.election.Demand;
+import dev.starling.election.Eligibility;
+import dev.starling.election.Rendezvous;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Terms;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.placement.NodeSorter;
+import dev.starling.speaker.core.placement.Standings;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the refusals and the standings to many IPs, and shares the work between them. */
+final class WantedBuilder {
+  private final List<String> nodes;
+  private final Standings standings;
+  private final Map<ServiceIp, SortedSet<String>> refusals;
+  private final Map<ServiceIp, SortedSet<ServiceIp>> companions;
+  private final Map<List<Object>, Eligibility> reduced = new HashMap<>();
+  private final IdentityHashMap<Eligibility, Boolean> scored = new IdentityHashMap<>();
+  private final NodeSorter sorter;
+
+  WantedBuilder(
+      List<String> nodes,
+      Standings standings,
+      Standings before,
+      Map<ServiceIp, SortedSet<String>> refusals,
+      Map<ServiceIp, SortedSet<ServiceIp>> companions) {
+    this.nodes = nodes;
+    this.standings = standings;
+    this.refusals = refusals;
+    this.companions = companions;
+    sorter = standings.sorter(nodes, before);
+  }
+
+  OwnerTable.Wanted build(ServiceIp ip, ServicePlan service, List<String> hashed) {
+    return sort(demand(ip, service), service, hashed, null);
+  }
+
+  /** Applies new standings or refusals. */
+  OwnerTable.Wanted renew(OwnerTable.Wanted old) {
+    Demand demand = demand(old.ip(), old.service());
+    boolean same = demand.equals(old.demand());
+    return sort(
+        same ? old.demand() : demand, old.service(), old.hashed(), same ? old.order() : null);
+  }
+
+  private OwnerTable.Wanted sort(
+      Demand demand, ServicePlan service, List<String> hashed, @Nullable List<String> earlier) {
+    List<String> plain =
+        hasScores(service) ? Rendezvous.preferring(hashed, service.eligibility()) : hashed;
+    return new OwnerTable.Wanted(
+        service, demand, hashed, sorter.order(demand, service, plain, earlier));
+  }
+
+  /** Keeps the order of an IP if it can, because a large cluster gets a new plan every second. */
+  OwnerTable.Wanted replan(OwnerTable.Wanted old, ServicePlan service) {
+    Demand demand = demand(old.ip(), service);
+    boolean alike =
+        old.service().name().equals(service.name())
+            && old.demand().companions().equals(demand.companions())
+            && (!(hasScores(service) || hasScores(old.service()))
+                || old.service().eligibility().equals(service.eligibility()));
+    return alike
+        ? new OwnerTable.Wanted(service, demand, old.hashed(), old.order())
+        : build(old.ip(), service, old.hashed());
+  }
+
+  private boolean hasScores(ServicePlan service) {
+    return scored.computeIfAbsent(
+        service.eligibility(),
+        it ->
+            it instanceof Eligibility.Listed(var terms)
+                && terms.values().stream().anyMatch(each -> each.score() != 0));
+  }
+
+  private Demand demand(ServiceIp ip, ServicePlan service) {
+    Eligibility planned = service.eligibility();
+    SortedSet<String> out = standings.excluded(ip);
+    out.addAll(refusals.getOrDefault(ip, Collections.emptySortedSet()));
+    Eligibility left =
+        out.isEmpty()
+            ? planned
+            : reduced.computeIfAbsent(List.of(planned, out), _ -> without(planned, out));
+    SortedSet<ServiceIp> with = standings.companions(ip);
+    if (with.isEmpty()) {
+      with = companions.getOrDefault(service.keyOf(ip), Collections.emptySortedSet());
+    }
+    return new Demand(ip, left, with);
+  }
+
+  private Eligibility without(Eligibility planned, SortedSet<String> out) {
+    SortedMap<String, Terms> left = new TreeMap<>();
+    for (String node : nodes) {
+      Terms terms = planned.of(node);
+      if (terms != null && !out.contains(node)) {
+        left.put(node, terms);
+      }
+    }
+    return new Eligibility.Listed(left);
+  }
+}

@@ -1,0 +1,52 @@
+package dev.starling.speaker.core.ownership;
+
+import dev.starling.election.Demand;
+import dev.starling.election.Election;
+import dev.starling.election.Eligibility;
+import dev.starling.election.NodeFacts;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Elects many IPs by the same facts. It judges the nodes once for all IPs with the same terms. */
+final class Winners {
+  /** With the traffic policy Local, each IP may have terms of its own. */
+  private static final int KINDS_MAX = 128;
+
+  private final SortedMap<String, NodeFacts> facts;
+  private final Set<String> impaired = new HashSet<>();
+
+  /** The nodes that may own such IPs, at least as a last resort. */
+  private final IdentityHashMap<Eligibility, Set<String>> able = new IdentityHashMap<>();
+
+  Winners(SortedMap<String, NodeFacts> facts) {
+    this.facts = facts;
+    facts.values().stream()
+        .filter(it -> !it.lostSubnets().isEmpty())
+        .forEach(it -> impaired.add(it.node()));
+  }
+
+  /** Returns what {@link Election#owner} does. */
+  @Nullable String of(OwnerTable.Wanted want) {
+    Demand demand = want.demand();
+    Set<String> nodes = able.get(demand.eligibility());
+    if (nodes == null) {
+      if (able.size() == KINDS_MAX) {
+        return Election.owner(demand, want.order(), facts);
+      }
+      nodes = new HashSet<>(facts.keySet());
+      nodes.removeIf(node -> Election.owner(demand, List.of(node), facts) == null);
+      able.put(demand.eligibility(), nodes);
+    }
+    for (int i = 0; !nodes.isEmpty() && i < want.order().size(); i++) {
+      String node = want.order().get(i);
+      if (nodes.contains(node)) {
+        return impaired.contains(node) ? Election.owner(demand, want.order(), facts) : node;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,107 @@
+package dev.starling.speaker.core.spread;
+
+import dev.starling.election.Eligibility;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.placement.Standings;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/** The units and the load of each member at one moment. Members with the same inputs agree. */
+final class Distribution {
+  /** In the order of their IPs. */
+  final List<Unit> units = new ArrayList<>();
+
+  /** The members, by name. */
+  final List<String> nodes;
+
+  private final List<Candidates> candidacies = new ArrayList<>();
+  private final int[] loads;
+  private boolean hasUnknownIps;
+
+  Distribution(
+      Collection<OwnerTable.Wanted> wanted,
+      SortedMap<String, NodeFacts> facts,
+      Standings standings) {
+    nodes = List.copyOf(facts.keySet());
+    loads = new int[nodes.size()];
+    Map<ServiceIp, Unit> byIp = group(wanted, List.copyOf(facts.values()), standings);
+    for (int i = 0; i < loads.length; i++) {
+      for (var declared : standings.share(nodes.get(i)).generations().entrySet()) {
+        Unit unit = byIp.get(declared.getKey());
+        if (unit == null) {
+          hasUnknownIps = true;
+        } else {
+          unit.declaredBy(i, declared.getValue());
+        }
+      }
+    }
+    for (Unit unit : units) {
+      if (unit.owner != Unit.NONE) {
+        loads[unit.owner]++;
+      }
+    }
+  }
+
+  private Map<ServiceIp, Unit> group(
+      Collection<OwnerTable.Wanted> wanted, List<NodeFacts> members, Standings standings) {
+    List<NodeFacts> impaired = members.stream().filter(it -> !it.lostSubnets().isEmpty()).toList();
+    IdentityHashMap<Eligibility, Map<Object, Candidates>> known = new IdentityHashMap<>();
+    Map<ServiceIp, Unit> byIp = HashMap.newHashMap(wanted.size());
+    for (OwnerTable.Wanted want : wanted) {
+      if (byIp.containsKey(want.ip())) {
+        continue;
+      }
+      Object key = standings.rankKey(want.ip(), want.service());
+      if (!impaired.isEmpty()) {
+        key =
+            List.of(
+                key, impaired.stream().map(it -> want.demand().touches(it.lostSubnets())).toList());
+      }
+      Map<Object, Candidates> alike =
+          known.computeIfAbsent(want.demand().eligibility(), _ -> new HashMap<>());
+      Candidates candidates = alike.get(key);
+      if (candidates == null) {
+        candidates = new Candidates(want, members, standings);
+        alike.put(key, candidates);
+        candidacies.add(candidates);
+      }
+      var unit = new Unit(want, candidates);
+      units.add(unit);
+      byIp.put(want.ip(), unit);
+      if (want.demand().companions().size() > 1) {
+        want.demand().companions().forEach(ip -> byIp.putIfAbsent(ip, unit));
+      }
+    }
+    return byIp;
+  }
+
+  /** Returns the number of units of each member, as a copy. */
+  int[] loads() {
+    return loads.clone();
+  }
+
+  /** Whether a member declares an IP that this node's plan lacks, and so counts differently. */
+  boolean hasUnknownIps() {
+    return hasUnknownIps;
+  }
+
+  /** Returns a number for each member, which is equal for members with the same candidacy. */
+  int[] candidacyGroups() {
+    List<BitSet> byNode = Stream.generate(BitSet::new).limit(loads.length).toList();
+    for (int i = 0; i < candidacies.size(); i++) {
+      for (int node : candidacies.get(i).eventual) {
+        byNode.get(node).set(i);
+      }
+    }
+    return byNode.stream().mapToInt(byNode::indexOf).toArray();
+  }
+}

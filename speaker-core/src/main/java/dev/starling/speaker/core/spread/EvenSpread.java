@@ -1,0 +1,304 @@
+package dev.starling.speaker.core.spread;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.ownership.OwnershipReconciler;
+import dev.starling.speaker.core.placement.Placement;
+import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.Share;
+import dev.starling.speaker.core.placement.Standings;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The speaker's part for {@code spread: even}. It does nothing without that setting. */
+public final class EvenSpread {
+  /** A review goes through all IPs, so it follows a failover and does not delay it. */
+  private static final long REVIEW_NANOS = 1_000_000_000L;
+
+  private static final Problem TOO_LARGE =
+      new Problem(
+          "spread_too_large",
+          "",
+          "This node's share does not fit into one message, so the hash places some IPs.",
+          "Add nodes, or remove spread: even.");
+
+  private final String node;
+  private final MemberTable members;
+  private final LocalMemberState own;
+  private final Placement placement;
+  private final OwnershipReconciler ownership;
+  private final LocalShare local;
+  private final NewIps newIps = new NewIps();
+  private final Rebalancing rebalancing = new Rebalancing();
+  private PlacementRules rules = PlacementRules.NONE;
+  private Set<ServiceIp> reserved = Set.of();
+  private Map<ServiceIp, String> owners = Map.of();
+  private Map<String, Share> peerShares = Map.of();
+  private List<String> lacking = List.of();
+  private @Nullable Share declared;
+  private @Nullable Input input;
+
+  /** The first half of a review, until an input changes. */
+  private @Nullable Distribution surveyed;
+
+  private boolean busy;
+  private boolean planned;
+  private boolean wasCandidate;
+  private long placeNanos = Instants.NEVER;
+  private long reviewNanos = Instants.NEVER;
+  private int room;
+
+  /** With the plan and the owners, all that the share depends on. */
+  private record Input(
+      long members,
+      Standings standings,
+      Description self,
+      Set<ServiceIp> inherited,
+      boolean formed) {}
+
+  public EvenSpread(
+      String node,
+      MemberTable members,
+      LocalMemberState own,
+      Placement placement,
+      OwnershipReconciler ownership) {
+    this.node = node;
+    this.members = members;
+    this.own = own;
+    this.placement = placement;
+    this.ownership = ownership;
+    local = new LocalShare(node);
+  }
+
+  /** Follows the plans, after the owner table has. */
+  public void handle(Event event) {
+    busy = false;
+    planned = event instanceof Event.PlanChanged;
+    if (event instanceof Event.PlanChanged changed) {
+      rules = changed.placement();
+      newIps.plan(changed);
+      input = null;
+    } else if (event instanceof Event.AddressesReserved(var addresses)) {
+      reserved = addresses.keySet();
+      input = null;
+    }
+  }
+
+  /** Adds the share to the standing that {@code placement} has just brought up to date. */
+  @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
+  public void update(int bytesMax, long nowNanos) {
+    room = bytesMax;
+    wasCandidate |= own.wanted().settled();
+    if (!rules.even() && declared == null) {
+      return;
+    }
+    Map<ServiceIp, String> elected = ownership.table().owners();
+    var next =
+        new Input(
+            members.revision(),
+            placement.standings(),
+            own.effective(),
+            placement.inherited(),
+            ownership.isEstablished());
+    if (next.equals(input)
+        && elected == owners
+        && !Instants.hasCome(local.deadlineNanos(), nowNanos)) {
+      return;
+    }
+    input = next;
+    surveyed = null;
+    busy = true;
+    List<String> older = members.nodesKnownToLack(Capability.EVEN_SPREAD);
+    if (rules.even() && older.isEmpty()) {
+      readPeers(next.standings);
+      if (elected != owners || declared == null) {
+        local.elected(elected);
+      }
+      owners = elected;
+      follow(next, nowNanos);
+    } else {
+      // An older member elects by the hash, so this node gives way before it acknowledges anything.
+      owners = elected;
+      lacking = older;
+      suspend();
+      local.retain(Set.of());
+      local.release(owners, next.standings, nowNanos);
+      declare(null, nowNanos);
+    }
+  }
+
+  private void readPeers(Standings standings) {
+    // Every description with fields has link reports; the other members are still to be heard.
+    Set<String> heard = members.field(FieldCodec.LINK_REPORTS).keySet();
+    lacking = heard.stream().filter(peer -> !standings.spreads(peer)).toList();
+    Map<String, Share> shares = new HashMap<>();
+    for (String peer : heard) {
+      Share share = standings.share(peer);
+      shares.put(peer, share);
+      if (!share.equals(peerShares.get(peer))) {
+        local.observe(share);
+      }
+    }
+    peerShares = shares;
+  }
+
+  private void follow(Input now, long nowNanos) {
+    for (ServiceIp ip : now.inherited) {
+      if (peerShares.values().stream().noneMatch(peer -> peer.has(ip))) {
+        local.inherit(ip);
+      }
+    }
+    local.retain(ownership.table().wanted().keySet());
+    local.release(owners, now.standings, nowNanos).forEach(rebalancing::lost);
+    if (!wasCandidate && (members.isEstablished() || !now.inherited.isEmpty())) {
+      // The IPs of the first plan are new only if the whole group is.
+      newIps.clear();
+    }
+    if (!wasCandidate && !now.inherited.isEmpty()) {
+      rebalancing.restart(false);
+    }
+    if (lacking.isEmpty()) {
+      reviewNanos = Instants.earlier(reviewNanos, nowNanos + REVIEW_NANOS);
+      placeNanos = newIps.isEmpty() ? Instants.NEVER : nowNanos;
+    } else {
+      suspend();
+    }
+    declare(local.share(), nowNanos);
+  }
+
+  private void suspend() {
+    newIps.clear();
+    local.standBy(List.of());
+    rebalancing.restart(true);
+    reviewNanos = Instants.NEVER;
+    placeNanos = Instants.NEVER;
+  }
+
+  /**
+   * Takes IPs, before an election.
+   *
+   * @param calm whether the group has a quorum, and no speaker restarts or stalls
+   */
+  public void advance(BooleanSupplier calm, long nowNanos) {
+    if (placeNanos != Instants.NEVER && planned) {
+      // The plan has taken this step's time.
+      newIps.update(ownership.isEstablished(), nowNanos);
+      placeNanos = nowNanos + 1;
+    } else if (placeNanos != Instants.NEVER || Instants.hasCome(newIps.deadlineNanos(), nowNanos)) {
+      placeNanos = Instants.NEVER;
+      placeNewIps(nowNanos);
+    } else if (Instants.hasCome(reviewNanos, nowNanos)) {
+      Distribution all = surveyed;
+      surveyed = null;
+      if (!own.effective().settled() || !calm.getAsBoolean()) {
+        rebalancing.pause();
+        reviewNanos = nowNanos + REVIEW_NANOS;
+      } else if (all == null) {
+        // Each half gets a step without other work.
+        surveyed = busy ? null : distribution();
+        reviewNanos = nowNanos + 1;
+      } else {
+        reviewNanos = review(all, nowNanos) ? nowNanos + REVIEW_NANOS : Instants.NEVER;
+      }
+    }
+  }
+
+  private void placeNewIps(long nowNanos) {
+    if (ownership.isEstablished()) {
+      Distribution all = distribution();
+      List<Unit> taken = usable(Balancer.place(all, newIps.open(all), all.nodes.indexOf(node)));
+      local.take(taken, nowNanos);
+      newIps.taken(taken);
+      declare(local.share(), nowNanos);
+    }
+    newIps.update(ownership.isEstablished(), nowNanos);
+  }
+
+  /** Returns whether another review must follow, even if nothing changes. */
+  private boolean review(Distribution all, long nowNanos) {
+    rebalancing.retain(ownership.table().wanted().keySet());
+    int self = all.nodes.indexOf(node);
+    if (all.hasUnknownIps()
+        || ownership.table().hasRefusals()
+        || !placement.differingPeers().isEmpty()) {
+      // Members that count differently would undo each other's choices.
+      rebalancing.pause();
+      return true;
+    }
+    Predicate<Unit> takable =
+        unit -> isUsable(unit) && all.nodes.get(unit.owner).equals(owners.get(unit.ip()));
+    local.take(rebalancing.review(all, self, rules, takable, nowNanos), nowNanos);
+    local.standBy(usable(Balancer.standby(all, self)));
+    declare(local.share(), nowNanos);
+    return rebalancing.isWaiting();
+  }
+
+  private Distribution distribution() {
+    ownership.place(placement.standings());
+    // The peers count this node as it has described itself.
+    return new Distribution(
+        ownership.table().wanted().values(), members.facts(own.wanted()), placement.standings());
+  }
+
+  private List<Unit> usable(List<Unit> units) {
+    return units.stream().filter(this::isUsable).toList();
+  }
+
+  /** This node would win an address of its own host or gateway, and not answer for it. */
+  private boolean isUsable(Unit unit) {
+    return !reserved.contains(unit.ip())
+        && Collections.disjoint(reserved, unit.want.demand().companions());
+  }
+
+  private void declare(@Nullable Share next, long nowNanos) {
+    if (!Objects.equals(next, declared)) {
+      declared = next;
+      placement.declare(next);
+      placement.update(ownership.table().owners(), room, nowNanos);
+    }
+  }
+
+  /** Returns the new IPs that another node is expected to take. */
+  public SortedSet<ServiceIp> waiting() {
+    return newIps.waiting();
+  }
+
+  /** Returns why the setting is not in full effect. */
+  public List<Problem> problems() {
+    if (rules.even() && !lacking.isEmpty()) {
+      String cause = declared == null ? "an older speaker runs on " : "the setting is missing on ";
+      return List.of(
+          new Problem(
+              "spread_waiting",
+              lacking.getFirst(),
+              "spread: even is not in effect, because " + cause + String.join(", ", lacking) + ".",
+              declared == null ? "Upgrade every speaker." : "Give all speakers the same spread."));
+    }
+    boolean cut =
+        declared != null
+            && placement.standings().share(node).generations().size()
+                < declared.generations().size();
+    return cut ? List.of(TOO_LARGE) : List.of();
+  }
+
+  public long deadlineNanos() {
+    return Instants.earlier(
+        Instants.earlier(placeNanos, reviewNanos),
+        Instants.earlier(local.deadlineNanos(), newIps.deadlineNanos()));
+  }
+}

@@ -1,0 +1,35 @@
+package dev.starling.speaker.core.spread;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.placement.Share;
+
+/** An IP with the IPs that must share its owner, as the shares of the members declare it. */
+final class Unit {
+  static final int NONE = -1;
+
+  final OwnerTable.Wanted want;
+  final Candidates candidates;
+  int owner = NONE;
+  int generation;
+  int standby = NONE;
+
+  Unit(OwnerTable.Wanted want, Candidates candidates) {
+    this.want = want;
+    this.candidates = candidates;
+  }
+
+  /** Returns the lowest IP. A generation for it counts for its companions too. */
+  ServiceIp ip() {
+    return want.ip();
+  }
+
+  void declaredBy(int node, int declared) {
+    if (declared == Share.STANDBY) {
+      standby = standby == NONE ? node : standby;
+    } else if (declared > generation) {
+      owner = node;
+      generation = declared;
+    }
+  }
+}

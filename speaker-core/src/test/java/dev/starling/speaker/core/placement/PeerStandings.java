@@ -1,0 +1,18 @@
+package dev.starling.speaker.core.placement;
+
+import dev.starling.election.ServiceIp;
+import java.util.List;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the standing of a peer that no speaker runs for. */
+public final class PeerStandings {
+  private PeerStandings() {}
+
+  /** Returns the field of a node with a failback time; {@code share} is null without the spread. */
+  public static List<Byte> field(boolean stable, SortedSet<ServiceIp> held, @Nullable Share share) {
+    var bid = new Bid(ServiceHealth.HEALTHY, stable, Bid.UNLISTED);
+    Standing plain = Standing.of(bid, Standing.LONG_AGO, 0, List.of(), held, 16_000);
+    return (share == null ? plain : plain.with(share, 16_000)).field();
+  }
+}
