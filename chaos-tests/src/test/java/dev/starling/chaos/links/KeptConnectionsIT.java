@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Clients;
 import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.measure.Millis;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -101,6 +103,33 @@ class KeptConnectionsIT extends ConnectionsCase {
   }
 
   @Test
+  void anEvenSpreadMovesOneOfTwoIpsAndKeepsItsConnections() {
+    List<String> ips = lab.plan().serviceIps();
+    try (Clients clients = clientsOf(owner)) {
+      spread("even");
+      await("two owners", () -> ips.stream().map(this::ownerOf).distinct().count() == 2);
+      ips.forEach(ip -> awaitServedBy(ownerOf(ip), List.of(ip)));
+      Clients.letSend();
+      assertThat(clients.broken()).containsOnly(0);
+
+      String moved = ips.stream().filter(ip -> !ownerOf(ip).equals(owner)).findAny().orElseThrow();
+      String taker = ownerOf(moved);
+      String idle = others(owner, taker).getFirst();
+      await("the standby", () -> starling("why", moved).contains("Next in line: " + idle));
+      assertThat(starling("why", moved))
+          .containsIgnoringWhitespaces(
+              "spread: even gives it 1 of the IPs, and each of the 3 candidates 0 to 1");
+      assertThat(starling("simulate", "--down", taker))
+          .containsPattern(moved + " +web +" + taker + " +" + idle)
+          .contains("spread: even");
+      drain(taker, true);
+      awaitServedBy(idle, List.of(moved));
+    } finally {
+      spread("hash");
+    }
+  }
+
+  @Test
   void aPortThatPassesNothingForHalfASecondMovesTheIpsAndBreaksNothing() {
     try (Clients clients = clientsOf(owner)) {
       lab.network()
@@ -179,6 +208,22 @@ class KeptConnectionsIT extends ConnectionsCase {
     }
     startIfEnded(owner);
     Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
+  }
+
+  private void spread(String mode) {
+    for (String node : nodes) {
+      lab.files().configure(node, lab.files().settings(node).with("spread", mode));
+      speaker(node).signal(Posix.SIGHUP);
+    }
+  }
+
+  private String ownerOf(String ip) {
+    return lab.status(owner).orElseThrow().ownerOf(ip);
+  }
+
+  private String starling(String... words) {
+    String program = Needs.lab().resolve("bin/starling").toString();
+    return run(owner, Stream.concat(Stream.of(program), Stream.of(words)).toArray(String[]::new));
   }
 
   private void load(String node, String rules) {

@@ -49,7 +49,11 @@ abstract class ServedCase extends ChaosCase {
 
   /** Waits until {@code node} serves a new TCP connection to each service IP. */
   final void awaitServedBy(String node) {
-    for (String ip : lab.plan().serviceIps()) {
+    awaitServedBy(node, lab.plan().serviceIps());
+  }
+
+  final void awaitServedBy(String node, List<String> ips) {
+    for (String ip : ips) {
       long since = System.nanoTime();
       try (Connections client = new Connections(lab.network().client(), ip)) {
         Patience.await(

@@ -147,6 +147,7 @@ final class MixedHost {
       return;
     }
     file.services().stream()
+        .filter(options -> !options.checks().isEmpty())
         .sorted(Comparator.comparing(ServiceSettings::name))
         .forEach(
             options -> {

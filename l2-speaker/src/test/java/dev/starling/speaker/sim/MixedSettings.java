@@ -32,7 +32,7 @@ record MixedSettings(
     boolean drains,
     boolean even) {
   static final List<ServiceIp> OTHERS =
-      IntStream.range(211, 216).mapToObj(i -> ServiceIp.of("192.0.2." + i)).toList();
+      IntStream.range(231, 236).mapToObj(i -> ServiceIp.of("192.0.2." + i)).toList();
   static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
   static final long GRACE_MILLIS = 15_000;
   static final long STALL_MILLIS = 3_000;
@@ -118,7 +118,7 @@ record MixedSettings(
             .formatted(WEB.text(), ServiceNetwork.ROUTER.text(), gracefulRestart);
     if (even) {
       text =
-          "spread: even\n%s  - {name: others, ips: %s, interfaces: [eth0]}\n"
+          "spread: even\n%s  - {name: others, ips: %s, interfaces: [eth0], address: owner}\n"
               .formatted(text, OTHERS);
     }
     return Configs.extended(routed ? text + routes : text);

@@ -17,9 +17,12 @@ class MixedSimTest {
         .isEmpty();
   }
 
-  /** A merge of files that differ, the restart of a holder, and a late return during a grace. */
+  /**
+   * A merge of files that differ, the restart of a holder, a late return during a grace, and a
+   * share with an IP that the owner lacks.
+   */
   @ParameterizedTest
-  @ValueSource(longs = {382, 598, 631})
+  @ValueSource(longs = {382, 598, 631, 47})
   void rareHistoriesKeepTheInvariants(long seed) {
     MixedHistory.run(seed);
   }

@@ -32,6 +32,7 @@ class PlacementConfigTest {
           + """
           prefer: [n2]
           failback: never
+          spread: even
           services:
           - name: web
             ips: [192.0.2.81, 192.0.2.80]
@@ -53,7 +54,8 @@ class PlacementConfigTest {
         .isEqualTo(
             new PlacementRules(
                 new Preference(List.of("n2"), Preference.NEVER),
-                new TreeMap<>(Map.of("web", web))));
+                new TreeMap<>(Map.of("web", web)),
+                true));
   }
 
   @ParameterizedTest

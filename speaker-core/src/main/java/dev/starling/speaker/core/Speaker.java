@@ -460,7 +460,6 @@ public final class Speaker {
 
   private boolean isCalm(long nowNanos) {
     return quorum(nowNanos).majority()
-        && isolation.permitHeld()
         && guard.verdict() == UniqueGuard.Verdict.FREE
         && !restarts.isAnyUnderWay()
         && !stalls.isAnyPeerSilent();

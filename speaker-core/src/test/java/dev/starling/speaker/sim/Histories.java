@@ -1,5 +1,6 @@
 package dev.starling.speaker.sim;
 
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
@@ -31,7 +32,8 @@ final class Histories {
       history.accept(seed);
       return Optional.empty();
     } catch (AssertionError | RuntimeException e) {
-      return Optional.of("replay with -Dseed=" + seed + ": " + e.getMessage());
+      String where = e instanceof AssertionError ? "" : " at " + Arrays.toString(e.getStackTrace());
+      return Optional.of("replay with -Dseed=" + seed + ": " + e.getMessage() + where);
     }
   }
 }

@@ -11,7 +11,10 @@ import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -175,8 +178,16 @@ class SpreadSimTest {
           spread.cluster.runMillis(spread.random.nextLong(1_000, 8_000));
           spread.cluster.say("heal");
           spread.cluster.faults.heal();
+          Set<Integer> sizes = new HashSet<>(List.of(1, spread.size));
+          spread.cluster.afterStep =
+              spread.cluster.afterStep.andThen(
+                  (node, _) -> sizes.add(Objects.requireNonNull(node.view).members().size()));
           spread.cluster.runMillis(2 * CALM_MILLIS);
-          assertThat(spread.services.stream().map(spread::owner)).isEqualTo(before);
+          spread.assertEven();
+          // A part of the nodes that merges first rightly takes the IPs of the rest.
+          if (sizes.size() == 2) {
+            assertThat(spread.services.stream().map(spread::owner)).isEqualTo(before);
+          }
         });
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.spread;
 
+import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Capability;
@@ -30,6 +31,8 @@ public final class EvenSpread {
   /** A review goes through all IPs, so it follows a failover and does not delay it. */
   private static final long REVIEW_NANOS = 1_000_000_000L;
 
+  private static final long DESCRIBE_NANOS = 250_000_000L;
+
   private static final Problem TOO_LARGE =
       new Problem(
           "spread_too_large",
@@ -57,10 +60,12 @@ public final class EvenSpread {
   private @Nullable Distribution surveyed;
 
   private boolean busy;
+  private boolean permitHeld = true;
   private boolean planned;
   private boolean wasCandidate;
   private long placeNanos = Instants.NEVER;
   private long reviewNanos = Instants.NEVER;
+  private long formedNanos = Instants.NEVER;
   private int room;
 
   /** With the plan and the owners, all that the share depends on. */
@@ -93,6 +98,9 @@ public final class EvenSpread {
       rules = changed.placement();
       newIps.plan(changed);
       input = null;
+    } else if (event instanceof Event.PermitChanged(boolean held)) {
+      permitHeld = held;
+      owners = Map.of();
     } else if (event instanceof Event.AddressesReserved(var addresses)) {
       reserved = addresses.keySet();
       input = null;
@@ -126,7 +134,8 @@ public final class EvenSpread {
     List<String> older = members.nodesKnownToLack(Capability.EVEN_SPREAD);
     if (rules.even() && older.isEmpty()) {
       readPeers(next.standings);
-      if (elected != owners || declared == null) {
+      // A node that is cut off wins IPs in views of its own, and serves none of them.
+      if (permitHeld && (elected != owners || declared == null)) {
         local.elected(elected);
       }
       owners = elected;
@@ -137,7 +146,7 @@ public final class EvenSpread {
       lacking = older;
       suspend();
       local.retain(Set.of());
-      local.release(owners, next.standings, nowNanos);
+      local.release(ownership.table(), next.standings, false, nowNanos);
       declare(null, nowNanos);
     }
   }
@@ -164,7 +173,9 @@ public final class EvenSpread {
       }
     }
     local.retain(ownership.table().wanted().keySet());
-    local.release(owners, now.standings, nowNanos).forEach(rebalancing::lost);
+    local
+        .release(ownership.table(), now.standings, now.self.settled(), nowNanos)
+        .forEach(rebalancing::lost);
     if (!wasCandidate && (members.isEstablished() || !now.inherited.isEmpty())) {
       // The IPs of the first plan are new only if the whole group is.
       newIps.clear();
@@ -205,7 +216,7 @@ public final class EvenSpread {
     } else if (Instants.hasCome(reviewNanos, nowNanos)) {
       Distribution all = surveyed;
       surveyed = null;
-      if (!own.effective().settled() || !calm.getAsBoolean()) {
+      if (!own.effective().settled() || !permitHeld || !calm.getAsBoolean()) {
         rebalancing.pause();
         reviewNanos = nowNanos + REVIEW_NANOS;
       } else if (all == null) {
@@ -219,7 +230,7 @@ public final class EvenSpread {
   }
 
   private void placeNewIps(long nowNanos) {
-    if (ownership.isEstablished()) {
+    if (ownership.isEstablished() && !awaitsMembers(nowNanos)) {
       Distribution all = distribution();
       List<Unit> taken = usable(Balancer.place(all, newIps.open(all), all.nodes.indexOf(node)));
       local.take(taken, nowNanos);
@@ -227,6 +238,16 @@ public final class EvenSpread {
       declare(local.share(), nowNanos);
     }
     newIps.update(ownership.isEstablished(), nowNanos);
+  }
+
+  /** The news that the group has formed may overtake the description of its last member. */
+  private boolean awaitsMembers(long nowNanos) {
+    formedNanos = Instants.earlier(formedNanos, nowNanos + DESCRIBE_NANOS);
+    boolean awaits =
+        !Instants.hasCome(formedNanos, nowNanos)
+            && !members.facts(own.wanted()).values().stream().allMatch(NodeFacts::settled);
+    placeNanos = awaits ? formedNanos : Instants.NEVER;
+    return awaits;
   }
 
   /** Returns whether another review must follow, even if nothing changes. */

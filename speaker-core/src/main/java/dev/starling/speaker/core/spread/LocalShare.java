@@ -2,6 +2,7 @@ package dev.starling.speaker.core.spread;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.Share;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.time.Instants;
@@ -57,7 +58,9 @@ final class LocalShare {
         (ip, owner) -> {
           if (owner.equals(node)) {
             taking.remove(ip);
-            leavingNanos.remove(ip);
+            if (leavingNanos.remove(ip) != null) {
+              generations.remove(ip);
+            }
             standby.remove(ip);
             clock = Math.max(clock, generations.computeIfAbsent(ip, _ -> generation));
           }
@@ -66,7 +69,7 @@ final class LocalShare {
 
   /** Adds an IP of this node's previous speaker. */
   void inherit(ServiceIp ip) {
-    generations.putIfAbsent(ip, Share.FIRST);
+    generations.putIfAbsent(ip, clock);
   }
 
   void take(List<Unit> units, long nowNanos) {
@@ -93,20 +96,18 @@ final class LocalShare {
   }
 
   /** Gives up the IPs that another owner has declared, and returns them. */
-  List<ServiceIp> release(Map<ServiceIp, String> owners, Standings standings, long nowNanos) {
+  List<ServiceIp> release(OwnerTable table, Standings standings, boolean settled, long nowNanos) {
     if (taking.isEmpty() || Instants.hasCome(takenNanos, nowNanos)) {
       taking.clear();
       takenNanos = Instants.NEVER;
     }
     List<ServiceIp> lost = new ArrayList<>();
-    for (Map.Entry<ServiceIp, Integer> own : generations.entrySet()) {
-      ServiceIp ip = own.getKey();
-      String owner = owners.getOrDefault(ip, node);
-      if (!owner.equals(node) && !taking.contains(ip) && standings.share(owner).has(ip)) {
+    for (ServiceIp ip : generations.keySet()) {
+      if (!taking.contains(ip) && hasOtherOwner(ip, table, standings)) {
         lost.add(ip);
         // A standby that has not yet heard of the new owner would claim an undeclared IP.
-        boolean outbid = standings.share(owner).of(ip) > own.getValue();
-        leavingNanos.putIfAbsent(ip, outbid ? nowNanos + TAKE_NANOS : nowNanos);
+        // After a merge, though, the side that settles again must not outbid the other.
+        leavingNanos.merge(ip, settled ? nowNanos + TAKE_NANOS : nowNanos, Instants::earlier);
       }
     }
     generations
@@ -115,6 +116,19 @@ final class LocalShare {
     leavingNanos.keySet().retainAll(generations.keySet());
     leaveNanos = leavingNanos.values().stream().reduce(Instants.NEVER, Instants::earlier);
     return lost;
+  }
+
+  /* An IP that the owner's file lacks has no owner, but its generation counts for its companions. */
+  private boolean hasOtherOwner(ServiceIp ip, OwnerTable table, Standings standings) {
+    ServiceIp owned =
+        table.owners().containsKey(ip)
+            ? ip
+            : standings.together(ip).stream()
+                .filter(each -> table.owners().containsKey(each))
+                .findFirst()
+                .orElse(ip);
+    String owner = table.owners().getOrDefault(owned, node);
+    return !owner.equals(node) && standings.share(owner).has(owned);
   }
 
   Share share() {
