@@ -65,8 +65,14 @@ key:
   autoRotate: ""
 
 bgp:
-  # Run FRR beside each speaker. The peers are in `settings.bgp`, or in BGPPeer objects.
+  # Announce to routers. The peers are in `settings.bgp`, or in BGPPeer objects.
   enabled: false
+  # `frr` runs FRR beside each speaker. `frr-k8s` uses the cluster's frr-k8s, and needs none of
+  # `bfd`, `image` and `resources`.
+  backend: frr
+  frrK8s:
+    # The namespace of frr-k8s's Pods; by default that of MetalLB's objects.
+    namespace: ""
   # Give FRR the capabilities for BFD, and for unnumbered and dual-stack peers.
   bfd: false
   # The Secrets with BGP passwords that the speakers may read.

@@ -106,6 +106,9 @@
   "port" "port"
   "spread" "spread"
   "http.port" "httpPort"
+  "bgp.backend" "bgp.backend"
+  "bgp.frrK8s" "bgp.frrK8s.namespace"
+  "bgp.frrK8s.namespace" "bgp.frrK8s.namespace"
   "kubernetes.assign" "assign"
   "kubernetes.autoRotate" "key.autoRotate"
   "kubernetes.deadNodes" "deadNodes.mode"
@@ -192,5 +195,22 @@
   {{- if ($installed.kubernetes).pools }}
     {{- fail "This upgrade would remove every pool, and their IPs would stop answering. Pass your values again, or add --reset-then-reuse-values. To remove the pools, set allowNoPools=true." }}
   {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The speaker would refuse these settings too, but only in the rollout. */}}
+{{- define "starling.checkBackend" -}}
+{{- $settings := .Values.settings | default dict }}
+{{- if include "starling.usesFrrK8s" . }}
+  {{- if not .Values.bgp.enabled }}
+    {{- fail "bgp.backend needs bgp.enabled=true." }}
+  {{- end }}
+  {{- range list "listenPort" "fastWithdrawal" "guardTimeout" "staticBfd" "frr" }}
+    {{- if or (get ($settings.bgp | default dict) .) (get $settings (print "bgp." .)) }}
+      {{- fail (printf "settings.bgp.%s does not work with bgp.backend=frr-k8s." .) }}
+    {{- end }}
+  {{- end }}
+{{- else if ((.Values.bgp).frrK8s).namespace }}
+  {{- fail "bgp.frrK8s.namespace needs bgp.backend=frr-k8s." }}
 {{- end }}
 {{- end }}

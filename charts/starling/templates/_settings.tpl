@@ -10,6 +10,11 @@
 {{- dig (last .) (get $settings (print "kubernetes." (last .))) $section | toStrings | join "," | trim }}
 {{- end }}
 
+{{/* Not empty if frr-k8s announces the routes. */}}
+{{- define "starling.usesFrrK8s" -}}
+{{ if eq (toString (.Values.bgp).backend) "frr-k8s" }}true{{ end }}
+{{- end }}
+
 {{/* The pools of `addresses` and `pools`, as JSON under the key `pools`. */}}
 {{- define "starling.pools" -}}
 {{- $given := .Values.pools | default list }}
@@ -35,6 +40,7 @@
 {{- define "starling.settings" -}}
 {{- include "starling.checkSettings" . }}
 {{- include "starling.checkPools" . }}
+{{- include "starling.checkBackend" . }}
 {{- include "starling.checkRotation" . }}
 {{- include "starling.checkGrace" . }}
 {{- include "starling.checkRelease" . }}
@@ -64,6 +70,12 @@
 {{- end }}
 {{- with .Values.spread }}
   {{- $_ = set $settings "spread" . }}
+{{- end }}
+{{- if include "starling.usesFrrK8s" . }}
+  {{- $_ = set $settings "bgp" (set ($settings.bgp | default dict) "backend" "frr-k8s") }}
+  {{- with (.Values.bgp.frrK8s).namespace }}
+    {{- $_ = set $settings.bgp "frrK8s" (dict "namespace" .) }}
+  {{- end }}
 {{- end }}
 {{- if ne (include "starling.secret" .) "memberlist" }}
   {{- $_ = set $kubernetes "secret" (include "starling.secret" .) }}

@@ -1,9 +1,10 @@
 {{- /* kustomize/base/daemonset.yaml and the components give the reason for each field. */}}
 {{- $bgp := .Values.bgp | default dict }}
+{{- $ownFrr := and $bgp.enabled (not (include "starling.usesFrrK8s" .)) }}
 {{- include "starling.checkPod" . }}
 {{- $selector := include "starling.selector" . | fromYaml }}
 {{- $annotations := dict "starling.dev/restart-settings" (include "starling.restartDigest" .) }}
-{{- if $bgp.enabled }}
+{{- if $ownFrr }}
   {{- $_ := set $annotations "kubectl.kubernetes.io/default-container" "speaker" }}
 {{- end }}
 {{- $key := .Values.key | default dict -}}
@@ -79,7 +80,7 @@ spec:
             {{- if (.Values.monitoring).enabled }}
             - {name: STARLING_HTTP_ADDRESS, value: 0.0.0.0}
             {{- end }}
-            {{- if $bgp.enabled }}
+            {{- if $ownFrr }}
             - {name: STARLING_FRR_SOCKETS, value: /run/starling-frr}
             {{- end }}
             {{- with .Values.env }}
@@ -125,7 +126,7 @@ spec:
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-            {{- if $bgp.enabled }}
+            {{- if $ownFrr }}
             - {name: frr, mountPath: /run/starling-frr}
         - name: frr
           image: {{ include "starling.image" (list . $bgp.image) | quote }}
@@ -165,7 +166,7 @@ spec:
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-        {{- if $bgp.enabled }}
+        {{- if $ownFrr }}
         - name: frr
           emptyDir: {medium: Memory, sizeLimit: 16Mi}
         {{- end }}

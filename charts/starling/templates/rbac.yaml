@@ -71,3 +71,13 @@ automountServiceAccountToken: false
 {{- if and $metallb (ne $metallb (include "starling.namespace" .)) }}
 {{- include "starling.role" (list . "Role" "starling-speaker-metallb" (join "\n" $metallbRules) $metallb) }}
 {{- end }}
+
+{{- if include "starling.usesFrrK8s" . }}
+{{- include "starling.role" (list . "Role" "starling-speaker-frr-k8s" `
+- {apiGroups: [frrk8s.metallb.io], resources: [frrconfigurations], verbs: [list, watch, create, patch, delete]}
+- {apiGroups: [frrk8s.metallb.io], resources: [bgpsessionstates], verbs: [list, watch]}
+` (coalesce (.Values.bgp.frrK8s).namespace $metallb (include "starling.namespace" .))) }}
+{{- include "starling.role" (list . "ClusterRole" "starling-speaker-frr-k8s" `
+- {apiGroups: [frrk8s.metallb.io], resources: [frrnodestates], verbs: [list, watch]}
+`) }}
+{{- end }}

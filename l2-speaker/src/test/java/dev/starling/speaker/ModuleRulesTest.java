@@ -62,6 +62,7 @@ final class ModuleRulesTest {
     "dev.starling.speaker.kube.assign.json",
     "dev.starling.speaker.kube.deadnode.json",
     "dev.starling.speaker.kube.deadnode.rules",
+    "dev.starling.speaker.kube.frrk8s.rules",
     "dev.starling.speaker.kube.inputs..",
     "dev.starling.speaker.kube.model..",
     "dev.starling.speaker.kube.plan..",

@@ -10,10 +10,12 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SettingCasesTest {
-  /** These choose a node's peers on Kubernetes, and reach FRR only as the settings of a peer. */
+  /** These choose a node's peers or its backend on Kubernetes, and are no settings of FRR. */
   private static final Set<String> CHOOSERS =
       Set.of(
           "bgp.peers[].nodeSelector",
+          "bgp.backend",
+          "bgp.frrK8s.namespace",
           "bgp.autodiscovery",
           "bgp.autodiscovery[].name",
           "bgp.autodiscovery[].passwordSecret");

@@ -181,6 +181,9 @@ final class ChartIT {
           {addresses: 192.0.2.1, pools: [{name: default, addresses: 192.0.2.2}]} | Two pools
           {pools: [{name: a, addresses: 192.0.2.1, announce: bgp}]} | needs bgp.enabled
           {bgp: {bfd: true}}                             | needs bgp.enabled
+          {bgp: {backend: frr-k8s}}                      | needs bgp.enabled
+          {bgp: {enabled: true, frrK8s: {namespace: a}}} | needs bgp.backend
+          {bgp: {enabled: true, backend: frr-k8s}, settings: {bgp.listenPort: 1}} | does not work
           {settings: {bgp: {localAs: 1}}}                | needs bgp.enabled
           {settings: {connections: {drain: 1m}}}         | needs connections.enabled
           {settings: {kubernetes: {pools: []}}}          | Use the value `pools`

@@ -35,27 +35,20 @@ final class ComponentsIT {
   /** Users rely on auto-rotate adding only a permission, and on monitoring opening no port. */
   private static final Map<String, Map<String, String>> VARIABLES =
       new TreeMap<>(
-          Map.of(
-              "assign",
-              Map.of("STARLING_ASSIGN", "true"),
-              "auto-rotate",
-              Map.of(),
-              "bfd",
-              Map.of(),
-              "bgp",
-              Map.of("STARLING_FRR_SOCKETS", "/run/starling-frr"),
-              "connections",
-              Map.of("STARLING_CONNECTIONS_DRAIN", "5m", "STARLING_CONNECTIONS_RESET", "true"),
-              "dead-nodes",
-              Map.of("STARLING_DEAD_NODES", "mark"),
-              "expose-metrics",
-              Map.of("STARLING_HTTP_ADDRESS", "0.0.0.0"),
-              "generate-key",
-              Map.of("STARLING_GENERATE_KEY", "true"),
-              "monitoring",
-              Map.of(),
-              "rotate-daily",
-              Map.of("STARLING_AUTO_ROTATE", "24h")));
+          Map.ofEntries(
+              Map.entry("assign", Map.of("STARLING_ASSIGN", "true")),
+              Map.entry("auto-rotate", Map.of()),
+              Map.entry("bfd", Map.of()),
+              Map.entry("bgp", Map.of("STARLING_FRR_SOCKETS", "/run/starling-frr")),
+              Map.entry(
+                  "connections",
+                  Map.of("STARLING_CONNECTIONS_DRAIN", "5m", "STARLING_CONNECTIONS_RESET", "true")),
+              Map.entry("dead-nodes", Map.of("STARLING_DEAD_NODES", "mark")),
+              Map.entry("expose-metrics", Map.of("STARLING_HTTP_ADDRESS", "0.0.0.0")),
+              Map.entry("frr-k8s", Map.of()),
+              Map.entry("generate-key", Map.of("STARLING_GENERATE_KEY", "true")),
+              Map.entry("monitoring", Map.of()),
+              Map.entry("rotate-daily", Map.of("STARLING_AUTO_ROTATE", "24h"))));
 
   private KubeTools tools;
   private Path copy;

@@ -64,6 +64,8 @@ public record Right(
       }
       rights.addAll(kube.status() ? statuses("servicebgpstatuses", home) : List.of());
     }
+    String frrK8s = config.frr().frrK8sNamespace();
+    rights.addAll(frrK8s == null ? List.of() : frrK8s(frrK8s));
     rights.addAll(config.assigns() ? assignment(home, metallb) : List.of());
     return rights;
   }
@@ -78,6 +80,16 @@ public record Right(
     return List.of(
         new Right(verbs, METALLB, kind, home, "", "kubernetes.status", false),
         new Right(PATCH, METALLB, kind + "/status", home, "", "kubernetes.status", false));
+  }
+
+  private static List<Right> frrK8s(String namespace) {
+    String group = "frrk8s.metallb.io";
+    String why = "bgp.backend";
+    List<String> verbs = List.of("list", "watch", "create", "patch", "delete");
+    return List.of(
+        new Right(verbs, group, "frrconfigurations", namespace, "", why, true),
+        new Right(READ, group, "bgpsessionstates", namespace, "", why, true),
+        new Right(READ, group, "frrnodestates", "", "", why, true));
   }
 
   private static List<Right> assignment(String home, String metallb) {

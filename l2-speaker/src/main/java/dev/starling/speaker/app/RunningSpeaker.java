@@ -12,7 +12,9 @@ import dev.starling.membership.Observers;
 import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.speaker.announce.address.AddressWorker;
+import dev.starling.speaker.announce.bgp.BgpBackend;
 import dev.starling.speaker.announce.bgp.BgpWorker;
+import dev.starling.speaker.announce.bgp.FrrK8sWorker;
 import dev.starling.speaker.announce.bgp.observe.BgpMonitor;
 import dev.starling.speaker.announce.bgp.observe.UnusedPeers;
 import dev.starling.speaker.announce.link.EchoProbers;
@@ -39,6 +41,7 @@ import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.jvm.HeapKeeper;
 import dev.starling.speaker.jvm.WarmUps;
+import dev.starling.speaker.kube.frrk8s.rules.Target;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.FramePermit;
@@ -113,7 +116,7 @@ final class RunningSpeaker {
   private final LinkWorker links;
   private final AddressWorker addresses;
   private final KernelWorker kernel;
-  private final BgpWorker bgp;
+  private final BgpBackend bgp;
   private final BgpMonitor bgpMonitor;
   private final Control control;
   private final PlanSource plans;
@@ -148,7 +151,7 @@ final class RunningSpeaker {
     this.fatalErrors = fatalErrors;
     queue = new EventQueue(System::nanoTime, fatalErrors);
     inForce = config;
-    bgp = new BgpWorker(this::startDaemons, queue::post, fatalErrors);
+    bgp = bgpBackend(config);
     echo = new EchoProbers(config.bind());
 
     deadNodes = new DeadNodeWiring(config, peers);
@@ -214,6 +217,20 @@ final class RunningSpeaker {
 
   private void send(MemberId to, byte[] payload) {
     membership.send(to, payload);
+  }
+
+  private BgpBackend bgpBackend(SpeakerSettings config) {
+    String namespace = config.frr().frrK8sNamespace();
+    if (namespace == null) {
+      return new BgpWorker(this::startDaemons, queue::post, fatalErrors);
+    }
+    var target = new Target(namespace, config.node());
+    return new FrrK8sWorker(
+        KubernetesPlanSource.access(config),
+        target,
+        () -> inForce.bgpSection().shared(),
+        queue::post,
+        fatalErrors);
   }
 
   private Daemons startDaemons() {

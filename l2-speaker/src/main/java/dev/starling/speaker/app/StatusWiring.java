@@ -2,7 +2,7 @@ package dev.starling.speaker.app;
 
 import dev.starling.membership.Membership;
 import dev.starling.speaker.announce.address.AddressWorker;
-import dev.starling.speaker.announce.bgp.BgpWorker;
+import dev.starling.speaker.announce.bgp.BgpBackend;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpMonitor;
 import dev.starling.speaker.announce.link.LinkWorker;
@@ -59,7 +59,7 @@ record StatusWiring(
     PortTable ports,
     LinkWorker links,
     AddressWorker addresses,
-    BgpWorker bgp,
+    BgpBackend bgp,
     ResetWorker resets,
     Applications applications,
     PlanSource plans,

@@ -78,7 +78,8 @@ final class ConfigReader {
     List<Peer> peers = byFile ? peersReader.read(file, oneNodeCluster) : List.of();
     Map<InetAddress, String> hosts = byFile ? hosts(bind, peers) : Map.of();
     SortedSet<String> nodes = byFile ? peersReader.knownNodes() : null;
-    BgpReader bgpReader = new BgpReader(Speakers.of(node, bind, peers, nodes));
+    String metallb = kubernetes == null ? null : kubernetes.metallbNamespace();
+    BgpReader bgpReader = new BgpReader(Speakers.of(node, bind, peers, nodes), metallb);
     BgpSection bgp = bgpReader.read(file, frrSockets);
     ConnectionSettings connections = ConnectionsReader.ofFile(file, variables);
     List<ServiceSettings> services =

@@ -66,7 +66,9 @@ public record Setting(
     /** How the IPs are divided among the nodes. */
     SPREAD("hash or even"),
     /** Which nodes run a health check. */
-    CHECK_SCOPE("always or owner");
+    CHECK_SCOPE("always or owner"),
+    /** What speaks BGP for a node. */
+    BGP_BACKEND("frr or frr-k8s");
 
     private final String words;
 
@@ -105,6 +107,7 @@ public record Setting(
           ADDRESS_MODE,
           REMOTE_AS,
           BFD,
+          BGP_BACKEND,
           DEAD_NODE_MODE,
           SPREAD,
           CHECK_SCOPE ->

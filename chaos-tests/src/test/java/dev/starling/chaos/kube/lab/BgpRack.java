@@ -8,6 +8,7 @@ import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.netns.Plan;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** BIRD as the router of a lab's nodes, and MetalLB's objects that peer with it. */
 final class BgpRack implements AutoCloseable {
@@ -21,6 +22,11 @@ final class BgpRack implements AutoCloseable {
   private final ControlPlane plane;
 
   BgpRack(Lab lab, ControlPlane plane) {
+    this(lab, plane, UnaryOperator.identity());
+  }
+
+  /** {@code options} changes the router's side of each session. */
+  BgpRack(Lab lab, ControlPlane plane, UnaryOperator<Neighbor> options) {
     this.lab = lab;
     this.plane = plane;
     router = Router.bird(lab.network().attach("router", 241), plane.newFolder("router"));
@@ -29,6 +35,7 @@ final class BgpRack implements AutoCloseable {
             .with(
                 lab.plan().nodes().stream()
                     .map(node -> Neighbor.of(Plan.ipv4Of(node), 65_001).withPassword(PASSWORD))
+                    .map(options)
                     .toList()));
   }
 

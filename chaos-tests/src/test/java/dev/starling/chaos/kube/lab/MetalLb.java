@@ -45,6 +45,7 @@ public final class MetalLb {
   private final Kubectl kubectl;
   private final SortedMap<String, Server> speakers = new TreeMap<>();
   private @Nullable Server controller;
+  private String bgpType = "native";
 
   /** Starts nothing yet. */
   public MetalLb(ControlPlane plane) {
@@ -55,10 +56,16 @@ public final class MetalLb {
   /** Applies its manifest: its kinds, its rights, and workloads that nobody runs. */
   void define() {
     KubeTools tools = plane.setup().tools();
-    kubectl.run("apply", "--server-side", "-f", tools.path("metallb-native.yaml"));
+    kubectl.run("apply", "--server-side", "-f", tools.path("metallb-" + bgpType + ".yaml"));
     // Without Pods nobody answers the API server's questions whether an object may be made.
     kubectl.run("delete", "validatingwebhookconfiguration", "metallb-webhook-configuration");
     kubectl.run("wait", "--for=condition=Established", "--timeout=60s", "crd", "--all");
+  }
+
+  /** Applies its manifest for the mode frr-k8s, in which its speakers then start. */
+  void defineFrrK8s() {
+    bgpType = "frr-k8s";
+    define();
   }
 
   /** Applies only its kinds, for a cluster whose kubelets would try to run its workloads. */
@@ -164,7 +171,7 @@ public final class MetalLb {
   }
 
   private Server newSpeaker(Namespace machine, String node, Path keys) {
-    List<String> words = new ArrayList<>();
+    List<String> words = new ArrayList<>(List.of("env", "METALLB_BGP_TYPE=" + bgpType));
     words.add(plane.setup().tools().path("metallb-speaker"));
     words.addAll(asAccount("speaker"));
     words.add(PORT);

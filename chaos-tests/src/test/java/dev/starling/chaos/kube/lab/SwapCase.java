@@ -66,7 +66,10 @@ abstract class SwapCase {
 
   /** Applies an overlay, and starts the speakers as its Pods would. */
   final void installStarling(String name) {
-    Path overlay = plane.setup().tools().home().resolve("kustomize/overlays/" + name);
+    installStarling(plane.setup().tools().home().resolve("kustomize/overlays/" + name));
+  }
+
+  final void installStarling(Path overlay) {
     plane.kubectl().run("apply", "--server-side", "-k", overlay.toString());
     kubeconfig = plane.kubeconfig(MetalLb.NAMESPACE, "starling-speaker");
     lab.plan().nodes().forEach(node -> mountFiles(node, false));

@@ -49,6 +49,9 @@ final class RoutingSummary {
   }
 
   private static String head(SpeakerSettings config, Router router) {
+    if (config.frr().usesFrrK8s()) {
+      return "bgp: through frr-k8s in the namespace " + config.frr().frrK8sNamespace();
+    }
     List<String> parts = new ArrayList<>();
     if (router.neighbors().isEmpty()) {
       parts.add(

@@ -26,22 +26,31 @@ final class BgpTables {
   void summary(BiConsumer<String, String> line) {
     String port = bgp.listenPort() > 0 ? ", listens on port " + bgp.listenPort() : "";
     if (!bgp.peers().isEmpty()) {
-      line.accept("bgp", "AS " + bgp.localAs() + ", router ID " + bgp.routerId() + port);
+      String id = bgp.routerId() == null ? "" : ", router ID " + bgp.routerId();
+      line.accept("bgp", "AS " + bgp.localAs() + id + port);
     } else if (bgp.staticBfd().isEmpty()) {
       line.accept("bgp", "this node has no peer");
+    }
+    if (usesFrrK8s() && !bgp.peers().isEmpty()) {
+      String state = bgp.converged() ? " is applied" : " is not confirmed";
+      line.accept("frr-k8s", "FRRConfiguration " + bgp.frrConfiguration() + state);
     }
     bgp.daemons().forEach(daemon -> line.accept("frr", daemon(daemon)));
     bgp.refused().forEach(command -> line.accept("frr", "refuses " + command));
     List<Route> routes = bgp.routes();
     long announced = routes.stream().filter(Route::announced).count();
     long delivered = routes.stream().filter(Route::delivered).count();
-    String unsent =
-        announced > delivered ? "; " + (announced - delivered) + " without a session" : "";
+    String lack = usesFrrK8s() ? " not sent by frr-k8s" : " without a session";
+    String unsent = announced > delivered ? "; " + (announced - delivered) + lack : "";
     String scope = bgp.filtered() ? " (only those that match the filter)" : "";
     line.accept("routes", delivered + " of " + routes.size() + " announced" + unsent + scope);
     if (!bgp.peers().isEmpty()) {
       line.accept("withdrawal", fastWithdrawal(bgp.fastWithdrawal()));
     }
+  }
+
+  private boolean usesFrrK8s() {
+    return !bgp.frrConfiguration().isEmpty();
   }
 
   /** Returns the tables, of which some may be empty. */
@@ -90,7 +99,7 @@ final class BgpTables {
           peer.address(),
           as == null ? "" : as.value(),
           peer.state(),
-          up ? StatusTable.age(peer.uptimeMillis()) : "",
+          up && !usesFrrK8s() ? StatusTable.age(peer.uptimeMillis()) : "",
           up ? peer.prefixesSent() : "",
           peer.bfd() == null ? "off" : peer.bfd().state(),
           peer.lastError());
@@ -170,7 +179,7 @@ final class BgpTables {
     return table;
   }
 
-  private static void row(Table table, Route route) {
+  private void row(Table table, Route route) {
     String ip = route.ip();
     String hostRoute = ip + (ip.contains(":") ? "/128" : "/32");
     List<String> prefixes = List.copyOf(route.prefixes());
@@ -186,7 +195,7 @@ final class BgpTables {
         state(route));
   }
 
-  private static String state(Route route) {
+  private String state(Route route) {
     if (!route.announced()) {
       return "withheld: " + route.why();
     }
@@ -195,6 +204,6 @@ final class BgpTables {
     }
     return route.peers().isEmpty() && !route.isStatic()
         ? "announced, but this node has no peer for it"
-        : "announced, but no session is up";
+        : "announced, but " + (usesFrrK8s() ? "frr-k8s has not sent it" : "no session is up");
   }
 }

@@ -22,6 +22,7 @@ public final class Metadata {
   private String uid = "";
   private String created = "";
   private String version = "";
+  private int generation;
   private SortedMap<String, String> labels = Collections.emptySortedMap();
   private SortedMap<String, String> annotations = Collections.emptySortedMap();
   private boolean tooManyLabels;
@@ -97,6 +98,7 @@ public final class Metadata {
       case "resourceVersion" -> version = Json.textOrEmpty(json);
       case "finalizers" -> finalizers = Json.texts(json);
       case "deletionTimestamp" -> deleted = !Json.textOrEmpty(json).isEmpty();
+      case "generation" -> generation = Json.number(json, 0);
       case "labels" -> readLabels(json);
       case "annotations" -> annotations = Json.map(json, annotationWanted);
       default -> {}
@@ -140,6 +142,10 @@ public final class Metadata {
   /** The finalizers that a deletion waits for; none if the object is not being deleted. */
   public List<String> awaitedFinalizers() {
     return deleted ? finalizers : List.of();
+  }
+
+  public int generation() {
+    return generation;
   }
 
   public String version() {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.core.bgp.plan.Rejection;
+import dev.starling.speaker.kube.frrk8s.rules.FrrK8sReaders;
+import dev.starling.speaker.kube.frrk8s.rules.Observed;
 import dev.starling.speaker.kube.model.AddressPool;
 import dev.starling.speaker.kube.model.Advertisement;
 import dev.starling.speaker.kube.model.KubeEndpoints;
@@ -43,12 +45,19 @@ final class InputsCheck {
           new BgpObjectReader(),
           BgpObjectReader.ofSecrets("n1"),
           new SecretReader("secretkey"));
+  private static final List<ObjectReader<?>> UNCACHED =
+      List.of(
+          (ObjectReader<Observed.Node>) FrrK8sReaders::node,
+          (ObjectReader<Observed.Stored>) FrrK8sReaders::configuration,
+          (ObjectReader<Observed.NodeState>) FrrK8sReaders::nodeState,
+          (ObjectReader<Observed.Session>) FrrK8sReaders::session);
 
   private InputsCheck() {}
 
   /** Takes the bytes for an object, a list and an event of each kind, a cache and a refusal. */
   static void check(byte[] bytes) {
     READERS.forEach(reader -> ofKind(reader, bytes));
+    UNCACHED.forEach(reader -> ofKind(reader, bytes));
     if (CacheBytes.decode(bytes) instanceof CacheContent.Good(Snapshot snapshot)) {
       comesBack(snapshot);
     }
@@ -97,7 +106,11 @@ final class InputsCheck {
         assertThat((rejection.what() + rejection.detail()).chars())
             .noneMatch(Character::isISOControl);
       }
-    } else if (kept != null && !(kept instanceof SecretReader.KeyValue)) {
+    } else if (kept instanceof Observed.NodeState state) {
+      assertThat(state.failure().chars()).noneMatch(Character::isISOControl);
+    } else if (kept != null
+        && kept.getClass().getEnclosingClass() != Observed.class
+        && !(kept instanceof SecretReader.KeyValue)) {
       comesBack(only(kept));
     }
   }

@@ -3,9 +3,20 @@ package dev.starling.speaker.announce.bgp;
 import dev.starling.frr.model.Routing;
 import dev.starling.frr.state.FrrState;
 import dev.starling.speaker.core.bgp.BgpStatus;
+import dev.starling.speaker.kube.frrk8s.rules.Delivery;
+import org.jspecify.annotations.Nullable;
 
-/** What the core asked of FRR last, and what FRR reported last. Immutable. */
-public record BgpReport(BgpStatus status, Routing routing, FrrState frr) {
+/**
+ * What the core asked of FRR last, and what FRR reported last. Immutable.
+ *
+ * @param frrK8s null with the speaker's own FRR
+ */
+public record BgpReport(
+    BgpStatus status, Routing routing, FrrState frr, @Nullable Delivery frrK8s) {
   /** A speaker without BGP and static BFD. */
   public static final BgpReport NONE = new BgpReport(BgpStatus.NONE, Routing.NONE, FrrState.NONE);
+
+  public BgpReport(BgpStatus status, Routing routing, FrrState frr) {
+    this(status, routing, frr, null);
+  }
 }

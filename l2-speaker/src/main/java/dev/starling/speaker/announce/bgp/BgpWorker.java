@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs {@link FrrDriver} on the thread "frr", which starts with the core's first request. */
-public final class BgpWorker {
+public final class BgpWorker implements BgpBackend {
   private static final Logger LOG = LoggerFactory.getLogger(BgpWorker.class);
 
   /** How long bgpd may take to send the last withdrawal. */
@@ -77,7 +77,7 @@ public final class BgpWorker {
     this.broken = broken;
   }
 
-  /** Adds a listener for each new report. It runs on the worker's thread, and must not block. */
+  @Override
   public void listen(Consumer<BgpReport> listener) {
     listeners.add(listener);
     wake();
@@ -88,6 +88,7 @@ public final class BgpWorker {
    *
    * @param settled tests whether the speaker has settled
    */
+  @Override
   public void configureRestart(Duration grace, BooleanSupplier settled) {
     this.settled = settled;
     this.grace = grace;
@@ -102,7 +103,7 @@ public final class BgpWorker {
         Math.min(Math.ceilDiv(grace.toMillis(), 1000), StaleRoutes.RESTART_TIME.toSeconds());
   }
 
-  /** Replaces the desired state. Does not block. */
+  @Override
   public synchronized void apply(Effect.SetRoutes request) {
     if (stopping) {
       return;
@@ -115,8 +116,8 @@ public final class BgpWorker {
     wake();
   }
 
-  /** Returns the latest state, on any thread. */
   @SuppressWarnings("ReferenceEquality") // The core passes the same object until it changes.
+  @Override
   public BgpReport report() {
     BgpReport known = report;
     Effect.SetRoutes request = last;
@@ -210,6 +211,7 @@ public final class BgpWorker {
   }
 
   /** Whether {@link #beginStop} was called. The guard's lease then ends within its limits. */
+  @Override
   public boolean isStopping() {
     return stopping;
   }
@@ -220,6 +222,7 @@ public final class BgpWorker {
    * @param reconnectLimit how long to wait for a lost session with graceful restart, since only a
    *     new session can take the routes from that router
    */
+  @Override
   public synchronized void beginStop(Duration reconnectLimit) {
     Effect.SetRoutes request = last;
     stopping = true;
@@ -238,6 +241,7 @@ public final class BgpWorker {
    * Ends the daemons in the background, so that peers with graceful restart keep the shared routes.
    * An owner's routes are withdrawn, after the next owner has had time to announce them.
    */
+  @Override
   public synchronized void beginRestart() {
     Effect.SetRoutes request = last;
     stopping = true;
@@ -313,6 +317,7 @@ public final class BgpWorker {
   }
 
   /** Waits until no router sends to this node. The guard finishes alone if that takes too long. */
+  @Override
   public void awaitStop() throws InterruptedException {
     Thread ending;
     Duration left;

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -80,18 +81,22 @@ public final class KubernetesPlanSource implements PlanSource {
     return ClusterConnection.access(kubernetes, System.getenv()) != null;
   }
 
+  /** Returns the way to the API server, for settings that {@link #hasApiServer} accepts. */
+  @Internal
+  public static KubeAccess access(SpeakerSettings config) {
+    KubernetesSection kubernetes = Objects.requireNonNull(config.kubernetes());
+    return Objects.requireNonNull(
+        ClusterConnection.access(kubernetes, System.getenv()), "the settings were not checked");
+  }
+
   /** Nothing is known before the first snapshot, which {@link #watch} brings. */
   @Override
   public void start() {}
 
   @Override
   public void watch(Consumer<String> key, BooleanSupplier keyConverged) {
-    KubernetesSection kubernetes = first.kubernetes();
-    KubeAccess access =
-        kubernetes == null ? null : ClusterConnection.access(kubernetes, System.getenv());
-    if (kubernetes == null || access == null) {
-      throw new IllegalStateException("the settings were not checked");
-    }
+    KubernetesSection kubernetes = Objects.requireNonNull(first.kubernetes());
+    KubeAccess access = access(first);
     var listeners = new ClusterConnection.Listeners(this::plan, key, keyConverged, fatalErrors);
     var opened =
         new ClusterConnection(

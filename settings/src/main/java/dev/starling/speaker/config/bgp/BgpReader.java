@@ -23,11 +23,14 @@ public final class BgpReader {
 
   private final Speakers speakers;
   private final SessionRules rules;
+  private final @Nullable String metallbNamespace;
 
   /** Null after a fault, so that the services are not blamed for a peer that is left out. */
   private @Nullable BgpSection complete;
 
-  public BgpReader(Speakers speakers) {
+  /** {@code metallbNamespace} is null on a host. */
+  public BgpReader(Speakers speakers, @Nullable String metallbNamespace) {
+    this.metallbNamespace = metallbNamespace;
     this.speakers = speakers;
     this.rules = new SessionRules(speakers);
   }
@@ -71,10 +74,12 @@ public final class BgpReader {
             List.of(),
             List.of());
     SortedMap<String, BfdProfile> profiles = BfdReader.profiles(fields);
+    FrrSettings frrK8s =
+        BackendReader.read(fields, shared, metallbNamespace, socketsVariable != null);
     var result =
         new BgpSection(
             shared,
-            frr(fields, socketsVariable),
+            frrK8s == null ? frr(fields, socketsVariable) : frrK8s,
             profiles,
             peers(fields, shared, profiles),
             staticBfd(fields, profiles),

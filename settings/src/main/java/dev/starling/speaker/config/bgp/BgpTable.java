@@ -159,6 +159,17 @@ public final class BgpTable {
           .byDefault("true")
           .doc("The profile of the session. `true` takes the defaults of a profile.");
 
+  static final Setting BACKEND =
+      ROWS.row("backend", Kind.BGP_BACKEND)
+          .byDefault("frr")
+          .needsRestart()
+          .doc("Kubernetes only: `frr-k8s` announces [through frr-k8s](../guides/frr-k8s.md).");
+  static final Setting FRR_K8S_NAMESPACE =
+      ROWS.row("frrK8s.namespace", Kind.TEXT, 1, 63)
+          .otherwise("`kubernetes.metallbNamespace`")
+          .needsRestart()
+          .doc("Namespace of frr-k8s's Pods.");
+
   static final Setting PROGRAMS =
       ROWS.row("frr.programs", Kind.TEXT, 1, PATH_MAX)
           .byDefault("/usr/lib/frr")

@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns the announced IPs into prefixes. An aggregate stays while any of its IPs is announced. */
-final class Prefixes {
+public final class Prefixes {
   private Prefixes() {}
 
-  static SortedMap<Subnet, Set<Export>> of(List<BgpStatus.Route> routes) {
+  public static SortedMap<Subnet, Set<Export>> of(List<BgpStatus.Route> routes) {
     SortedMap<Subnet, Set<Export>> prefixes = new TreeMap<>();
     // Thousands of prefixes share a few sets.
     IdentityHashMap<Advertisement, Set<Export>> shared = new IdentityHashMap<>();

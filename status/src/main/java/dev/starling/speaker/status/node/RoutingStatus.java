@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * BGP and static BFD. {@link FrrState} explains the fields that come from FRR.
  *
- * @param localAs null without a peer, like {@code routerId}
+ * @param localAs null without a peer, like {@code routerId}, which is also null if frr-k8s chooses
+ *     it
+ * @param frrConfiguration with the backend frr-k8s, this node's object as {@code namespace/name}
  * @param serving whether this node keeps its static BFD sessions up
  * @param rejected limited, because a faulty template can produce thousands of objects
  * @param filtered whether {@code starling status} has removed routes
@@ -20,6 +22,7 @@ public record RoutingStatus(
     @Nullable Long localAs,
     @Nullable String routerId,
     int listenPort,
+    @Json.OmitEmpty String frrConfiguration,
     boolean converged,
     List<String> refused,
     List<Daemon> daemons,

@@ -262,6 +262,10 @@ final class IpExplainer {
   }
 
   private static Reason unsent(IpFacts.Route route) {
+    if (!route.up().isEmpty()) {
+      return new Reason(
+          "frr-k8s has not taken the route", "Read the problem in starling status there.");
+    }
     List<String> down = route.down();
     if (!down.isEmpty()) {
       return new Reason(

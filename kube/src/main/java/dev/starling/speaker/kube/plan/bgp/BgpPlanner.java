@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,7 +119,13 @@ public final class BgpPlanner {
         new PeerMerge(self, setup.bind())
             .merge(settings, candidates, round.rejections().list(), last.peering());
     List<RoutedService> services = reused(routes.routed(peering.router().neighbors()));
-    var plan = new BgpPlan(peering, services, settings.fastWithdrawal(), settings.announceDelay());
+    var plan =
+        new BgpPlan(
+            peering,
+            services,
+            settings.fastWithdrawal(),
+            settings.announceDelay(),
+            isPartial(objects));
     last = plan.equals(last) ? last : plan;
     Set<ObjectName> withoutLayer2 = routes.withoutLayer2();
     Planned planned = planned(admissions.resolution(), routes, withoutLayer2, setup.self());
@@ -129,6 +136,13 @@ public final class BgpPlanner {
         withoutLayer2,
         passwords.needed(),
         admissions.services());
+  }
+
+  private boolean isPartial(BgpObjects objects) {
+    return !Stream.concat(
+            Stream.of(BgpKind.values()).map(BgpKind::resource),
+            passwords.needed().stream().map(BgpObjects::keyOf))
+        .allMatch(objects.known().keySet()::contains);
   }
 
   private static void reportUnreadKinds(Round round) {

@@ -9,20 +9,21 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The peers that BGPPeers and BFDProfiles give this node. */
 final class ObjectPeers {
   private static final int MILLIS_MIN = 10;
   private static final int MILLIS_MAX = 60_000;
 
-  private final LastValid<BfdProfile> profiles = new LastValid<>();
+  private final LastValid<PeerSpec.Profile> profiles = new LastValid<>();
   private final LastValid<Selected> peers = new LastValid<>();
 
   private record Selected(SelectorList nodes, PeerCandidate peer) {}
 
   /** Returns the peers, the oldest first. */
   List<PeerCandidate> of(Round round, Passwords passwords) {
-    Map<String, BfdProfile> byName = profiles(round);
+    Map<String, PeerSpec.Profile> byName = profiles(round);
     peers.advance();
     List<PeerCandidate> found = new ArrayList<>();
     for (BgpObject object : round.objects().of(BgpKind.PEER)) {
@@ -55,12 +56,17 @@ final class ObjectPeers {
     }
   }
 
-  private Map<String, BfdProfile> profiles(Round round) {
+  private Map<String, PeerSpec.Profile> profiles(Round round) {
     profiles.advance();
-    Map<String, BfdProfile> byName = new HashMap<>();
+    Map<String, PeerSpec.Profile> byName = new HashMap<>();
     for (BgpObject object : round.objects().of(BgpKind.BFD_PROFILE)) {
-      BfdProfile profile =
-          round.convert(profiles, BgpKind.BFD_PROFILE, object, ObjectPeers::profile);
+      Set<String> fields = object.spec().byName().keySet();
+      PeerSpec.Profile profile =
+          round.convert(
+              profiles,
+              BgpKind.BFD_PROFILE,
+              object,
+              spec -> new PeerSpec.Profile(profile(spec), fields));
       if (profile != null) {
         byName.put(object.name(), profile);
       }

@@ -14,6 +14,7 @@ import dev.starling.speaker.core.bgp.plan.PeerCandidate;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.bgp.BgpObject;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -61,6 +62,9 @@ final class PeerSpec {
   private final Spec spec;
   private final SortedMap<String, String> sources = new TreeMap<>();
 
+  /** A BFDProfile, and the names of the fields that it has. */
+  record Profile(BfdProfile values, Set<String> fields) {}
+
   PeerSpec(BgpObject object, String namespace, String origin) {
     name = object.name();
     this.namespace = namespace;
@@ -68,7 +72,7 @@ final class PeerSpec {
     spec = Spec.of(object);
   }
 
-  PeerCandidate candidate(Map<String, BfdProfile> profiles, Passwords passwords) {
+  PeerCandidate candidate(Map<String, Profile> profiles, Passwords passwords) {
     spec.only(FIELDS);
     if (spec.has("vrf")) {
       throw spec.unsupported("vrf");
@@ -109,7 +113,17 @@ final class PeerSpec {
                     spec.flag("enableGracefulRestart"),
                     dualStack,
                     bfd(profiles, address)));
-    return new PeerCandidate(neighbor, routerAs, routerId, origin, sources);
+    return new PeerCandidate(neighbor, routerAs, routerId, origin, sources, references(profiles));
+  }
+
+  private PeerCandidate.References references(Map<String, Profile> profiles) {
+    String profileName = spec.text("bfdProfile");
+    Profile profile = profiles.get(profileName);
+    return new PeerCandidate.References(
+        namespace,
+        profileName,
+        profile == null ? Set.of() : profile.fields,
+        spec.section("passwordSecret").text("name"));
   }
 
   private long as(String field) {
@@ -187,20 +201,20 @@ final class PeerSpec {
     return passwords.ofPeer(secret);
   }
 
-  private @Nullable BfdProfile bfd(Map<String, BfdProfile> profiles, PeerAddress address) {
+  private @Nullable BfdProfile bfd(Map<String, Profile> profiles, PeerAddress address) {
     String profileName = spec.text("bfdProfile");
     if (profileName.isEmpty()) {
       return null;
     }
-    BfdProfile profile = profiles.get(profileName);
+    Profile profile = profiles.get(profileName);
     String field = spec.pathOf("bfdProfile");
     if (profile == null) {
       throw new InvalidObjectException(
           "missingReference", field + ": no valid BFDProfile is named " + profileName);
     }
-    if (profile.echo() && address instanceof PeerAddress.Ip(ServiceIp ip) && ip.isIpv6()) {
+    if (profile.values.echo() && address instanceof PeerAddress.Ip(ServiceIp ip) && ip.isIpv6()) {
       throw invalid(field, profileName + " has echoMode, which does not work over IPv6");
     }
-    return profile;
+    return profile.values;
   }
 }

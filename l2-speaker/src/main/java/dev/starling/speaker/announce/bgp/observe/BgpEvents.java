@@ -112,8 +112,8 @@ public final class BgpEvents {
       boolean wanted =
           after.routing().router().neighbors().stream()
               .anyMatch(each -> each.address().text().equals(address));
-      String reason =
-          !wanted ? "the peer was removed" : now == null ? "bgpd was lost" : now.lastError();
+      String lost = after.frrK8s() == null ? "bgpd was lost" : "frr-k8s does not report it";
+      String reason = !wanted ? "the peer was removed" : now == null ? lost : now.lastError();
       add(
           "bgp-session-down",
           wanted ? Level.WARN : Level.INFO,
@@ -225,13 +225,19 @@ public final class BgpEvents {
     }
   }
 
-  /** Returns the addresses of the BGP sessions and of the BFD sessions that are up. */
+  /**
+   * Returns the addresses of the BGP and BFD sessions that are up, and the prefixes that frr-k8s
+   * lacks.
+   */
   private static List<Set<String>> up(BgpReport report) {
     var sessions = new TreeMap<>(report.frr().sessions());
     sessions.values().removeIf(each -> !each.isEstablished());
     var bfd = new TreeMap<>(report.frr().bfd());
     bfd.values().removeIf(each -> !each.isUp());
-    return List.of(sessions.keySet(), bfd.keySet());
+    return List.of(
+        sessions.keySet(),
+        bfd.keySet(),
+        report.frrK8s() == null ? Set.of() : report.frrK8s().missing());
   }
 
   private void med() {

@@ -1,5 +1,6 @@
 package dev.starling.speaker.announce.bgp.observe;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;
@@ -13,6 +14,7 @@ import dev.starling.speaker.core.bgp.plan.PeerCandidate;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.bgp.plan.Rejection;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.kube.frrk8s.rules.Delivery;
 import dev.starling.speaker.status.node.RoutingStatus;
 import java.util.AbstractCollection;
 import java.util.Collection;
@@ -54,10 +56,13 @@ public final class BgpFields {
     Peering peering = report.status().plan().peering();
     Router router = peering.router();
     boolean peered = !peering.peers().isEmpty();
+    Delivery frrK8s = report.frrK8s();
+    ServiceIp id = frrK8s == null ? router.id() : frrK8s.routerId();
     return new RoutingStatus(
         peered ? router.as() : null,
-        peered ? router.id().text() : null,
+        peered && id != null ? id.text() : null,
         router.listenPort(),
+        frrK8s == null ? "" : frrK8s.target().toString(),
         report.frr().converged(),
         report.frr().refused().stream().map(FrrState.Refusal::message).toList(),
         report.frr().daemons().stream().map(BgpFields::daemon).toList(),
@@ -94,7 +99,7 @@ public final class BgpFields {
         session.drops(),
         session.lastError(),
         neighbor.bfd() == null ? null : bfd(neighbor.address()),
-        PeerSettings.of(peer, router));
+        PeerSettings.of(peer, router, report.frrK8s()));
   }
 
   private RoutingStatus.StaticBfd staticBfd(StaticBfdPeer peer) {

@@ -51,6 +51,9 @@ final class BgpProblems {
   List<Problem> check(BgpReport report, long nowNanos) {
     List<Problem> found = new ArrayList<>();
     daemons(report.frr(), found);
+    if (report.frrK8s() != null) {
+      found.addAll(report.frrK8s().problems());
+    }
     connectingNanos.values().removeIf(seen -> nowNanos - seen > GRACE.toNanos());
     resets.keySet().retainAll(report.frr().sessions().keySet());
     sessions(report, nowNanos, found);
@@ -123,7 +126,12 @@ final class BgpProblems {
     for (Neighbor peer : report.routing().router().neighbors()) {
       String address = peer.address().text();
       FrrState.SessionState session = report.frr().sessions().get(address);
-      if (session != null && keepsResetting(address, session, nowNanos)) {
+      if (report.frrK8s() != null && !recipients.isEstablished(peer)) {
+        // A session that frr-k8s does not report has a problem of the backend as its cause.
+        if (session != null) {
+          out.add(downInFrrK8s(peer, session));
+        }
+      } else if (session != null && keepsResetting(address, session, nowNanos)) {
         out.add(
             new Problem(
                 "bgp_session_down",
@@ -163,6 +171,15 @@ final class BgpProblems {
             out);
       }
     }
+  }
+
+  private static Problem downInFrrK8s(Neighbor peer, FrrState.SessionState session) {
+    return new Problem(
+        "bgp_session_down",
+        peer.address().text(),
+        "The BGP session with %s is down: frr-k8s last reported it as %s."
+            .formatted(title(peer), session.state()),
+        "That report may be 2 minutes old. For the cause, run vtysh -c 'show bgp neighbors' in the container frr of frr-k8s's Pod.");
   }
 
   /* Such a session is never down for long enough to count as down. */

@@ -5,14 +5,17 @@ import dev.starling.frr.model.Neighbor;
 import dev.starling.frr.model.PeerAddress;
 import dev.starling.frr.model.Router;
 import dev.starling.speaker.core.bgp.plan.PeerCandidate;
+import dev.starling.speaker.kube.frrk8s.rules.Delivery;
 import dev.starling.speaker.status.node.RoutingStatus.Setting;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the value and the source of each setting of a peer, but never its password. */
 final class PeerSettings {
   private static final String NONE = "none";
+  private static final String LEFT_TO_FRR = "chosen by frr-k8s";
 
   private final Map<String, String> sources;
   private final Map<String, Setting> fields = new LinkedHashMap<>();
@@ -22,7 +25,7 @@ final class PeerSettings {
   }
 
   /** Returns the settings by their names in the settings file. */
-  static Map<String, Setting> of(PeerCandidate peer, Router router) {
+  static Map<String, Setting> of(PeerCandidate peer, Router router, @Nullable Delivery frrK8s) {
     Neighbor neighbor = peer.neighbor();
     var settings = new PeerSettings(peer.sources());
     PeerAddress address = neighbor.address();
@@ -44,6 +47,12 @@ final class PeerSettings {
     settings.add("bfd", bfd == null ? NONE : describe(bfd));
     settings.add("gracefulRestart", neighbor.gracefulRestart());
     settings.add("dualStack", neighbor.dualStack());
+    if (frrK8s != null) {
+      settings.add("routerId", Objects.toString(frrK8s.routerId(), LEFT_TO_FRR));
+      if (!peer.sources().containsKey("connectTime")) {
+        settings.add("connectTime", LEFT_TO_FRR);
+      }
+    }
     return settings.fields;
   }
 

@@ -8,6 +8,7 @@ import dev.starling.speaker.announce.bgp.BgpReport;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
+import dev.starling.speaker.kube.frrk8s.rules.Delivery;
 import java.util.List;
 
 /** Tells which routers get a route. */
@@ -28,7 +29,16 @@ public final class Recipients {
   /** Whether a router can send the route's traffic to this node now. */
   public boolean isDelivered(BgpStatus.Route route) {
     return route.isAnnounced()
+        && !isMissing(route)
         && (of(route).stream().anyMatch(this::isEstablished) || hasStaticRoute(route.service()));
+  }
+
+  private boolean isMissing(BgpStatus.Route route) {
+    Delivery frrK8s = report.frrK8s();
+    return frrK8s != null
+        && !frrK8s.missing().isEmpty()
+        && route.service().advertisements().stream()
+            .anyMatch(each -> frrK8s.missing().contains(each.prefixOf(route.ip()).toString()));
   }
 
   /** Whether the session with this peer is up. */

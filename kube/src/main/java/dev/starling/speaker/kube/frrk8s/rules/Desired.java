@@ -1,0 +1,25 @@
+package dev.starling.speaker.kube.frrk8s.rules;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.bgp.BgpStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the speaker asks of frr-k8s.
+ *
+ * @param routerId the setting {@code bgp.routerId}
+ */
+public record Desired(BgpStatus status, @Nullable ServiceIp routerId, Phase phase) {
+  /** Where the speaker is in its life. */
+  public enum Phase {
+    SETTLING,
+    RUNNING,
+    /** Another speaker follows, so the routes without one owner stay. */
+    RESTARTING,
+    STOPPING;
+
+    public boolean isEnding() {
+      return this == RESTARTING || this == STOPPING;
+    }
+  }
+}
