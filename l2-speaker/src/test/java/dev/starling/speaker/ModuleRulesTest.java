@@ -37,7 +37,7 @@ final class ModuleRulesTest {
   private static final String MEMBERSHIP = "dev.starling.membership..";
 
   private static final String[] TOOLS = {
-    "dev.starling.speaker.cli..", "dev.starling.speaker.doctor.."
+    "dev.starling.speaker.cli..", "dev.starling.speaker.doctor..", "dev.starling.speaker.migrate"
   };
   private static final String SETTINGS_VIEWS =
       ".*\\.config\\.(SpeakerConfig|KubernetesConfig|ConfigResult)(\\$.*)?";
@@ -57,6 +57,7 @@ final class ModuleRulesTest {
     "dev.starling.speaker.core..",
     "dev.starling.speaker.doctor",
     "dev.starling.speaker.keepalived..",
+    "dev.starling.speaker.migrate",
     "dev.starling.speaker.plan",
     "dev.starling.speaker.status..",
     "dev.starling.speaker.kube.assign.json",

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** A child process whose output is collected. It ends when it is closed or the JVM shuts down. */
 final class Child implements AutoCloseable {
   /** The Pods of a thousand speakers fit. Further output is dropped. */
-  private static final int MAX_CHARS = 12 * 1024 * 1024;
+  static final int MAX_CHARS = 12 * 1024 * 1024;
 
   private static final Duration END_LIMIT = Duration.ofSeconds(2);
   private static final Set<Child> RUNNING = new HashSet<>();
@@ -28,21 +28,22 @@ final class Child implements AutoCloseable {
   private final Output output;
   private final Output error;
 
-  private Child(Process process) {
+  private Child(Process process, int maxChars) {
     this.process = process;
-    output = new Output(process.inputReader(StandardCharsets.UTF_8));
-    error = new Output(process.errorReader(StandardCharsets.UTF_8));
+    output = new Output(process.inputReader(StandardCharsets.UTF_8), maxChars);
+    error = new Output(process.errorReader(StandardCharsets.UTF_8), MAX_CHARS);
   }
 
   /** Standard input is inherited: a credential plugin may prompt for a password. */
-  static Child start(List<String> words) throws IOException {
+  static Child start(List<String> words, int maxChars) throws IOException {
     synchronized (RUNNING) {
       if (shuttingDown) {
         throw interrupted();
       }
       Child child =
           new Child(
-              new ProcessBuilder(words).redirectInput(ProcessBuilder.Redirect.INHERIT).start());
+              new ProcessBuilder(words).redirectInput(ProcessBuilder.Redirect.INHERIT).start(),
+              maxChars);
       RUNNING.add(child);
       return child;
     }
@@ -107,9 +108,11 @@ final class Child implements AutoCloseable {
   /** Drains a pipe, so that the process never blocks on it. */
   private static final class Output {
     private final StringBuilder text = new StringBuilder();
+    private final int maxChars;
     private final Thread reader;
 
-    Output(Reader pipe) {
+    Output(Reader pipe, int maxChars) {
+      this.maxChars = maxChars;
       reader = Thread.ofPlatform().daemon().name("kubectl-output").start(() -> drain(pipe));
     }
 
@@ -118,7 +121,7 @@ final class Child implements AutoCloseable {
     }
 
     private synchronized void append(char[] chars, int count) {
-      text.append(chars, 0, Math.min(count, MAX_CHARS - text.length()));
+      text.append(chars, 0, Math.min(count, maxChars - text.length()));
     }
 
     private void drain(Reader pipe) {

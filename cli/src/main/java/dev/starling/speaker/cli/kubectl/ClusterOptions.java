@@ -4,6 +4,7 @@ import dev.starling.speaker.cli.Console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -25,7 +26,12 @@ final class ClusterOptions {
       spec.remove(address);
     }
     add(spec, "NODE", "Use only the speaker on this node (default: any that answers).", VIA);
-    add(spec, "NAME", "The namespace of the speakers (default: search all).", "-n", NAMESPACE);
+    describeCluster(spec, "The namespace of the speakers (default: search all).");
+  }
+
+  /** Adds the options that need no speaker. */
+  static void describeCluster(CommandSpec spec, String namespaceHelp) {
+    add(spec, "NAME", namespaceHelp, "-n", NAMESPACE);
     add(spec, "NAME", "The kubeconfig context to use.", "--context");
     add(spec, "FILE", "The kubeconfig file to use.", "--kubeconfig");
     add(spec, "USER", "The user to impersonate.", "--as");
@@ -42,6 +48,14 @@ final class ClusterOptions {
     }
     return new SpeakerSearch(
         new Kubectl(command, console.err()), value(arguments, NAMESPACE), value(arguments, VIA));
+  }
+
+  /** Returns the options that send a printed command to the same cluster. */
+  static List<String> cluster(ParseResult arguments) {
+    return Stream.of("--context", "--kubeconfig")
+        .filter(option -> !value(arguments, option).isEmpty())
+        .map(option -> option + "=" + value(arguments, option))
+        .toList();
   }
 
   /** Returns the command's own arguments, without the options of this class. */

@@ -32,10 +32,14 @@ final class Kubectl {
   }
 
   Child start(List<String> words) {
+    return start(words, Child.MAX_CHARS);
+  }
+
+  private Child start(List<String> words, int maxChars) {
     List<String> all = new ArrayList<>(command);
     all.addAll(words);
     try {
-      return Child.start(all);
+      return Child.start(all, maxChars);
     } catch (IOException _) {
       throw new Failure("cannot run " + command.getFirst() + "; install it, or add it to PATH");
     }
@@ -47,7 +51,11 @@ final class Kubectl {
    * @param right the permission that the call needs, for the error message
    */
   String run(List<String> words, String right) {
-    try (Child child = start(words)) {
+    return run(words, right, Child.MAX_CHARS);
+  }
+
+  String run(List<String> words, String right, int maxChars) {
+    try (Child child = start(words, maxChars)) {
       long deadline = System.nanoTime() + LIMIT.toNanos();
       int shown = 0;
       while (!child.awaitEnd(PROMPT_DELAY)) {

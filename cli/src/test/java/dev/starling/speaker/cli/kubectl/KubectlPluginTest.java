@@ -207,6 +207,24 @@ final class KubectlPluginTest {
     }
   }
 
+  @Test
+  void migrateTakesNoFailedReadForAnEmptyCluster() throws IOException {
+    cluster.when("=denied get cilium", "echo 'x is forbidden: User me' >&2; false");
+    cluster.when("=down get nodes", "echo 'connection refused' >&2; false");
+    cluster.when("=cut get", "echo '{\"items\": [hunter2'");
+    cluster.when("=blank get", "true");
+    cluster.when("get", "echo '{\"items\": []}'");
+
+    assertFails("migrate --context denied", 1, "permission to list ciliumloadbalancerippools");
+    assertFails("migrate --context down", 1, "connection refused");
+    assertFails("migrate --context cut", 1, "printed no JSON");
+    assertThat(err.toString()).doesNotContain("hunter2");
+    assertFails("migrate --context blank", 1, "printed no list");
+    assertFails("migrate -o values", 1, "found no MetalLB, kube-vip or Cilium");
+    assertFails("migrate -o yaml", 2, "not report, values or cleanup");
+    assertFails("migrate -n a/b", 2, "not the name of a namespace");
+  }
+
   private void assertFails(String command, int code, String message) {
     err.getBuffer().setLength(0);
     assertThat(run(command)).as("%s", err).isEqualTo(code);

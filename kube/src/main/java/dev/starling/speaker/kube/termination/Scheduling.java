@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The rules by which the DaemonSet controller selects the nodes for a Pod template. */
-final class Scheduling {
+public final class Scheduling {
   /** The controller adds a toleration of each to a Pod in the host's network. */
   private static final Set<String> ALWAYS_TOLERATED =
       Set.of(
@@ -23,7 +23,7 @@ final class Scheduling {
   private Scheduling() {}
 
   /** Returns why the node gets no new Pod with this {@code spec}. */
-  static Optional<String> obstacle(JsonFields spec, JsonFields node) {
+  public static Optional<String> obstacle(JsonFields spec, JsonFields node) {
     JsonFields metadata = node.object("metadata");
     JsonFields selector = spec.object("nodeSelector");
     String pinned = spec.text("nodeName");

@@ -9,7 +9,6 @@ import dev.starling.membership.View;
 import dev.starling.speaker.announce.link.AddressProbe;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
-import dev.starling.speaker.config.assign.PoolOptions;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.host.Gateways;
 import dev.starling.speaker.kube.ApiConnection;
@@ -20,7 +19,7 @@ import dev.starling.speaker.kube.assign.Assigner;
 import dev.starling.speaker.kube.assign.ClusterFacts;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
 import dev.starling.speaker.kube.model.Snapshot;
-import java.util.ArrayList;
+import dev.starling.speaker.plan.ClusterRules;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +42,7 @@ final class AssignFeed implements AutoCloseable {
     this.gateways = gateways;
     node = config.node();
     nodeHash = MemberId.hash(node);
-    pools = pools(config);
+    pools = ClusterRules.pools(config);
   }
 
   static Set<ServiceIp> hostGateways() {
@@ -82,7 +81,7 @@ final class AssignFeed implements AutoCloseable {
   }
 
   void configure(SpeakerSettings config) {
-    List<PoolSpec> next = pools(config);
+    List<PoolSpec> next = ClusterRules.pools(config);
     synchronized (this) {
       pools = next;
       if (assigner != null) {
@@ -155,30 +154,6 @@ final class AssignFeed implements AutoCloseable {
             0,
             0,
             0);
-  }
-
-  static List<PoolSpec> pools(SpeakerSettings config) {
-    List<PoolSpec> specs = new ArrayList<>();
-    for (KubernetesSection.Pool pool : config.pools()) {
-      PoolOptions options = pool.options();
-      PoolOptions.ServiceAllocation scope = options.serviceAllocation();
-      specs.add(
-          new PoolSpec(
-              pool.name(),
-              "",
-              pool.addresses(),
-              options.autoAssign(),
-              options.avoidBuggyIps(),
-              scope == null
-                  ? null
-                  : new PoolSpec.Allocation(
-                      scope.priority(),
-                      scope.namespaces().stream().sorted().toList(),
-                      scope.namespaceSelectors(),
-                      scope.serviceSelectors()),
-              ""));
-    }
-    return specs;
   }
 
   private synchronized @Nullable Assigner running() {

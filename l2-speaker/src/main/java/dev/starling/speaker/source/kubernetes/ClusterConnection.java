@@ -33,6 +33,7 @@ import dev.starling.speaker.kube.writes.WriteNote;
 import dev.starling.speaker.kube.writes.WriterRules;
 import dev.starling.speaker.kube.writes.WriterStatus;
 import dev.starling.speaker.loop.GuardedExecutor;
+import dev.starling.speaker.plan.ClusterRules;
 import dev.starling.speaker.source.deadnode.DeadNodes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -123,7 +124,7 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     this.config = config;
     this.access = access;
     this.listeners = listeners;
-    annotations = new TreeSet<>(ClusterPlanner.rules(config).annotations());
+    annotations = new TreeSet<>(ClusterRules.rules(config).annotations());
     String file = config.cacheFile();
     known = new SnapshotFallback(file == null ? null : Path.of(file), this::deliver);
     thread = new GuardedExecutor("kube", listeners.broken);

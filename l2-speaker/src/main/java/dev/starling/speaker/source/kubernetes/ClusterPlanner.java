@@ -14,9 +14,7 @@ import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.kube.model.Admissions;
 import dev.starling.speaker.kube.model.Admitted;
-import dev.starling.speaker.kube.model.NodeRules;
 import dev.starling.speaker.kube.model.ObjectName;
-import dev.starling.speaker.kube.model.OwnPool;
 import dev.starling.speaker.kube.model.Resolution;
 import dev.starling.speaker.kube.model.Resolver;
 import dev.starling.speaker.kube.model.Rules;
@@ -29,13 +27,13 @@ import dev.starling.speaker.kube.plan.OwnershipRecord;
 import dev.starling.speaker.kube.plan.PlacementPlanner;
 import dev.starling.speaker.kube.plan.Planned;
 import dev.starling.speaker.kube.plan.Planner;
-import dev.starling.speaker.kube.plan.Self;
 import dev.starling.speaker.kube.plan.Unplanned;
 import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.IgnoredAnnotations;
 import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.speaker.plan.ClusterRules;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.source.PlanSource;
 import java.net.InetAddress;
@@ -52,7 +50,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,8 +65,6 @@ import org.slf4j.event.Level;
  * away.
  */
 final class ClusterPlanner {
-  /** The annotation of a Service or a pool that tells its policy. */
-  static final String POLICY_ANNOTATION = "starling.dev/policy";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPlanner.class);
 
@@ -274,7 +269,8 @@ final class ClusterPlanner {
     if (known == null || kubernetes == null) {
       return;
     }
-    Snapshot marked = retention == null ? known : retention.mark(known, rules(kubernetes).pools());
+    Snapshot marked =
+        retention == null ? known : retention.mark(known, ClusterRules.rules(kubernetes).pools());
     var keeper =
         new ConnectionPlanner(
             new ConnectionPlanner.Setting<>(config.connections().drain(), CommandValues::drain),
@@ -309,34 +305,25 @@ final class ClusterPlanner {
   }
 
   private BgpPlanner.Result resolve(Snapshot known, KubernetesSection kubernetes, boolean admits) {
-    var self =
-        new Self(
-            config.node(), config.detection().observers(), new ServiceIp(config.bind()).isIpv6());
     BgpSettings bgp = config.bgp();
     if (!bgp.enabled()) {
-      Rules rules = rules(kubernetes);
+      Rules rules = ClusterRules.rules(kubernetes);
       Admissions all = admits ? Resolver.admit(known, rules, config.node(), _ -> true) : null;
       Resolution resolved =
           all == null ? Resolver.resolve(known, rules, config.node()) : all.resolution();
       List<Admitted> admitted = all == null ? List.of() : all.services();
       return new BgpPlanner.Result(
-          resolved, Planner.plan(resolved, self), BgpPlan.NONE, Set.of(), Set.of(), admitted);
+          resolved,
+          Planner.plan(resolved, ClusterRules.self(config)),
+          BgpPlan.NONE,
+          Set.of(),
+          Set.of(),
+          admitted);
     }
-    var setup =
-        new BgpPlanner.Setup(
-            self,
-            config.bind(),
-            kubernetes.namespace(),
-            kubernetes.metallbNamespace(),
-            rules(kubernetes),
-            bgp,
-            config.clusterBgp(),
-            config.bgpSection().peers().stream()
-                .map(peer -> peer.candidate().neighbor().name())
-                .collect(Collectors.toSet()));
     BgpObjects objects = bgpObjects;
     plannedObjects = objects;
-    BgpPlanner.Result result = bgpPlanner.plan(known, objects, setup);
+    BgpPlanner.Result result =
+        bgpPlanner.plan(known, objects, ClusterRules.bgp(config, kubernetes));
     records.needSecrets(result.secrets());
     return result;
   }
@@ -452,24 +439,5 @@ final class ClusterPlanner {
       }
     }
     return peers;
-  }
-
-  /** The rules of the model, as the settings spell them. */
-  static Rules rules(KubernetesSection kubernetes) {
-    KubernetesSection.NodeStates states = kubernetes.nodeStates();
-    List<OwnPool> pools = new ArrayList<>();
-    for (KubernetesSection.Pool pool : kubernetes.pools()) {
-      pools.add(new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique()));
-    }
-    return new Rules(
-        Rules.anyOf(kubernetes.loadBalancerClasses()),
-        new NodeRules(
-            states.ignoreExcludeLabel(),
-            states.notReady(),
-            states.outOfService(),
-            states.cordoned(),
-            kubernetes.drainAnnotation()),
-        POLICY_ANNOTATION,
-        pools);
   }
 }

@@ -14,6 +14,7 @@ import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.kube.assign.json.PoolSpec;
 import dev.starling.speaker.kube.model.LabelSelector;
+import dev.starling.speaker.plan.ClusterRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,7 +76,7 @@ class AssignFeedTest {
   void aPoolOfTheSettingsKeepsEveryField() {
     var selector = new LabelSelector(new TreeMap<>(Map.of("tier", "web")), List.of());
     var scope = new PoolSpec.Allocation(3, List.of("shop"), List.of(), List.of(selector));
-    assertThat(AssignFeed.pools(config()))
+    assertThat(ClusterRules.pools(config()))
         .containsExactly(
             new PoolSpec("lan", "", List.of("192.0.2.100-192.0.2.120"), false, true, scope, ""));
   }

@@ -30,6 +30,7 @@ import dev.starling.speaker.kube.writes.Members;
 import dev.starling.speaker.kube.writes.OwnedService;
 import dev.starling.speaker.kube.writes.Owner;
 import dev.starling.speaker.kube.writes.Ownership;
+import dev.starling.speaker.plan.ClusterRules;
 import dev.starling.speaker.source.LogLines;
 import dev.starling.speaker.source.PlanSource;
 import java.net.InetAddress;
@@ -369,7 +370,7 @@ class ClusterPlannerTest {
   @ValueSource(strings = {"ignoreExcludeLabel", "notReady", "outOfService", "cordoned"})
   void eachSettingOfNodesIsTheRuleOfItsName(String name) {
     SpeakerSettings config = config(POOLS + "  loadBalancerClass: a.b/c\n  " + name + ": true\n");
-    assertThat(ClusterPlanner.rules(Objects.requireNonNull(config.kubernetes())).toString())
+    assertThat(ClusterRules.rules(Objects.requireNonNull(config.kubernetes())).toString())
         .contains(name + "=true", "loadBalancerClass=a.b/c")
         .containsOnlyOnce("=true");
   }

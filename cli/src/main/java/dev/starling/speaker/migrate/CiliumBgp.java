@@ -1,0 +1,281 @@
+package dev.starling.speaker.migrate;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.kube.model.LabelSelector;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Converts the BGP sessions over which Cilium announces load balancer IPs. */
+final class CiliumBgp {
+  private static final String LOAD_BALANCER = "LoadBalancerIP";
+
+  /** The well-known communities whose names Starling lacks. */
+  private static final Map<String, String> COMMUNITIES =
+      Map.of(
+          "internet",
+          "0:0",
+          "planned-shut",
+          "65535:0",
+          "accept-own",
+          "65535:1",
+          "route-filter-translated-v4",
+          "65535:2",
+          "route-filter-v4",
+          "65535:3",
+          "route-filter-translated-v6",
+          "65535:4",
+          "route-filter-v6",
+          "65535:5",
+          "llgr-stale",
+          "65535:6",
+          "no-llgr",
+          "65535:7",
+          "no-export-subconfed",
+          "65535:65283");
+
+  private final Draft draft;
+  private final String secretsNamespace;
+  private final List<Cilium.Policy> policies = new ArrayList<>();
+  private final List<Session> sessions = new ArrayList<>();
+  private final List<Tree> overrides;
+
+  /** A peer of an instance, with the spec of its CiliumBGPPeerConfig and its advertisements. */
+  private record Session(Tree owner, Tree instance, Tree peer, Tree config, List<Tree> routes) {}
+
+  CiliumBgp(Draft draft, String secretsNamespace) {
+    this.draft = draft;
+    this.secretsNamespace = secretsNamespace.isEmpty() ? "kube-system" : secretsNamespace;
+    overrides = Cilium.list(draft, "ciliumbgpnodeconfigoverrides");
+  }
+
+  List<Cilium.Policy> convert() {
+    List<Tree> configs = Cilium.list(draft, "ciliumbgppeerconfigs");
+    List<Tree> advertisements = Cilium.list(draft, "ciliumbgpadvertisements");
+    for (Tree cluster : Cilium.list(draft, "ciliumbgpclusterconfigs")) {
+      for (Tree instance : cluster.items("spec", "bgpInstances")) {
+        for (Tree peer : instance.items("peers")) {
+          Tree config =
+              named(configs, peer.text("peerConfigRef", "name"), "metadata", "name").at("spec");
+          sessions.add(
+              new Session(cluster, instance, peer, config, routes(config, advertisements)));
+        }
+      }
+    }
+    for (Tree policy : Cilium.list(draft, "ciliumbgppeeringpolicies")) {
+      policy.items("spec", "virtualRouters").forEach(router -> virtualRouter(policy, router));
+    }
+    Set<String> replaced = new HashSet<>();
+    for (Session session : sessions) {
+      if (session.routes.stream().anyMatch(route -> carries(route, LOAD_BALANCER))) {
+        replaced.add(session.owner.title());
+        session(session);
+      }
+    }
+    // The user deletes such an object with all its sessions.
+    sessions.stream()
+        .filter(it -> replaced.contains(it.owner.title()))
+        .forEach(this::reportOtherRoutes);
+    return policies;
+  }
+
+  private static Tree named(List<Tree> all, String name, String... path) {
+    return all.stream().filter(it -> it.text(path).equals(name)).findFirst().orElse(Tree.NONE);
+  }
+
+  /** Restates the older API in the terms of the newer. */
+  private void virtualRouter(Tree policy, Tree router) {
+    List<Tree> routes = new ArrayList<>();
+    List<String> kinds = router.texts("serviceAdvertisements");
+    routes.add(
+        new Tree(
+            Map.of(
+                "advertisementType",
+                "Service",
+                "selector",
+                router.at("serviceSelector"),
+                "service",
+                Tree.of("addresses", kinds.isEmpty() ? List.of(LOAD_BALANCER) : kinds))));
+    if (router.isTrue("exportPodCIDR") || router.at("podIPPoolSelector").exists()) {
+      routes.add(Tree.of("advertisementType", "PodCIDR"));
+    }
+    for (Tree peer : router.items("neighbors")) {
+      if (peer.items("advertisedPathAttributes").stream()
+          .anyMatch(it -> it.text("selectorType").equals("CiliumLoadBalancerIPPool"))) {
+        draft.risk(
+            policy,
+            "advertisedPathAttributes are not converted; set bgp.communities and bgp.localPref of"
+                + " the pools");
+      }
+      Tree config =
+          peer.merge(
+              Tree.of(
+                  "timers", peer, "transport", peer, "ebgpMultihop", peer.at("eBGPMultihopTTL")));
+      sessions.add(new Session(policy, router, peer, config, routes));
+    }
+  }
+
+  private static boolean carries(Tree route, String kind) {
+    return route.at("selector").exists() && route.texts("service", "addresses").contains(kind);
+  }
+
+  private static List<Tree> routes(Tree config, List<Tree> advertisements) {
+    List<LabelSelector> selectors =
+        config.items("families").stream()
+            .map(family -> family.at("advertisements"))
+            .filter(Tree::exists)
+            .map(Tree::selector)
+            .toList();
+    return advertisements.stream()
+        .filter(it -> selectors.stream().anyMatch(selector -> selector.matches(it.labels())))
+        .flatMap(it -> it.items("spec", "advertisements").stream())
+        .toList();
+  }
+
+  private void reportOtherRoutes(Session session) {
+    for (Tree route : session.routes) {
+      String type = carries(route, "ClusterIP") ? "ClusterIP" : route.text("advertisementType");
+      if (!type.equals("Service")) {
+        draft.risk(
+            session.owner,
+            "it also announces "
+                + type
+                + " routes, which Starling does not, and a router takes one session from a node");
+      }
+      if (carries(route, "ExternalIP")) {
+        Cilium.reportExternalIps(draft, Cilium.selecting(route.at("selector")));
+      }
+    }
+  }
+
+  private void session(Session session) {
+    draft.found("Cilium", session.owner);
+    ServiceIp address = ServiceIp.parse(session.peer.text("peerAddress").replaceFirst("/.*", ""));
+    if (address == null) {
+      draft.risk(
+          session.owner,
+          "the peer "
+              + session.peer.text("name")
+              + " has no peerAddress, and autoDiscovery has no counterpart");
+      return;
+    }
+    for (Tree route : session.routes) {
+      if (carries(route, LOAD_BALANCER)) {
+        policies.add(
+            new Cilium.Policy(
+                Cilium.selecting(route.at("selector")),
+                Announcement.byBgp(Set.of(address.text()), attributes(route)),
+                Set.of()));
+      }
+    }
+    if (session.instance.at("localPort").exists()) {
+      draft.set(session.instance.at("localPort"), "settings", "bgp", "listenPort");
+    }
+    place(session, peer(session, address));
+  }
+
+  private static Tree attributes(Tree route) {
+    Set<String> communities = new TreeSet<>();
+    for (Tree kind : route.fields("attributes", "communities").values()) {
+      for (String text : kind.texts()) {
+        long number = text.matches("[0-9]{1,10}") ? Long.parseLong(text) : -1;
+        communities.add(
+            number < 0
+                ? COMMUNITIES.getOrDefault(text, text)
+                : (number >> 16) + ":" + (number & 0xffff));
+      }
+    }
+    return Tree.of(
+        "communities",
+        communities,
+        "localPref",
+        route.at("attributes", "localPreference"),
+        "aggregationLength",
+        route.at("service", "aggregationLengthIPv4"),
+        "aggregationLengthV6",
+        route.at("service", "aggregationLengthIPv6"));
+  }
+
+  private Tree peer(Session session, ServiceIp address) {
+    Tree config = session.config;
+    List<String> families = config.items("families").stream().map(it -> it.text("afi")).toList();
+    boolean dualStack =
+        (families.isEmpty() || families.contains(address.isIpv6() ? "ipv4" : "ipv6"))
+            && draft.cluster.services().stream()
+                .flatMap(it -> Inventory.ipsOf(it).stream())
+                .anyMatch(ip -> ip.isIpv6() != address.isIpv6());
+    String hold = config.text("timers", "holdTimeSeconds");
+    String secret = config.text("authSecretRef");
+    return Tree.of(
+        "name",
+        address.text(),
+        "address",
+        address.text(),
+        "as",
+        session.peer.text("peerASN").matches("0?") ? "external" : session.peer.at("peerASN"),
+        "localAs",
+        session.instance.at("localASN"),
+        "port",
+        config.at("transport", "peerPort"),
+        "holdTime",
+        (hold.isEmpty() ? "90" : hold) + "s",
+        "multihop",
+        config.text("ebgpMultihop").matches("1?") ? null : true,
+        "gracefulRestart",
+        config.isTrue("gracefulRestart", "enabled") ? true : null,
+        "dualStack",
+        dualStack ? true : null,
+        "passwordFile",
+        secret.isEmpty()
+            ? null
+            : draft.passwordFile(
+                secret, "the entry password of Secret " + secretsNamespace + "/" + secret));
+  }
+
+  /** Lists the nodes by name if a peer's selector cannot express them, or if they differ. */
+  private void place(Session session, Tree peer) {
+    Tree selector = session.owner.at("spec", "nodeSelector");
+    draft.speakers.add(selector, draft.cluster);
+    Map<Tree, List<String>> variants = new LinkedHashMap<>();
+    for (String node : draft.cluster.nodesMatching(selector)) {
+      Tree own =
+          named(
+              named(overrides, node, "metadata", "name").items("spec", "bgpInstances"),
+              session.instance.text("name"),
+              "name");
+      Tree fields =
+          Tree.of(
+              "routerId",
+              own.at("routerID"),
+              "localAs",
+              own.at("localASN"),
+              "source",
+              named(own.items("peers"), session.peer.text("name"), "name").at("localAddress"));
+      variants.computeIfAbsent(fields, _ -> new ArrayList<>()).add(node);
+    }
+    List<String> terms = SpeakerNodes.expressions(selector).stream().map(CiliumBgp::term).toList();
+    if (!terms.contains("") && variants.keySet().stream().allMatch(Tree::isEmpty)) {
+      draft.peers.add(peer.merge(Tree.of("nodeSelector", terms)));
+    } else {
+      variants.forEach(
+          (fields, nodes) -> draft.peers.add(peer.merge(fields).merge(Tree.of("nodes", nodes))));
+      draft.note(session.owner, "the values list its nodes by name, so add each new node there");
+    }
+  }
+
+  /** Returns a term of a peer's {@code nodeSelector}; empty if there is none. */
+  private static String term(Tree expression) {
+    String key = expression.text("key");
+    List<String> values = expression.texts("values");
+    return switch (expression.text("operator")) {
+      case "Exists" -> key;
+      case "DoesNotExist" -> "!" + key;
+      case "In" -> values.size() == 1 ? key + "=" + values.getFirst() : "";
+      default -> values.size() == 1 ? key + "!=" + values.getFirst() : "";
+    };
+  }
+}

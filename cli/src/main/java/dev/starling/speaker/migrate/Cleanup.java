@@ -1,0 +1,77 @@
+package dev.starling.speaker.migrate;
+
+import dev.starling.ipam.model.Leftovers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The arguments of the kubectl commands that remove leftovers. Each may run twice. */
+final class Cleanup {
+  private Cleanup() {}
+
+  static List<List<String>> commands(Draft draft) {
+    List<List<String>> commands = new ArrayList<>();
+    for (Tree service : draft.cluster.services()) {
+      if (draft.classes.contains(Inventory.classOf(service))) {
+        add(service, draft.hasKubeVipProvider && draft.served.containsKey(service.key()), commands);
+      }
+    }
+    draft.leases.forEach(
+        (namespace, names) ->
+            commands.add(
+                Stream.concat(
+                        Stream.of("--namespace=" + namespace, "delete", "--ignore-not-found"),
+                        names.stream().map(name -> "lease/" + name))
+                    .toList()));
+    return commands;
+  }
+
+  private static void add(Tree service, boolean provided, List<List<String>> commands) {
+    boolean labelled = Leftovers.hasLabel(service.labels());
+    // Otherwise the finalizer may belong to another cloud provider.
+    boolean finalized =
+        (labelled || provided)
+            && service.texts("metadata", "finalizers").contains(Leftovers.FINALIZER);
+    Tree metadata =
+        Tree.of(
+            "labels",
+                labelled
+                    ? removal(service, "labels", Set.of("implementation", "ipam-address"))
+                    : null,
+            "annotations", removal(service, "annotations", Leftovers.ANNOTATIONS),
+            "$deleteFromPrimitiveList/finalizers", finalized ? List.of(Leftovers.FINALIZER) : null);
+    if (!metadata.isEmpty()) {
+      commands.add(patch(service, "-p", Tree.of("metadata", metadata).json()));
+    }
+    List<Tree> conditions =
+        service.items("status", "conditions").stream()
+            .map(it -> it.text("type"))
+            .filter(Leftovers.CONDITIONS::contains)
+            .map(type -> Tree.of("type", type, "$patch", "delete"))
+            .toList();
+    if (!conditions.isEmpty()) {
+      commands.add(
+          patch(
+              service,
+              "--subresource=status",
+              "-p",
+              Tree.of("status", Tree.of("conditions", conditions)).json()));
+    }
+  }
+
+  private static Map<String, Tree> removal(Tree service, String field, Set<String> names) {
+    Map<String, Tree> present = service.fields("metadata", field);
+    present.keySet().retainAll(names);
+    present.replaceAll((_, _) -> Tree.NONE);
+    return present;
+  }
+
+  private static List<String> patch(Tree service, String... rest) {
+    return Stream.concat(
+            Stream.of("--namespace=" + service.namespace(), "patch", "service/" + service.name()),
+            Stream.of(rest))
+        .toList();
+  }
+}

@@ -1,0 +1,17 @@
+package dev.starling.speaker.migrate;
+
+import java.util.List;
+
+/** Reads a cluster. A read that fails throws, and never passes for an empty result. */
+public interface ClusterReader {
+  /**
+   * Lists objects; none if the cluster lacks the custom resource.
+   *
+   * @param resource with its group, such as {@code daemonsets.apps}
+   * @param namespace empty for all
+   */
+  List<Tree> list(String resource, String namespace);
+
+  /** Returns {@link Tree#NONE} if the ConfigMap does not exist. */
+  Tree configMap(String namespace, String name);
+}

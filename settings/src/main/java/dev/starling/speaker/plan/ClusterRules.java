@@ -1,0 +1,82 @@
+package dev.starling.speaker.plan;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.config.assign.PoolOptions;
+import dev.starling.speaker.kube.assign.json.PoolSpec;
+import dev.starling.speaker.kube.model.NodeRules;
+import dev.starling.speaker.kube.model.OwnPool;
+import dev.starling.speaker.kube.model.Rules;
+import dev.starling.speaker.kube.plan.Self;
+import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Turns the settings into the inputs of the planners and the allocator. */
+public final class ClusterRules {
+  private ClusterRules() {}
+
+  /** The rules of the model, as the settings spell them. */
+  public static Rules rules(KubernetesSection kubernetes) {
+    KubernetesSection.NodeStates states = kubernetes.nodeStates();
+    List<OwnPool> pools = new ArrayList<>();
+    for (KubernetesSection.Pool pool : kubernetes.pools()) {
+      pools.add(new OwnPool(pool.name(), pool.addresses(), pool.interfaces(), pool.unique()));
+    }
+    return new Rules(
+        Rules.anyOf(kubernetes.loadBalancerClasses()),
+        new NodeRules(
+            states.ignoreExcludeLabel(),
+            states.notReady(),
+            states.outOfService(),
+            states.cordoned(),
+            kubernetes.drainAnnotation()),
+        Rules.DEFAULTS.policyAnnotation(),
+        pools);
+  }
+
+  public static List<PoolSpec> pools(SpeakerSettings config) {
+    List<PoolSpec> specs = new ArrayList<>();
+    for (KubernetesSection.Pool pool : config.pools()) {
+      PoolOptions options = pool.options();
+      PoolOptions.ServiceAllocation scope = options.serviceAllocation();
+      specs.add(
+          new PoolSpec(
+              pool.name(),
+              "",
+              pool.addresses(),
+              options.autoAssign(),
+              options.avoidBuggyIps(),
+              scope == null
+                  ? null
+                  : new PoolSpec.Allocation(
+                      scope.priority(),
+                      scope.namespaces().stream().sorted().toList(),
+                      scope.namespaceSelectors(),
+                      scope.serviceSelectors()),
+              ""));
+    }
+    return specs;
+  }
+
+  public static Self self(SpeakerSettings config) {
+    return new Self(
+        config.node(), config.detection().observers(), new ServiceIp(config.bind()).isIpv6());
+  }
+
+  public static BgpPlanner.Setup bgp(SpeakerSettings config, KubernetesSection kubernetes) {
+    return new BgpPlanner.Setup(
+        self(config),
+        config.bind(),
+        kubernetes.namespace(),
+        kubernetes.metallbNamespace(),
+        rules(kubernetes),
+        config.bgp(),
+        config.clusterBgp(),
+        config.bgpSection().peers().stream()
+            .map(peer -> peer.candidate().neighbor().name())
+            .collect(Collectors.toSet()));
+  }
+}
