@@ -1,0 +1,29 @@
+package dev.starling.speaker.source.deadnode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.speaker.config.Variables;
+import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class DeadNodeProblemsTest {
+  @Test
+  void theRemedyNamesTheReleasedRoleUnlessTheChartOverridesTheName() {
+    assertThat(remedy(Map.of()))
+        .contains(
+            "rolebinding starling-speaker-dead-nodes --clusterrole=starling-speaker-dead-nodes");
+    assertThat(remedy(Map.of("STARLING_DAEMON_SET", "edge")))
+        .contains("--clusterrole=edge-dead-nodes --serviceaccount=home:edge");
+  }
+
+  private static String remedy(Map<String, String> environment) {
+    var status =
+        new MarkerStatus(Map.of(), Map.of(), 0, Map.of(), Set.of(), List.of("shop"), List.of(), "");
+    return DeadNodeProblems.of(status, List.of(), "home", new Variables(environment).daemonSet())
+        .getFirst()
+        .remedy();
+  }
+}
