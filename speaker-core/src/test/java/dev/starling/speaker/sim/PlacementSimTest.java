@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import java.time.Duration;
@@ -52,6 +53,25 @@ class PlacementSimTest {
   @Test
   void aStandbyThatWasCutOffClaimsNothingWhenItReturns() {
     simulate(80, 2, PlacementSimTest::standbyReturns);
+  }
+
+  @Test
+  void theProxyOfARestartingOwnerFollowsAFailback() {
+    var placed = new PlacedCluster(1, 3, 3);
+    Cluster cluster = placed.cluster;
+    cluster.fromFiles = false;
+    cluster.graceNanos = 30_000_000_000L;
+    placed.together = false;
+    placed.failback = PlacedCluster.DELAY;
+    Collections.fill(placed.prefer, List.of("n1", "n3", "n2"));
+    placed.startAll();
+    cluster.drain(2, true);
+    cluster.runMillis(8_000);
+    cluster.drain(2, false);
+    cluster.step(cluster.nodes.getFirst(), new Event.RestartRequested());
+    cluster.runMillis(9_000);
+    assertThat(cluster.nodes.get(1).proxied).isEmpty();
+    assertThat(cluster.nodes.get(2).proxied).containsOnlyKeys(cluster.ips);
   }
 
   private static void simulate(int share, int sizeMin, Consumer<PlacedCluster> history) {

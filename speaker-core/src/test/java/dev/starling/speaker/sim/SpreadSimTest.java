@@ -11,8 +11,10 @@ import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.placement.ServiceRule;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -210,7 +212,7 @@ class SpreadSimTest {
               .asString()
               .contains("spread_waiting", older ? "older speaker runs on n1" : "missing on n1");
           List<String> names = cluster.nodes.stream().map(node -> node.name).toList();
-          for (ServicePlan service : older ? spread.services : List.<ServicePlan>of()) {
+          for (ServicePlan service : spread.services) {
             assertThat(spread.owner(service))
                 .isEqualTo(Rendezvous.order(service.ips().getFirst(), names).getFirst());
           }
@@ -242,6 +244,37 @@ class SpreadSimTest {
           spread.publish(2_000);
           assertThat(spread.movesWithin(2 * CALM_MILLIS)).hasSize(needed);
           spread.assertEven();
+        });
+  }
+
+  @Test
+  void turningItOffInterruptsOnlyTheIpsThatMove() {
+    simulate(
+        2,
+        spread -> {
+          spread.start();
+          List<String> names = spread.cluster.nodes.stream().map(node -> node.name).toList();
+          Map<ServiceIp, String> staying = new HashMap<>();
+          for (ServicePlan service : spread.services) {
+            ServiceIp ip = service.ips().getFirst();
+            if (Rendezvous.order(ip, names).getFirst().equals(spread.owner(service))) {
+              staying.put(ip, spread.owner(service));
+            }
+          }
+          spread.cluster.afterStep =
+              spread.cluster.afterStep.andThen(
+                  (node, _) ->
+                      assertThat(Objects.requireNonNull(node.speaker.owners()).byIp().entrySet())
+                          .containsAll(
+                              staying.entrySet().stream()
+                                  .filter(it -> it.getValue().equals(node.name))
+                                  .toList()));
+          // A reload is make-before-break.
+          spread.strict = false;
+          IntStream.range(0, spread.size).forEach(spread.withoutSetting::add);
+          spread.publish(4_000);
+          assertThat(spread.movesWithin(CALM_MILLIS))
+              .hasSize(spread.services.size() - staying.size());
         });
   }
 

@@ -127,6 +127,7 @@ public final class OwnerTable {
   private Map<ServiceIp, String> gained = Map.of();
 
   private boolean lostIps;
+  private boolean anyHeld;
 
   /** The owners that the previous speaker knew. They only let a restart grace hold an IP. */
   private final Map<ServiceIp, String> remembered = new HashMap<>();
@@ -254,7 +255,8 @@ public final class OwnerTable {
       }
     }
     wanted = next;
-    return !same;
+    // The second node in the order answers for a restarting owner.
+    return !same || anyHeld;
   }
 
   /** Whether a node that the plan lists for {@code ip} refuses it. */
@@ -339,6 +341,7 @@ public final class OwnerTable {
           String current = owners.get(ip);
           next.set(ip, current, !splits && isOwner(want, winner, current, rules) ? winner : null);
         });
+    anyHeld = !held.isEmpty();
     record(next, vacant, nowNanos);
   }
 

@@ -82,6 +82,10 @@ public final class NodeSorter {
           generation = Math.max(generation, standing.share().of(companion));
         }
       }
+      if (generation == Share.STANDBY && !standings.spreads(self)) {
+        // The standby withdraws in the step in which it learns that this node has no share.
+        generation = 0;
+      }
       int rank = standings.bid(node, standing, ip, service).rank(standing.held().contains(ip));
       var next = new NodeOrder.Declared(node, rank, generation);
       worst = worst == null || next.isWorseThan(worst) ? next : worst;

@@ -77,7 +77,7 @@ public final class Standings {
   /** Returns what sorts {@code nodes} for many IPs that were last sorted by {@code before}. */
   public NodeSorter sorter(Collection<String> nodes, Standings before) {
     Collection<String> changed =
-        shared.equals(before.shared)
+        hasRulesOf(before)
             ? nodes.stream().filter(node -> !versions(node).equals(before.versions(node))).toList()
             : nodes;
     return new NodeSorter(this, self, nodes, changed);
@@ -239,7 +239,7 @@ public final class Standings {
     if (neutral && before.neutral) {
       return changed;
     }
-    if (!shared.equals(before.shared)) {
+    if (!hasRulesOf(before)) {
       return null;
     }
     SortedSet<String> nodes = new TreeSet<>(peers.keySet());
@@ -257,6 +257,10 @@ public final class Standings {
       }
     }
     return changed;
+  }
+
+  private boolean hasRulesOf(Standings before) {
+    return shared.equals(before.shared) && spreads(self) == before.spreads(self);
   }
 
   /** Returns false if the two differ for all IPs. */

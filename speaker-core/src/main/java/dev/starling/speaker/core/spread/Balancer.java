@@ -2,6 +2,7 @@ package dev.starling.speaker.core.spread;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -24,6 +25,9 @@ final class Balancer {
 
   private static final Comparator<Unit> NEWEST_FIRST =
       Comparator.comparingInt(unit -> -unit.generation);
+
+  /** An empty node would stand by for nearly every IP, which no message can hold. */
+  private static final int EXTRA_STANDBYS_MAX = 500;
 
   private final int[] loads;
   private final Function<Unit, int[]> tiers;
@@ -58,18 +62,22 @@ final class Balancer {
 
   /** Returns the units that {@code self} takes if their owners fail, one owner at a time. */
   static List<Unit> standby(Distribution all, int self) {
+    int[] loads = all.loads();
+    int median = Arrays.stream(loads).sorted().toArray()[loads.length / 2];
+    int floor = median - Math.max(2, EXTRA_STANDBYS_MAX / loads.length);
+    Arrays.setAll(loads, node -> Math.max(loads[node], floor));
     List<Unit> own = new ArrayList<>();
     all.units.stream()
         .filter(unit -> unit.owner != Unit.NONE && unit.owner != self)
         .collect(Collectors.groupingBy(unit -> unit.owner))
-        .forEach((owner, units) -> own.addAll(without(owner, units, all).assignedTo(self)));
+        .forEach(
+            (owner, units) -> own.addAll(without(owner, units, loads.clone()).assignedTo(self)));
     return own;
   }
 
-  private static Balancer without(int owner, List<Unit> units, Distribution all) {
+  private static Balancer without(int owner, List<Unit> units, int[] loads) {
     var balancer =
-        new Balancer(
-            all.loads(), unit -> unit.candidates.successorsOf(owner), (_, _, to) -> to != owner);
+        new Balancer(loads, unit -> unit.candidates.successorsOf(owner), (_, _, to) -> to != owner);
     List<Unit> open = new ArrayList<>();
     for (Unit unit : units) {
       // A standby stays if it can, because each change is a message to all members.

@@ -45,7 +45,7 @@ final class Distribution {
       }
     }
     for (Unit unit : units) {
-      if (unit.owner != Unit.NONE) {
+      if (unit.owner != Unit.NONE && unit.candidates.best.length > 0) {
         loads[unit.owner]++;
       }
     }

@@ -133,9 +133,12 @@ public final class EvenSpread {
     busy = true;
     List<String> older = members.nodesKnownToLack(Capability.EVEN_SPREAD);
     if (rules.even() && older.isEmpty()) {
+      boolean waited = declared == null || !lacking.isEmpty();
       readPeers(next.standings);
-      // A node that is cut off wins IPs in views of its own, and serves none of them.
-      if (permitHeld && (elected != owners || declared == null)) {
+      if (!lacking.isEmpty()) {
+        local.leaveAll(nowNanos);
+      } else if (permitHeld && (elected != owners || waited)) {
+        // Without its lease a node wins IPs in views of its own, and serves none of them.
         local.elected(elected);
       }
       owners = elected;
@@ -168,7 +171,7 @@ public final class EvenSpread {
 
   private void follow(Input now, long nowNanos) {
     for (ServiceIp ip : now.inherited) {
-      if (peerShares.values().stream().noneMatch(peer -> peer.has(ip))) {
+      if (lacking.isEmpty() && peerShares.values().stream().noneMatch(peer -> peer.has(ip))) {
         local.inherit(ip);
       }
     }
@@ -258,7 +261,6 @@ public final class EvenSpread {
         || ownership.table().hasRefusals()
         || !placement.differingPeers().isEmpty()) {
       // Members that count differently would undo each other's choices.
-      rebalancing.pause();
       return true;
     }
     Predicate<Unit> takable =

@@ -84,6 +84,11 @@ final class LocalShare {
     }
   }
 
+  /** Gives up all IPs once the peers have withdrawn their standbys. */
+  void leaveAll(long nowNanos) {
+    generations.keySet().forEach(ip -> leavingNanos.putIfAbsent(ip, nowNanos + TAKE_NANOS));
+  }
+
   void standBy(List<Unit> units) {
     standby = units.stream().map(Unit::ip).collect(Collectors.toCollection(HashSet::new));
   }
@@ -118,7 +123,7 @@ final class LocalShare {
     return lost;
   }
 
-  /* An IP that the owner's file lacks has no owner, but its generation counts for its companions. */
+  /* An IP that the owner's file lacks has no owner, but counts for its companions. */
   private boolean hasOtherOwner(ServiceIp ip, OwnerTable table, Standings standings) {
     ServiceIp owned =
         table.owners().containsKey(ip)

@@ -42,7 +42,11 @@ class NodeSorterTest {
     for (int round = 0; round < 500; round++) {
       peers.put(NODES.get(random.nextInt(1, NODES.size())), anyStanding());
       var now =
-          new Standings("a", List.of(Standing.NEUTRAL), new TreeMap<>(peers), new TreeMap<>());
+          new Standings(
+              "a",
+              List.of(Standing.NEUTRAL.with(Share.EMPTY, 99)),
+              new TreeMap<>(peers),
+              new TreeMap<>());
       NodeSorter sorter = now.sorter(NODES, before);
       for (ServiceIp ip : IPS) {
         List<String> expected = new ArrayList<>(Rendezvous.order(ip, NODES));
@@ -83,7 +87,10 @@ class NodeSorterTest {
     SortedMap<ServiceIp, Integer> generations = new TreeMap<>();
     someIps().forEach(ip -> generations.put(ip, random.nextInt(1, 4)));
     var entry =
-        new Standing.Entry(anyBid(ServiceHealth.values()[random.nextInt(2)]), false, someIps());
+        new Standing.Entry(
+            anyBid(random.nextBoolean() ? ServiceHealth.HEALTHY : ServiceHealth.DEMOTED),
+            false,
+            someIps());
     return Standing.of(
             anyBid(ServiceHealth.HEALTHY),
             Standing.LONG_AGO,
