@@ -14,7 +14,10 @@ final class Cleanup {
   static List<List<String>> commands(Draft draft) {
     List<List<String>> commands = new ArrayList<>();
     for (Tree service : draft.cluster.services()) {
-      if (draft.classes.contains(Inventory.classOf(service))) {
+      if (draft.misfits.contains(service.key()) && draft.served.containsKey(service.key())) {
+        draft.note(
+            service, "the cleanup skips it, because its leftovers keep it from being renumbered");
+      } else if (draft.classes.contains(Inventory.classOf(service))) {
         add(service, draft.hasKubeVipProvider && draft.served.containsKey(service.key()), commands);
       }
     }

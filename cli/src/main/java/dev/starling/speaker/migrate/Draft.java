@@ -26,6 +26,9 @@ final class Draft {
   /** The Services of kube-vip and Cilium, by key. */
   final Map<String, Served> served = new TreeMap<>();
 
+  /** The keys of the Services whose IPs or requests break a rule of the allocator. */
+  final Set<String> misfits = new TreeSet<>();
+
   final Set<Tree> peers = new LinkedHashSet<>();
   final Set<Tree> bfdProfiles = new LinkedHashSet<>();
   final Set<Tree> discoveries = new LinkedHashSet<>();

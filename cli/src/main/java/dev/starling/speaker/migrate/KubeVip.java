@@ -1,15 +1,17 @@
 package dev.starling.speaker.migrate;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.ipam.model.Annotations;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** Converts one DaemonSet or static Pod of kube-vip. */
 final class KubeVip {
   private static final String CLASS = "kube-vip.io/kube-vip-class";
-  private static final String REQUEST = "kube-vip.io/loadbalancerIPs";
 
   private final Workload workload;
   private final Draft draft;
@@ -32,6 +34,7 @@ final class KubeVip {
       draft.found("kube-vip", each.owner());
       usual = usual.and(new KubeVip(each, draft).convertInstance());
     }
+    noteSharing(draft);
     for (Workload each : draft.cluster.find(it -> it.image().endsWith("kube-vip-cloud-provider"))) {
       draft.found("kube-vip", each.owner());
       draft.hasKubeVipProvider = true;
@@ -47,6 +50,22 @@ final class KubeVip {
                   provider.variable("KUBEVIP_NAMESPACE", "kube-system"),
                   provider.variable("KUBEVIP_CONFIG_MAP", "kubevip"));
       new KubeVipPools(map, usual, draft).convert();
+    }
+  }
+
+  private static void noteSharing(Draft draft) {
+    Map<ServiceIp, Tree> holders = new HashMap<>();
+    for (Draft.Served each : draft.served.values()) {
+      for (ServiceIp ip : each.ips()) {
+        Tree first = holders.computeIfAbsent(ip, _ -> each.service());
+        if (!first.namespace().equals(each.service().namespace())) {
+          draft.note(
+              each.service(),
+              "it shares an IP with "
+                  + first.key()
+                  + "; to be recreated, both need the same metallb.io/allow-shared-ip");
+        }
+      }
     }
   }
 
@@ -131,9 +150,9 @@ final class KubeVip {
 
   private void serve(Tree service, Announcement usual, Set<String> nodes) {
     String request =
-        service.annotation(REQUEST).isEmpty()
+        service.annotation(Annotations.KUBE_VIP_IPS).isEmpty()
             ? service.text("spec", "loadBalancerIP")
-            : service.annotation(REQUEST);
+            : service.annotation(Annotations.KUBE_VIP_IPS);
     List<String> entries = entries(request);
     List<ServiceIp> requested = Inventory.ips(entries.stream());
     if (requested.size() < entries.size()) {
@@ -147,6 +166,9 @@ final class KubeVip {
           service,
           "kube-vip creates its VLAN interface; create that on the nodes, and name it in"
               + " kube-vip.io/serviceInterface");
+    }
+    if (service.annotation("kube-vip.io/egress").equals("true")) {
+      draft.risk(service, "egress has no counterpart, so its Pod's source address would change");
     }
     if (electsPerService()) {
       draft.leaveLease(service.namespace(), "kubevip-" + service.name());

@@ -2,6 +2,7 @@ package dev.starling.speaker.migrate;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.ipam.AllocatorStatus;
+import dev.starling.ipam.model.Finding.Cause;
 import dev.starling.ipam.rules.IgnoredKeys;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.KubernetesSection;
@@ -190,6 +191,9 @@ final class Prediction {
     AllocatorStatus status =
         run.run(kubernetes.loadBalancerClasses(), ClusterFacts.of(base).nodeAddresses());
     findings.putAll(run.withdrawals());
+    status.findings().stream()
+        .filter(it -> it.cause() == Cause.KEPT || it.cause() == Cause.INVALID_REQUEST)
+        .forEach(it -> draft.misfits.add(it.service().toString()));
     status.findings().forEach(it -> findings.put(it.service().toString(), it.text()));
     status
         .poolFaults()
@@ -284,7 +288,9 @@ final class Prediction {
     } else if (before.isEmpty()) {
       kind = Outcome.Kind.ASSIGNED;
     } else if (reason == WithheldReason.NO_SERVABLE_ENDPOINT) {
-      kind = Outcome.Kind.IDLE;
+      // Without a selector, the IP may be for a program on the node that holds it.
+      boolean forPods = served == null || !service.at("spec", "selector").isEmpty();
+      kind = forPods ? Outcome.Kind.IDLE : Outcome.Kind.SILENT;
     } else {
       kind = reached ? Outcome.Kind.KEPT : Outcome.Kind.SILENT;
     }

@@ -68,6 +68,42 @@ final class MigrationTest {
   }
 
   @Test
+  void anIpWithoutSelectorAndEndpointsIsSilent() {
+    assertThat(outcomes(Example.of("kube-vip").with("selector: {app: idle},", "")))
+        .contains("idle SILENT");
+  }
+
+  @Test
+  void anIpSharedAcrossNamespacesIsKeptWithANote() {
+    Example example =
+        Example.of("kube-vip").with("dns-udp\n  namespace: default", "dns-udp\n  namespace: shop");
+    assertThat(outcomes(example)).contains("dns-tcp kept", "dns-udp kept");
+    assertThat(example.migrate().notes().toString())
+        .contains("shop/dns-udp: it shares an IP with default/dns-tcp");
+  }
+
+  @Test
+  void theCleanupLeavesTheMarksThatProtectAnIp() {
+    for (String name : List.of("kube-vip", "kube-vip-bgp", "cilium")) {
+      assertThat(Example.of(name).migrate().notes().toString()).doesNotContain("cleanup skips");
+    }
+    Example example =
+        Example.of("kube-vip")
+            .with(
+                "kube-vip.io/loadbalancerIPs: 10.77.0.200",
+                "metallb.io/ip-allocated-from-pool: old, metallb.io/address-pool: shop");
+    assertThat(outcomes(example)).contains("web kept");
+    assertThat(example.migrate().cleanup().toString())
+        .contains("service/dns-tcp")
+        .doesNotContain("service/web");
+    Example cleaned =
+        example
+            .with("labels: {implementation: kube-vip}", "")
+            .with(", kube-vip.io/vipHost: n1", "");
+    assertThat(outcomes(cleaned)).contains("web CHANGED");
+  }
+
+  @Test
   void aStaticPodWithFlagsServesARequestThatHasNoStatus() {
     Example example =
         Example.of("kube-vip-bgp")
@@ -243,6 +279,7 @@ final class MigrationTest {
           """
           kube-vip     | IPs: 10.77.0.214 | IPs: 0.0.0.0              | DHCP
           kube-vip     | 10.77.0.201      | 10.77.0.200               | shares the API server
+          kube-vip     | vipHost: n1      | egress: "true"            | source address
           kube-vip     | 208/29           | 208/33                    | neither a prefix
           kube-vip     | vip_arp          | vip_routingtable          | routing table
           kube-vip     | [manager]        | [--config-file=/a]        | configuration file

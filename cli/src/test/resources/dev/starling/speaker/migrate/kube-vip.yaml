@@ -96,7 +96,7 @@ metadata:
   name: idle
   namespace: default
   annotations: {kube-vip.io/loadbalancerIPs: 10.77.0.205, kube-vip.io/vipHost: n1}
-spec: {type: LoadBalancer, ports: [{port: 80}]}
+spec: {type: LoadBalancer, selector: {app: idle}, ports: [{port: 80}]}
 status:
   loadBalancer: {ingress: [{ip: "10.77.0.205"}]}
 ---

@@ -81,15 +81,17 @@ public final class Sharing {
 
   /*
    * kube-vip has no key: Services share an IP by requesting it. Only the holder's origin opens an
-   * IP, or an annotation would let a newcomer join any Service.
+   * IP, or an annotation would let a newcomer join any Service. It opens it to its own namespace
+   * only, or any tenant could take ports there. Services that already share stay together.
    */
   private static boolean kubeVipAllows(Service service, Service other) {
     boolean open = Origin.of(other) == Origin.KUBE_VIP;
-    if (open && requestsIps(service)) {
-      return true;
-    }
+    boolean joins = open && requestsIps(service);
     if (Collections.disjoint(service.ips(), other.ips())) {
-      return false;
+      return joins && service.key().namespace().equals(other.key().namespace());
+    }
+    if (joins) {
+      return true;
     }
     if (Origin.of(service) == Origin.KUBE_VIP) {
       return open || requestsIps(other);

@@ -30,7 +30,10 @@ record Tenure(boolean inherited, boolean requestChanged, List<ServiceIp> cleared
   /** An accepted Service stays so when {@code kubectl replace} removes its annotations. */
   Tenure after(Service before, Service service) {
     if (!before.ips().equals(service.ips())) {
-      return inherited && service.ips().isEmpty() && Origin.CILIUM.markOn(service) != null
+      // Cilium may clear the status after the acceptance. Starling would remove the pool's name
+      // too.
+      boolean byAnother = inherited || !service.recordedPool().isEmpty();
+      return byAnother && service.ips().isEmpty() && Origin.CILIUM.markOn(service) != null
           ? new Tenure(false, false, before.ips())
           : of(service);
     }

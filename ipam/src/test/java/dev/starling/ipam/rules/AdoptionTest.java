@@ -104,6 +104,17 @@ class AdoptionTest extends RulesCase {
   }
 
   @Test
+  void anotherNamespaceNeedsAKeyToJoinButNotToStay() {
+    exists(web.servedBy(KUBE_VIP, "10.0.0.2"));
+    Draft tenant = service("tenant").onPort(81).noted(KUBE_VIP_IPS, "10.0.0.2");
+    tenant.namespace = "shop";
+    assertThat(decide(tenant)).startsWith("conflict").endsWith("allow-shared-ip");
+    assertThat(decide(tenant.servedBy(KUBE_VIP, "10.0.0.2"))).isEqualTo("lan [10.0.0.2]");
+    exists(web.sharing("k", 80));
+    assertThat(decide(tenant.servedBy(KUBE_VIP).sharing("k", 81))).isEqualTo("lan [10.0.0.2]");
+  }
+
+  @Test
   void aRequestThatAnEarlierVersionIgnoredRenumbersOnlyWhenItIsEdited() {
     exists(web.holding("lan", "10.0.0.1").noted(CILIUM_IPS, "10.0.0.2"));
     assertThat(decide(web)).startsWith("kept").contains("requests [10.0.0.2]");
@@ -142,6 +153,15 @@ class AdoptionTest extends RulesCase {
   @Test
   void anIpThatCiliumClearsWithItsPoolComesBack() {
     exists(web.servedBy(CILIUM, "10.0.0.3"));
+    assertThat(decideAfterEdit(web.servedBy(CILIUM))).isEqualTo("lan [10.0.0.3]");
+  }
+
+  @Test
+  void anIpThatCiliumClearsAfterTheAcceptanceComesBack() {
+    exists(
+        web.servedBy(CILIUM)
+            .holding("lan", "10.0.0.3")
+            .noted(Annotations.ORIGIN, "cilium 10.0.0.3"));
     assertThat(decideAfterEdit(web.servedBy(CILIUM))).isEqualTo("lan [10.0.0.3]");
   }
 
