@@ -71,10 +71,21 @@ public final class AddressCheck {
                 "Use addresses of the nodes' subnet, unless a router sends these to the segment."));
   }
 
+  /** Returns the cause for a link that is not usable. */
+  public static String whyUnusable(LinkInfo link) {
+    if (!link.present()) {
+      return "no such interface";
+    }
+    if (!link.obstacle().isEmpty()) {
+      return link.obstacle();
+    }
+    return link.up() ? "no carrier" : "the link is down";
+  }
+
   private static Finding unusable(LinkInfo link) {
     return Topic.ADDRESSES
         .failure(
-            link.name() + " cannot announce: " + link.obstacle() + ".",
+            link.name() + " cannot announce: " + whyUnusable(link) + ".",
             "Repair the link, or name another one in the settings.")
         .fixedBy(link.up() ? "" : "ip link set " + Phrases.quoted(link.name()) + " up");
   }

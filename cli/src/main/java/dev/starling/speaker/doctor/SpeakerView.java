@@ -1,6 +1,7 @@
 package dev.starling.speaker.doctor;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.status.cluster.ClusterStatus;
 import dev.starling.speaker.status.cluster.IpPage;
 import dev.starling.speaker.status.cluster.NodeReport;
@@ -31,6 +32,11 @@ public record SpeakerView(ClusterStatus cluster, IpPage ips) {
         .filter(ClusterStatus.Node::self)
         .findFirst()
         .orElseGet(() -> Json.empty(ClusterStatus.Node.class));
+  }
+
+  /** Returns the speaker's usable links, except the one that stands for its routers. */
+  List<String> interfaces() {
+    return self().usableLinks().stream().filter(link -> !link.equals(ServicePlan.ROUTED)).toList();
   }
 
   NodeReport report() {

@@ -40,7 +40,7 @@ public record Target(ServiceIp ip, List<String> links, boolean managed) {
   /** Returns the links for an IP whose service names none. */
   public static List<String> usualLinks(
       SpeakerSettings config, @Nullable SpeakerView view, HostFacts host) {
-    List<String> open = view == null ? List.of() : view.self().usableLinks();
+    List<String> open = view == null ? List.of() : view.interfaces();
     return config.kubernetes() == null || open.isEmpty() ? host.linksWith(config.bind()) : open;
   }
 

@@ -2,6 +2,8 @@ package dev.starling.speaker.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.arpndp.link.LinkInfo;
+import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.speaker.doctor.AnnouncerCheck.Members;
@@ -39,6 +41,30 @@ class ChecksTest {
     String json = "{'node':'n1','nodes':[" + nodes + "]}";
     byte[] bytes = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
     return new SpeakerView(Json.read(bytes, ClusterStatus.class), Json.empty(IpPage.class));
+  }
+
+  @Test
+  void theWayToTheRoutersIsNoInterface() throws IOException {
+    assertThat(view("{'self':true,'usableLinks':['bgp/static','eth0']}").interfaces())
+        .containsExactly("eth0");
+  }
+
+  @Test
+  void everyUnusableLinkHasACause() {
+    assertThat(
+            List.of(
+                LinkInfo.absent("e"),
+                unplugged(false, ""),
+                unplugged(true, ""),
+                unplugged(true, "br0")))
+        .map(AddressCheck::whyUnusable)
+        .containsExactly(
+            "no such interface", "the link is down", "no carrier", "port of br0: name br0 instead");
+  }
+
+  private static LinkInfo unplugged(boolean up, String portOf) {
+    MacAddress mac = new MacAddress(1);
+    return new LinkInfo("e", true, 2, up, false, 0, mac, false, portOf, 1500, List.of());
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.arpndp.wire.NeighborAdvertisement;
 import dev.starling.arpndp.wire.Parsed;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.doctor.AddressCheck;
 import dev.starling.speaker.doctor.AnnouncerCheck;
 import dev.starling.speaker.doctor.AnnouncerCheck.Question;
 import dev.starling.speaker.doctor.HostFacts;
@@ -84,7 +85,8 @@ final class SegmentProbe {
             switch (reason) {
               case NOT_PERMITTED -> "Asking the segment needs CAP_NET_RAW; run as root.";
               case NO_LIBRARY -> "Asking the segment needs libpcap.";
-              case NOT_USABLE -> "Cannot ask on " + info.name() + ": " + info.obstacle() + ".";
+              case NOT_USABLE ->
+                  "Cannot ask on " + info.name() + ": " + AddressCheck.whyUnusable(info) + ".";
               case NOT_ETHERNET, FAILED -> "Cannot ask on " + info.name() + ": " + detail + ".";
             });
       }
