@@ -52,7 +52,7 @@ public final class OwnReport {
   @SuppressWarnings("ReferenceEquality") // Testing 20,000 routes four times a second is costly.
   private synchronized NodeReport.Routes delivered(BgpReport bgp) {
     if (bgp != encodedFrom) {
-      encoded = routes(bgp).encode(new Recipients(bgp)::isDelivered);
+      encoded = routes(bgp).encode(new Recipients(bgp)::attractsTraffic);
       encodedFrom = bgp;
     }
     return encoded;

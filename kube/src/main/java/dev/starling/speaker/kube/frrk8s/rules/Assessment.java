@@ -77,10 +77,20 @@ final class Assessment {
         new FrrState(List.of(), sessions, bfd, List.of(), converged, writes.failures),
         wanted.routerId(desired.routerId()),
         missing,
+        held(seen),
         working,
         Stream.concat(
                 Stream.ofNullable(obstacle), FrrK8sProblems.unsupported(desired.status().plan()))
             .toList());
+  }
+
+  /* After a failed merge or reload, FRR keeps a prefix that the object has lost. */
+  private static Set<String> held(Observed seen) {
+    Set<String> held = new HashSet<>(seen.storedPrefixes());
+    if (seen.state() != null && !seen.state().failure().isEmpty()) {
+      held.addAll(seen.networks());
+    }
+    return held;
   }
 
   private static List<String> unreported(

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param routerId null if FRR chooses it
  * @param missing the prefixes that a problem keeps from the routers
+ * @param held the prefixes that frr-k8s goes on sending, whether or not they are desired
  * @param working the names of the peers whose sessions are known to be up
  */
 public record Delivery(
@@ -19,10 +20,12 @@ public record Delivery(
     FrrState frr,
     @Nullable ServiceIp routerId,
     Set<String> missing,
+    Set<String> held,
     Set<String> working,
     List<Problem> problems) {
   /** Returns the state before the first answer of the API server. */
   public static Delivery unknown(Target target) {
-    return new Delivery(target, FrrState.NONE.behind(), null, Set.of(), Set.of(), List.of());
+    return new Delivery(
+        target, FrrState.NONE.behind(), null, Set.of(), Set.of(), Set.of(), List.of());
   }
 }

@@ -184,6 +184,18 @@ class FrrK8sTest {
   }
 
   @Test
+  void aWithheldRouteIsHeldUntilTheWriteAndWhileFrrK8sFails() {
+    write();
+    state = new Observed.NodeState("", Set.of(PREFIX));
+    withheld = "draining";
+    assertThat(after(1).delivery().held()).containsExactly(PREFIX);
+    write();
+    assertThat(after(1).delivery().held()).isEmpty();
+    state = new Observed.NodeState("reload FRR", Set.of(PREFIX));
+    assertThat(after(1).delivery().held()).containsExactly(PREFIX);
+  }
+
+  @Test
   void aRouteCountsAsSentUntilFrrK8sIsOverdue() {
     write();
     sessions = List.of(new Observed.Session("192.0.2.254", "Established", "N/A"));

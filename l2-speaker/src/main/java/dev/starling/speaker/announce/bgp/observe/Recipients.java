@@ -33,6 +33,19 @@ public final class Recipients {
         && (of(route).stream().anyMatch(this::isEstablished) || hasStaticRoute(route.service()));
   }
 
+  /** Whether the route is delivered, or is withheld and frr-k8s has not withdrawn it. */
+  public boolean attractsTraffic(BgpStatus.Route route) {
+    Delivery frrK8s = report.frrK8s();
+    if (frrK8s == null || route.isAnnounced()) {
+      return isDelivered(route);
+    }
+    return route.service().advertisements().stream()
+            .map(each -> each.prefixOf(route.ip()))
+            .filter(prefix -> !report.routing().routes().containsKey(prefix))
+            .anyMatch(prefix -> frrK8s.held().contains(prefix.toString()))
+        && of(route).stream().anyMatch(this::isEstablished);
+  }
+
   private boolean isMissing(BgpStatus.Route route) {
     Delivery frrK8s = report.frrK8s();
     return frrK8s != null
