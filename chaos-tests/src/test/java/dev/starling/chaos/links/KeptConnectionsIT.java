@@ -118,7 +118,7 @@ class KeptConnectionsIT extends ConnectionsCase {
       await("the standby", () -> starling("why", moved).contains("Next in line: " + idle));
       assertThat(starling("why", moved))
           .containsIgnoringWhitespaces(
-              "spread: even gives it 1 of the IPs, and each of the 3 candidates 0 to 1");
+              "spread: even gives it 1 of the IPs; the 3 candidates have 0 to 1 each");
       assertThat(starling("simulate", "--down", taker))
           .containsPattern(moved + " +web +" + taker + " +" + idle)
           .contains("spread: even");

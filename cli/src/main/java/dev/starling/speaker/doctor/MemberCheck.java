@@ -77,7 +77,8 @@ public final class MemberCheck {
       case "clock_offset" -> Topic.PEER_CLOCK;
       case "cluster_mismatch" -> Topic.PEER_KEY;
       case "node_name_mismatch", "duplicate_node_name", "unexpected_sender" -> Topic.SETTINGS;
-      case "settings_differ", "routes_differ", "placement_differs" -> Topic.SETTINGS;
+      case "settings_differ", "routes_differ", "placement_differs", "spread_waiting" ->
+          Topic.SETTINGS;
       case "address_denied" -> Topic.CAPABILITIES;
       case String key when key.startsWith("key_") -> Topic.PEER_KEY;
       case String bgp when bgp.matches("(bgp|bfd|frr|fast_withdrawal)_.*") -> Topic.BGP;

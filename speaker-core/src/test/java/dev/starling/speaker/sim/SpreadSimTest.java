@@ -88,6 +88,12 @@ class SpreadSimTest {
             spread.assertEven();
           }
           spread.assertQuiet();
+          for (SimNode node :
+              spread.cluster.fromFiles ? List.<SimNode>of() : spread.cluster.nodes) {
+            assertThat(node.speaker.status(0, spread.cluster.nowNanos()).get().failovers())
+                .as("a failover from a node that never had the IP")
+                .allMatch(flight -> flight.from().isEmpty());
+          }
         });
   }
 

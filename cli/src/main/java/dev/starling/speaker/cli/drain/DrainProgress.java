@@ -132,7 +132,7 @@ final class DrainProgress {
       notes.add(
           "With spread: even, "
               + name
-              + " takes its share after the failback time, and in 4 s at the earliest. With failback: never it gets only new IPs.");
+              + " takes its share after the failback time, and in 3 s at the earliest. With failback: never it gets only new IPs.");
     }
     if (now.node.routes() == 0 && now.node.sessionsUp() + now.node.sessionsDown() > 0) {
       notes.add(name + " announces no BGP route yet. 'starling why IP' gives the reason.");

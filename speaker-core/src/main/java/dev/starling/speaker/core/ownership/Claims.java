@@ -77,6 +77,7 @@ final class Claims {
           if (!self.equals(before.get(ip))) {
             String previous =
                 resuming ? null : before.getOrDefault(ip, ownership.lastOwnerBefore(ip));
+            previous = previous == null || onlyWon(previous, ip, ownership) ? null : previous;
             FlightRecord.Cause cause =
                 causeOf(previous, facts, gone, trigger, of -> ownership.isCutOff(of, ip));
             if (cause == FlightRecord.Cause.RETURN
@@ -93,6 +94,17 @@ final class Claims {
           }
         });
     return new Outcome(notes, claims, owned);
+  }
+
+  /** Under the even spread an owner declares its IP; the hash's winner of a new IP does not. */
+  private boolean onlyWon(String node, ServiceIp ip, OwnerTable table) {
+    Standings standings = table.standings();
+    OwnerTable.Wanted want = table.wanted().get(ip);
+    return standings.spreads(node)
+        && !standings.share(node).has(ip)
+        && want != null
+        && (standings.share(self).has(ip)
+            || want.demand().companions().stream().anyMatch(standings.share(self)::has));
   }
 
   private boolean isHealthierThan(String node, ServiceIp ip, Standings standings) {

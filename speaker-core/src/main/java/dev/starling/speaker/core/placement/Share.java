@@ -43,7 +43,7 @@ public record Share(SortedMap<ServiceIp, Integer> generations) {
   /** Writes as much as fits. Standby IPs are left out first, and then the newest. */
   void write(ByteBuffer out) {
     int start = out.position();
-    if (out.remaining() < Short.BYTES || write(out, generations)) {
+    if (write(out, generations)) {
       return;
     }
     List<ServiceIp> ips = new ArrayList<>(generations.keySet());

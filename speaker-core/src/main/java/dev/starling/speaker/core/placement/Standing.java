@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>On the wire: the fallback bid, {@code stableMillis} (8 bytes), a digest of the settings (4
  * bytes), the number of entries (2 bytes), each entry as a bid and a list of IPs, and the list of
  * held IPs. A bid is a byte of flags (1 demoted, 2 excluded, 4 stable, 8 together, 16 weighted) and
- * a byte for the preference. The weight of each weighted entry follows the held IPs, as one byte.
- * With {@code spread: even} a {@link Share} comes last.
+ * a byte for the preference. The weight of each weighted entry follows the held IPs, as one byte. A
+ * {@link Share} comes last if the fallback bid has the flag 32.
  */
 final class Standing {
   /** The value of {@link #stableMillis} once every failback time has passed. */
@@ -32,6 +32,7 @@ final class Standing {
   private static final int STABLE = 4;
   private static final int TOGETHER = 8;
   private static final int WEIGHTED = 16;
+  private static final int SHARE = 32;
   private static final int COUNT_BYTES = 2;
   private static final int ENTRY_BYTES_MIN = 4;
   private static final int BYTES_MIN = 18;
@@ -74,7 +75,7 @@ final class Standing {
     held = Collections.unmodifiableSortedSet(new TreeSet<>(IpListCodec.read(in)));
     weighted.stream().forEach(i -> read.set(i, read.get(i).withWeight(in.get())));
     read.forEach(entry -> entry.ips.forEach(ip -> entries.putIfAbsent(ip, entry)));
-    share = in.hasRemaining() ? Share.read(in) : null;
+    share = (field.getFirst() & SHARE) != 0 ? Share.read(in) : null;
   }
 
   /** Reads a field; returns null if it is malformed. */
@@ -146,9 +147,12 @@ final class Standing {
 
   /** Appends as much of a share as fits into {@code bytesMax}. */
   Standing with(Share wanted, int bytesMax) {
-    ByteBuffer out = ByteBuffer.allocate(Math.max(bytesMax, field.size()));
+    if (bytesMax < field.size() + COUNT_BYTES) {
+      return this;
+    }
+    ByteBuffer out = ByteBuffer.allocate(bytesMax);
     field.forEach(out::put);
-    wanted.write(out);
+    wanted.write(out.put(0, (byte) (field.getFirst() | SHARE)));
     return Objects.requireNonNull(parse(FieldCodec.written(out)));
   }
 

@@ -304,19 +304,31 @@ public final class EvenSpread {
   /** Returns why the setting is not in full effect. */
   public List<Problem> problems() {
     if (rules.even() && !lacking.isEmpty()) {
-      String cause = declared == null ? "an older speaker runs on " : "the setting is missing on ";
-      return List.of(
-          new Problem(
-              "spread_waiting",
-              lacking.getFirst(),
-              "spread: even is not in effect, because " + cause + String.join(", ", lacking) + ".",
-              declared == null ? "Upgrade every speaker." : "Give all speakers the same spread."));
+      return declared == null
+          ? List.of(
+              waitingFor(
+                  lacking.getFirst(),
+                  "an older speaker runs on " + String.join(", ", lacking),
+                  "Upgrade every speaker."))
+          : lacking.stream()
+              .map(
+                  peer ->
+                      waitingFor(
+                          peer,
+                          "the setting is missing on " + peer,
+                          "Give all speakers the same spread."))
+              .toList();
     }
     boolean cut =
         declared != null
             && placement.standings().share(node).generations().size()
                 < declared.generations().size();
     return cut ? List.of(TOO_LARGE) : List.of();
+  }
+
+  private static Problem waitingFor(String peer, String cause, String remedy) {
+    return new Problem(
+        "spread_waiting", peer, "spread: even is not in effect, because " + cause + ".", remedy);
   }
 
   public long deadlineNanos() {

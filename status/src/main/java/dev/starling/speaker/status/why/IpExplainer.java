@@ -155,13 +155,17 @@ final class IpExplainer {
     }
     IpFacts.Spread spread = own.spread();
     if (spread != null) {
-      return "spread: even gives it %d of the IPs, and each of the %d candidates %s"
+      return "spread: even gives it %s of the IPs; the %s candidates have %s each%s"
           .formatted(
               spread.owned(),
               count,
               spread.least() == spread.most()
-                  ? "as many"
-                  : spread.least() + " to " + spread.most());
+                  ? spread.most()
+                  : spread.least() + " to " + spread.most(),
+              spread.most() > spread.least() + 1
+                  ? ". Health, prefer and failback come before the spread, and IPs that stay"
+                      + " together count as one"
+                  : "");
     }
     return own.byHash()
         ? "it is the first of " + count + " candidates by the hash of node name and IP"
