@@ -295,7 +295,9 @@ final class ClusterVerdict {
         "Starling cannot use " + objects + " as asked: " + group.reason() + ".",
         services
             ? "Run `starling why " + group.first() + "` for the cause and the remedy."
-            : "`starling status` lists the objects, and `starling why` explains a Service.");
+            : group.reason().equals("ipOfLink")
+                ? "Run `starling doctor` on the node whose link has the address."
+                : "`starling status` lists the objects, and `starling why` explains a Service.");
   }
 
   private List<String> inState(String name) {

@@ -76,7 +76,8 @@ public final class ElectionReasons {
       case "IP_OF_LINK" ->
           new Reason(
               "it is an address of the winning node itself",
-              "Give the Service another IP, and remove this one from the pool.");
+              "If a program such as kube-vip added the address, stop it and delete the address."
+                  + " Otherwise give the Service another IP, and remove this one from the pool.");
       default -> Reason.unknown(code);
     };
   }
