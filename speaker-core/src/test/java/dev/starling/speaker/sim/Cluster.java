@@ -445,7 +445,9 @@ final class Cluster {
   /* What comes before its view is kept back until the view is there. */
   private void arrive(SimNode from, SimNode target, @Nullable PeerMessage message, int left) {
     View view = target.view;
-    if (view != null && view.members().contains(from.id)) {
+    if (target.deafUntilNanos - nowNanos() > 0) {
+      timeline.at(target.deafUntilNanos, () -> arrive(from, target, message, left));
+    } else if (view != null && view.members().contains(from.id)) {
       step(target, new Event.MessageReceived(from.id, message));
     } else if (left > 0) {
       timeline.in(20 * MS, () -> whenAwake(target, () -> arrive(from, target, message, left - 1)));

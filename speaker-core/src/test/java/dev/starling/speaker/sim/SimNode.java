@@ -76,6 +76,10 @@ final class SimNode {
   boolean everComplete;
   long endedNanos;
   long pausedUntilNanos;
+
+  /** Until when the messages of peers wait for its loop. */
+  long deafUntilNanos;
+
   long mergeQuietUntilNanos;
   long majorityNanos;
   long speakerWakeNanos;
@@ -94,6 +98,7 @@ final class SimNode {
     endedNanos = nowNanos;
     drainUntilNanos = nowNanos;
     pausedUntilNanos = nowNanos;
+    deafUntilNanos = nowNanos;
     mergeQuietUntilNanos = nowNanos;
     awaitsViewUntilNanos = nowNanos;
     majorityNanos = nowNanos;

@@ -175,6 +175,26 @@ class SpreadSimTest {
   }
 
   @Test
+  void aRestartedSpeakerThatHearsItsPeersLateKeepsItsIps() {
+    simulate(
+        2,
+        spread -> {
+          Cluster cluster = spread.cluster;
+          cluster.graceNanos = 30_000_000_000L;
+          spread.start();
+          cluster.step(cluster.nodes.getFirst(), new Event.RestartRequested());
+          cluster.runMillis(2_000);
+          cluster.start(0);
+          SimNode slow = cluster.nodes.getFirst();
+          // Its loop is starved: it has the view, and gets the descriptions long after.
+          slow.deafUntilNanos =
+              cluster.nowNanos() + spread.random.nextLong(2_000_000_000L, 5_000_000_000L);
+          assertThat(spread.movesWithin(2 * CALM_MILLIS)).isEmpty();
+          spread.assertEven();
+        });
+  }
+
+  @Test
   void theOwnersOutlastAnOutageOfTheWholeNetwork() {
     simulate(
         2,

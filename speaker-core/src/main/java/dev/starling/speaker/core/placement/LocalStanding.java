@@ -214,6 +214,10 @@ final class LocalStanding {
     return ips;
   }
 
+  boolean hasFailback() {
+    return !leaders.isEmpty();
+  }
+
   /** Whether the last standing was too large for one message. */
   boolean isCutShort() {
     return cutShort;

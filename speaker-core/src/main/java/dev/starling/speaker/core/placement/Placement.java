@@ -234,6 +234,11 @@ public final class Placement {
     return List.copyOf(ips);
   }
 
+  /** Whether an owner keeps IPs by declaring them: for a failback time, or in its share. */
+  public boolean declaresIps() {
+    return !spreadServices.isEmpty() || local.hasFailback();
+  }
+
   /** Returns the IPs of {@link #inherit}. */
   public Set<ServiceIp> inherited() {
     return inherited;

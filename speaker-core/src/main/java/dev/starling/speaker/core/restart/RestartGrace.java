@@ -36,6 +36,9 @@ public final class RestartGrace {
   /** The default grace. A speaker that settles for much longer counts as stuck. */
   private static final long AWAIT_NANOS = 30_000_000_000L;
 
+  /** A starved speaker may read the first descriptions of its peers seconds after the view. */
+  private static final long HEAR_NANOS = 8_000_000_000L;
+
   private final String node;
   private final long nodeHash;
   private final OwnerTable table;
@@ -56,6 +59,8 @@ public final class RestartGrace {
   private boolean resuming;
   private boolean hasSettled;
   private boolean mayAwait = true;
+  private boolean mayListen = true;
+  private long hearEndNanos = Instants.NEVER;
   private long awaitEndNanos = Instants.NEVER;
   private Set<ServiceIp> toldByPeers = Set.of();
 
@@ -161,6 +166,18 @@ public final class RestartGrace {
             && peers.all().anyMatch(each -> !honoured.keySet().containsAll(each.absent().keySet()));
     awaitEndNanos =
         awaits ? Instants.earlier(awaitEndNanos, nowNanos + AWAIT_NANOS) : Instants.NEVER;
+    mayListen &= !local.wanted().settled() && !Instants.hasCome(hearEndNanos, nowNanos);
+    hearEndNanos =
+        mayListen && mayInherit()
+            ? Instants.earlier(hearEndNanos, nowNanos + HEAR_NANOS)
+            : Instants.NEVER;
+  }
+
+  /** Whether a running group has yet to tell which IPs this node must declare to keep them. */
+  private boolean mayInherit() {
+    return placement.declaresIps()
+        && !knowsPeers()
+        && (members.isEstablished() || members.others().stream().noneMatch(members::knows));
   }
 
   private void inherit() {
@@ -198,10 +215,11 @@ public final class RestartGrace {
 
   /**
    * Whether a grace that began before this speaker started still runs. As a candidate it would take
-   * those IPs, and run its commands while the restarting host cannot.
+   * those IPs, and run its commands while the restarting host cannot. Or whether it would end its
+   * own grace before it knows its IPs.
    */
   public boolean delaysCandidacy() {
-    return awaitEndNanos != Instants.NEVER;
+    return awaitEndNanos != Instants.NEVER || hearEndNanos != Instants.NEVER;
   }
 
   /** Whether this speaker has joined a running group that keeps no IP for it. */
@@ -298,7 +316,8 @@ public final class RestartGrace {
   }
 
   long deadlineNanos() {
-    long next = Instants.earlier(own.deadlineNanos(), awaitEndNanos);
+    long next =
+        Instants.earlier(own.deadlineNanos(), Instants.earlier(awaitEndNanos, hearEndNanos));
     for (AbsentNode each : absent.all()) {
       next = Instants.earlier(next, Instants.earlier(each.endNanos, each.declaredByNanos));
       for (HostMonitor monitor : each.monitors.values()) {
