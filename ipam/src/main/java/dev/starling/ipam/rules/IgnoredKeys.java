@@ -6,6 +6,7 @@ import dev.starling.ipam.model.Leftovers;
 import dev.starling.ipam.model.Service;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,9 +40,13 @@ public final class IgnoredKeys {
   private IgnoredKeys() {}
 
   /**
-   * Returns whether a name has a prefix of the three, in any case, and Starling does not read it.
+   * Returns whether a name has a prefix of the three, in any case, and Starling does not read it;
+   * or is one of its own in the wrong case.
    */
   public static boolean isUnknown(String name) {
+    if (isOwnInWrongCase(name)) {
+      return true;
+    }
     return PREFIXES.stream().anyMatch(each -> name.regionMatches(true, 0, each, 0, each.length()))
         && !Annotations.READ.contains(name)
         && !Leftovers.ANNOTATIONS.contains(name);
@@ -69,7 +74,15 @@ public final class IgnoredKeys {
     return warnings;
   }
 
+  private static boolean isOwnInWrongCase(String name) {
+    String lower = name.toLowerCase(Locale.ROOT);
+    return lower.startsWith("starling.dev/") && !lower.equals(name);
+  }
+
   private static String advice(String name) {
+    if (isOwnInWrongCase(name)) {
+      return "names are case-sensitive; write " + name.toLowerCase(Locale.ROOT);
+    }
     for (String known : Annotations.READ) {
       if (known.equalsIgnoreCase(name)) {
         return "names are case-sensitive; write " + known;

@@ -64,6 +64,15 @@ class AdoptionTest extends RulesCase {
   }
 
   @Test
+  void starlingsOwnAnnotationInTheWrongCaseGetsAWarning() {
+    assertThat(IgnoredKeys.of(web.noted("starling.dev/prefer", "n1").build())).isEmpty();
+    assertThat(IgnoredKeys.of(web.noted("starling.dev/Prefer", "n1").build()))
+        .singleElement()
+        .asString()
+        .endsWith("write starling.dev/prefer");
+  }
+
+  @Test
   void aLeasedIpStaysWithAWarning() {
     web.loadBalancerIp = "0.0.0.0";
     assertThat(decide(web.servedBy(KUBE_VIP, "10.0.0.2"))).isEqualTo("lan [10.0.0.2]");
