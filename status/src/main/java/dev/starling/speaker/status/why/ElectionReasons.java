@@ -17,6 +17,12 @@ public final class ElectionReasons {
           "the group has no quorum, and a card of the service fails",
           "Repair the link that starling status names.");
 
+  private static final Reason IP_OF_LINK =
+      new Reason(
+          "it is an address of the winning node itself",
+          "If a program such as kube-vip added the address, stop it and delete the address."
+              + " Otherwise give the Service another IP, and remove this one from the pool.");
+
   private ElectionReasons() {}
 
   /** Explains why an IP has no owner, or why its owner does not answer. */
@@ -73,11 +79,7 @@ public final class ElectionReasons {
           new Reason(
               "it is the address of the winning node's gateway",
               "Give the Service another IP, and remove this one from the pool.");
-      case "IP_OF_LINK" ->
-          new Reason(
-              "it is an address of the winning node itself",
-              "If a program such as kube-vip added the address, stop it and delete the address."
-                  + " Otherwise give the Service another IP, and remove this one from the pool.");
+      case "IP_OF_LINK" -> IP_OF_LINK;
       default -> Reason.unknown(code);
     };
   }
