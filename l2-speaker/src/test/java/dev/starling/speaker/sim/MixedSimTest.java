@@ -19,10 +19,10 @@ class MixedSimTest {
 
   /**
    * A merge of files that differ, the restart of a holder, a late return during a grace, and a
-   * share with an IP that the owner lacks.
+   * share with an IP that the owner lacks. The last restarts all hosts, of which one owns nothing.
    */
   @ParameterizedTest
-  @ValueSource(longs = {382, 598, 631, 47})
+  @ValueSource(longs = {382, 598, 631, 47, 305})
   void rareHistoriesKeepTheInvariants(long seed) {
     MixedHistory.run(seed);
   }

@@ -147,7 +147,7 @@ public final class Speaker {
     var proxies = new ProxyAdvertiser(node, restarts, links, listening, stalls::heldIps);
     advertisers = List.of(stalls, proxies, l2, bgp);
     ownership = new OwnershipReconciler(node, patience.leaseNanos(), table, advertisers);
-    spread = new EvenSpread(node, memberTable, own, placement, ownership);
+    spread = new EvenSpread(node, memberTable, own, placement, ownership, restarts);
     serviceLists = new ServiceLists(node, memberTable, ownership.table());
     stale = new StalePlans(node, memberTable, exchange, ownership);
     connections = new Connections(node, memberTable, table, placement.health());

@@ -14,6 +14,7 @@ import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Share;
 import dev.starling.speaker.core.placement.Standings;
+import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.time.Instants;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ public final class EvenSpread {
   private final LocalMemberState own;
   private final Placement placement;
   private final OwnershipReconciler ownership;
+  private final RestartGrace restarts;
   private final LocalShare local;
   private final NewIps newIps = new NewIps();
   private final Rebalancing rebalancing = new Rebalancing();
@@ -81,7 +83,9 @@ public final class EvenSpread {
       MemberTable members,
       LocalMemberState own,
       Placement placement,
-      OwnershipReconciler ownership) {
+      OwnershipReconciler ownership,
+      RestartGrace restarts) {
+    this.restarts = restarts;
     this.node = node;
     this.members = members;
     this.own = own;
@@ -179,7 +183,8 @@ public final class EvenSpread {
     local
         .release(ownership.table(), now.standings, now.self.settled(), nowNanos)
         .forEach(rebalancing::lost);
-    if (!wasCandidate && (members.isEstablished() || !now.inherited.isEmpty())) {
+    if (!wasCandidate
+        && (members.isEstablished() || restarts.isAnyUnderWay() || !now.inherited.isEmpty())) {
       // The IPs of the first plan are new only if the whole group is.
       newIps.clear();
     }
