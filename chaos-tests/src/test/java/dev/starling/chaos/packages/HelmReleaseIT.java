@@ -8,6 +8,7 @@ import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.Outcome;
 import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.upgrade.Baseline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,9 +42,6 @@ final class HelmReleaseIT extends PackageCase {
 
   @BeforeAll
   void prepare() {
-    String home = PackageFiles.HOME.toString();
-    Command.run(List.of("git", "-C", home, "archive", "-o", copy + "/old.tgz", "31c7adf5:charts"));
-    run("tar -xf old.tgz");
     kubectl.run("create", "namespace", NAMESPACE);
     kubectl.apply(
         """
@@ -64,17 +62,28 @@ final class HelmReleaseIT extends PackageCase {
 
   @Test
   void helm4UpgradesTheBaselineInPlace() throws IOException {
-    upgradeTheBaseline(4);
+    upgrade(Baseline.NEWEST, 4);
+  }
+
+  /** The first baseline has no chart. */
+  @Test
+  @Tag("long")
+  void helm4UpgradesTheSecondBaselineInPlace() throws IOException {
+    upgrade(Baseline.SECOND, 4);
   }
 
   @Test
   @Tag("long")
   void helm3UpgradesTheBaselineInPlace() throws IOException {
-    upgradeTheBaseline(3);
+    upgrade(Baseline.NEWEST, 3);
   }
 
-  private void upgradeTheBaseline(int major) throws IOException {
+  private void upgrade(Baseline baseline, int major) throws IOException {
     use(major);
+    String home = PackageFiles.HOME.toString();
+    String charts = baseline.commit() + ":charts";
+    Command.run(List.of("git", "-C", home, "archive", "-o", copy + "/old.tgz", charts));
+    run("rm -rf starling && tar -xf old.tgz");
     run("helm install lb ./starling " + FEATURES);
     run("kubectl -n starling-system patch secret memberlist -p 'data: {secretkey: a2V5}'");
     String before = run(STATE);

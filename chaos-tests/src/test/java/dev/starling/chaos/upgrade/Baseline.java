@@ -1,16 +1,27 @@
 package dev.starling.chaos.upgrade;
 
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** A released commit with which every later build stays compatible. */
 public enum Baseline {
   FIRST("ff1b15e"),
-  SECOND("31c7adf5");
+  SECOND("31c7adf5"),
+  THIRD("e5bce61e");
+
+  /** The baseline from which every CI run upgrades; tests of the others are tagged long. */
+  public static final Baseline NEWEST = THIRD;
 
   private final String commit;
 
   Baseline(String commit) {
     this.commit = commit;
+  }
+
+  /** The abbreviated hash of its commit. */
+  public String commit() {
+    return commit;
   }
 
   /** Returns its speaker, which is built on first use. */
@@ -31,6 +42,13 @@ public enum Baseline {
               "reports",
               "restart-grace",
               "quorum-lease");
+      case THIRD -> with(SECOND, "stale-plans", "stall-grace", "check-weights", "even-spread");
     };
+  }
+
+  private static Set<String> with(Baseline earlier, String... added) {
+    Set<String> all = new TreeSet<>(earlier.capabilities());
+    all.addAll(List.of(added));
+    return all;
   }
 }

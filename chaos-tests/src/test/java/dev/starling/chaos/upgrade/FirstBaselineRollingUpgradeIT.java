@@ -1,6 +1,9 @@
 package dev.starling.chaos.upgrade;
 
+import org.junit.jupiter.api.Tag;
+
 /** The same with the first baseline, which negotiates no capability. */
+@Tag("long")
 class FirstBaselineRollingUpgradeIT extends RollingUpgradeIT {
   @Override
   Baseline baseline() {

@@ -33,7 +33,7 @@ class MixedRingIT extends ChaosCase {
   private final long createdNanos = System.nanoTime();
 
   Baseline baseline() {
-    return Baseline.SECOND;
+    return Baseline.NEWEST;
   }
 
   @Override

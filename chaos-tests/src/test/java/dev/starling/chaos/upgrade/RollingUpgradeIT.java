@@ -60,7 +60,7 @@ class RollingUpgradeIT extends ChaosCase {
   }
 
   Baseline baseline() {
-    return Baseline.SECOND;
+    return Baseline.NEWEST;
   }
 
   @Override

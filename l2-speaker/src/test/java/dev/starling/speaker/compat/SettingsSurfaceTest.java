@@ -65,7 +65,14 @@ class SettingsSurfaceTest {
   void filesWithEverySettingOpenWhole() {
     List<String> lines = new ArrayList<>();
     for (String name :
-        List.of("host", "one-node", "kubernetes", "host-31c7adf5", "kubernetes-31c7adf5")) {
+        List.of(
+            "host",
+            "one-node",
+            "kubernetes",
+            "host-31c7adf5",
+            "kubernetes-31c7adf5",
+            "host-e5bce61e",
+            "kubernetes-e5bce61e")) {
       lines.addAll(read(name, Baseline.text("files/" + name + ".yaml")));
     }
     Baseline.assertKept("settings-files.txt", lines);

@@ -1,0 +1,12 @@
+package dev.starling.chaos.upgrade;
+
+import org.junit.jupiter.api.Tag;
+
+/** The same with the second baseline, which has no stall grace. */
+@Tag("long")
+class SecondBaselineRollingUpgradeIT extends RollingUpgradeIT {
+  @Override
+  Baseline baseline() {
+    return Baseline.SECOND;
+  }
+}
