@@ -502,7 +502,7 @@ final class Cluster {
 
   private void knock(SimNode node, MemberId at) {
     SimNode target = node(at);
-    if (target != null && (faults.rejects(target.index) || kernels.hasClosed(target, node))) {
+    if (target != null && kernels.reportsClosedPort(target, node)) {
       timeline.in(MS / 10, () -> whenAwake(node, () -> portClosed(node, at)));
     }
   }

@@ -9,6 +9,7 @@ final class Faults {
   private final int[] side;
   private final int[] talk;
   private final boolean[] rejecting;
+  private final boolean[] firewalled;
   private final boolean[][] broken;
   private final boolean[][] strange;
 
@@ -21,6 +22,7 @@ final class Faults {
     side = new int[nodes];
     talk = new int[nodes];
     rejecting = new boolean[nodes];
+    firewalled = new boolean[nodes];
     broken = new boolean[nodes][nodes];
     strange = new boolean[nodes][nodes];
   }
@@ -55,9 +57,14 @@ final class Faults {
     rejecting[node] = true;
   }
 
-  /** Whether whoever asks there for the speaker is told that nobody listens, though it lives. */
-  boolean rejects(int node) {
-    return rejecting[node];
+  /** Whether {@code asker} is told that nobody listens on {@code node}, though its speaker runs. */
+  boolean rejects(int node, int asker) {
+    return rejecting[node] && !firewalled[node] && !firewalled[asker];
+  }
+
+  /** All IP packets to {@code node} are dropped. ARP and NDP pass, and the node still sends. */
+  void firewall(int node) {
+    firewalled[node] = true;
   }
 
   /** Nothing passes between two nodes; others may reach both. */
@@ -93,11 +100,17 @@ final class Faults {
     }
     Arrays.fill(talk, 0);
     Arrays.fill(rejecting, false);
+    Arrays.fill(firewalled, false);
   }
 
   /** Whether a frame arrives. */
   boolean reaches(int from, int to) {
     return !mute[from] && !deaf[to] && side[from] == side[to] && !broken[from][to];
+  }
+
+  /** Whether an IP packet arrives. */
+  boolean carriesIp(int from, int to) {
+    return reaches(from, to) && !firewalled[to];
   }
 
   /** Whether two nodes hear each other's frames. */
@@ -107,7 +120,7 @@ final class Faults {
 
   /** Whether a datagram between speakers arrives. */
   boolean passes(int from, int to) {
-    return reaches(from, to) && talk[from] == talk[to] && !strange[from][to] && !rejecting[to];
+    return carriesIp(from, to) && talk[from] == talk[to] && !strange[from][to] && !rejecting[to];
   }
 
   boolean hearsClient(int node) {

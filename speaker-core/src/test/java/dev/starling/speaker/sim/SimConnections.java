@@ -109,7 +109,7 @@ final class SimConnections {
   }
 
   private boolean passes(int from, int to) {
-    return cluster.faults.reaches(from, to) && cluster.network.passes(from, to);
+    return cluster.faults.carriesIp(from, to) && cluster.network.passes(from, to);
   }
 
   void ask(SimNode node, KernelRequest request) {

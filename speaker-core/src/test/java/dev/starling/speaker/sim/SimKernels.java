@@ -56,8 +56,13 @@ final class SimKernels {
     cluster.perform(node, List.of());
   }
 
-  /** Whether a knock finds a closed port. Without a grace, silence ends a lost hint as soon. */
-  boolean hasClosed(SimNode target, SimNode asker) {
+  /** Whether a knock of {@code asker} is answered with "port unreachable". */
+  boolean reportsClosedPort(SimNode target, SimNode asker) {
+    return cluster.faults.rejects(target.index, asker.index) || hasClosed(target, asker);
+  }
+
+  /** Without a grace, silence ends a lost hint as soon. */
+  private boolean hasClosed(SimNode target, SimNode asker) {
     return cluster.stallNanos > 0
         && !target.alive
         && !cluster.nodes.get(target.index).alive
@@ -66,7 +71,7 @@ final class SimKernels {
   }
 
   private void carry(SimNode from, SimNode to, Runnable arrival) {
-    if (cluster.faults.reaches(from.index, to.index) && random.nextDouble() >= cluster.loss) {
+    if (cluster.faults.carriesIp(from.index, to.index) && random.nextDouble() >= cluster.loss) {
       cluster.timeline.in(1 + random.nextLong(cluster.delayMaxNanos + 1), arrival);
     }
   }
