@@ -69,6 +69,8 @@ speaker() {
   mkdir -p "$BENCH_FOLDER/tmp"
   # What a JVM that is killed leaves in the temporary folder goes with the bench's own.
   export STARLING_JAVA_OPTS="-Djava.io.tmpdir=$BENCH_FOLDER/tmp -Djna.tmpdir=$BENCH_FOLDER/tmp"
+  # Each round fails the same node, and waits for the failback before the next.
+  export STARLING_FAILBACK_DAMPING=false
   exec "$BENCH_HOME/bin/starling" speaker --config "$BENCH_FOLDER/starling.yaml" --log-format json
 }
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The speaker of one node: a process that can be started, stopped, frozen and killed. */
 public final class Speaker {
@@ -18,6 +19,7 @@ public final class Speaker {
   private final Namespace namespace;
   private final SpeakerFiles files;
   private final SpeakerLog log;
+  private final Map<String, String> environment;
 
   private Path launcher;
   private Process process;
@@ -26,8 +28,23 @@ public final class Speaker {
   private boolean warm;
   private volatile boolean told;
 
-  /** Starts the speaker of {@code node} with the program {@code launcher}. */
+  /**
+   * Starts the speaker of {@code node} with the program {@code launcher}. Damping is off unless its
+   * file turns it on, because labs fail one node again and again and wait for each failback. A
+   * baseline ignores the variable.
+   */
   public Speaker(String node, Namespace namespace, Path launcher, SpeakerFiles files) {
+    this(node, namespace, launcher, files, Map.of("STARLING_FAILBACK_DAMPING", "false"));
+  }
+
+  /** The same with these further environment variables, and no others. */
+  public Speaker(
+      String node,
+      Namespace namespace,
+      Path launcher,
+      SpeakerFiles files,
+      Map<String, String> environment) {
+    this.environment = Map.copyOf(environment);
     this.node = node;
     this.namespace = namespace;
     this.launcher = launcher;
@@ -169,6 +186,7 @@ public final class Speaker {
                 "--log-format",
                 "json")));
     ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
+    builder.environment().putAll(environment);
     builder
         .environment()
         .merge("STARLING_JAVA_OPTS", javaOptions(files.scratch(node)), (a, b) -> a + " " + b);

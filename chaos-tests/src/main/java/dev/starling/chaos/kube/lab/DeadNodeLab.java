@@ -51,6 +51,8 @@ final class DeadNodeLab {
   /** Installs the speakers and the workload, whose balanced Service opts in. */
   void install() {
     lab.installation().addComponent("dead-nodes");
+    // The rounds cut the power of the same nodes again and again.
+    lab.installation().addSetting("failbackDamping: false");
     lab.install();
     lab.deployEcho();
     lab.assign();
