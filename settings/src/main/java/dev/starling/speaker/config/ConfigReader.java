@@ -86,6 +86,7 @@ final class ConfigReader {
         byFile ? new ServicesReader(nodes, hosts, bgpReader, connections).read(file) : List.of();
     Preference defaults =
         PreferenceReader.read(file.get(Settings.PREFER), file.get(Settings.FAILBACK), nodes, null);
+    boolean damping = failbackDamping(file);
     boolean even = "even".equals(file.get(Settings.SPREAD).choice("hash", "even"));
     List<InetAddress> witness = witness(file, hosts, services);
     boolean drain = isDrained(file);
@@ -110,6 +111,7 @@ final class ConfigReader {
         kubernetes,
         services,
         defaults,
+        damping,
         even,
         connections,
         bgp,
@@ -129,6 +131,11 @@ final class ConfigReader {
     }
     value.refuse("is no boolean", "give true or false, or indent a drain time under connections");
     return false;
+  }
+
+  private boolean failbackDamping(Section file) {
+    Value value = file.get(Settings.FAILBACK_DAMPING, variables, Variables.FAILBACK_DAMPING);
+    return Objects.requireNonNullElse(value.flag(), true);
   }
 
   private static Duration stallGrace(Section detecting) {

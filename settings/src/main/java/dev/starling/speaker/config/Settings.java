@@ -143,6 +143,12 @@ public final class Settings {
       ROWS.row("failback", Kind.DURATION, 0, FAILBACK_MILLIS_MAX)
           .otherwise("`0s`")
           .doc("The default of `services[].failback`, also for Kubernetes Services.");
+  static final Setting FAILBACK_DAMPING =
+      ROWS.row("failbackDamping", Kind.FLAG)
+          .fromVariable(Variables.FAILBACK_DAMPING, "true")
+          .doc(
+              "A node that keeps failing gets its IPs back after a [growing"
+                  + " delay](../guides/placement.md#damping).");
   static final Setting SPREAD =
       ROWS.row("spread", Kind.SPREAD)
           .byDefault("hash")

@@ -88,6 +88,20 @@ class AssignConfigTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "'', '', true",
+    "'', false, false",
+    "'failbackDamping: off', '', false",
+    "'failbackDamping: true', false, true"
+  })
+  void failbackDampingIsOnUnlessTheFileOrItsVariableSaysOtherwise(
+      String line, String variable, boolean on) {
+    String file = "keyFile: key\nkubernetes: {}\n";
+    assertThat(good(file + line, Map.of("STARLING_FAILBACK_DAMPING", variable)).failbackDamping())
+        .isEqualTo(on);
+  }
+
+  @ParameterizedTest
   @CsvSource({"'', 30", "'restartGrace: 1m', 60", "'restartGrace: 0', 0", "'restartGrace: off', 0"})
   void theRestartGraceComesFromTheFileOrItsVariable(String line, int seconds) {
     String file = "keyFile: key\nkubernetes: {}\n";

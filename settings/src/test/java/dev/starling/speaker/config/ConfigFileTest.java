@@ -49,6 +49,7 @@ class ConfigFileTest {
       settle: 1m
       realtime: true
       restartGrace: 45s
+      failbackDamping: false
       http: {address: "::", port: 80, hosts: [lb.example.org]}
       """;
 
