@@ -113,6 +113,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "core.servicelist.ServiceList", "ServiceListFuzzTest"),
           Map.entry(SPEAKER + "core.placement.Standing", "StandingFuzzTest"),
           Map.entry(SPEAKER + "core.placement.IpListCodec", "StandingFuzzTest"),
+          Map.entry(SPEAKER + "core.placement.ChallengeField", "ChallengeFieldFuzzTest"),
           Map.entry(SPEAKER + "core.placement.Share", "StandingFuzzTest"),
           Map.entry(SPEAKER + "apps.health.Pem", "HealthFuzzTest"),
           Map.entry(SPEAKER + "apps.health.StatusLine", "HealthFuzzTest"),

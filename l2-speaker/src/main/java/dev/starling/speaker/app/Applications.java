@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.apps.hooks.HookRunner;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.status.node.ApplicationStatus;
@@ -40,8 +41,13 @@ final class Applications {
   }
 
   /** Connects the checks to the core, which must have the plan. */
-  void postTo(Consumer<Event.HealthChanged> core) {
+  void postTo(Consumer<Event> core) {
     health.postTo(core);
+  }
+
+  /** Hands a request of the core to the checks. Does not block. */
+  void rerun(Effect.RunChecks request) {
+    health.rerun(request);
   }
 
   /** Enables the commands, once the speaker has its port and a view. */

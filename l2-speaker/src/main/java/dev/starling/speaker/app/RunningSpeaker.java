@@ -450,6 +450,7 @@ final class RunningSpeaker {
             this::ownersChanged,
             System::nanoTime);
     executor.holdAddressesBy(addresses::hold);
+    executor.runChecksBy(applications::rerun);
     executor.askKernelBy(kernel::ask);
     executor.askKernelBy(addresses::ask);
     executor.setRoutesBy(bgp::apply);

@@ -24,6 +24,7 @@ public final class EffectExecutor {
   private final Consumer<Owners> owners;
   private final LongSupplier clock;
   private Consumer<Effect.HoldAddresses> holdAddresses = _ -> {};
+  private Consumer<Effect.RunChecks> runChecks = _ -> {};
   private Consumer<Effect.SetRoutes> setRoutes = _ -> {};
   private Consumer<KernelRequest> askKernel = _ -> {};
   private Runnable probeSource = () -> {};
@@ -63,6 +64,11 @@ public final class EffectExecutor {
     holdAddresses = handOver;
   }
 
+  /** Sets what hands a request to the health checks. Call it before the loop starts. */
+  public void runChecksBy(Consumer<Effect.RunChecks> handOver) {
+    runChecks = handOver;
+  }
+
   /** Sets what hands a request to FRR's thread. Call it before the loop starts. */
   public void setRoutesBy(Consumer<Effect.SetRoutes> handOver) {
     setRoutes = handOver;
@@ -92,6 +98,7 @@ public final class EffectExecutor {
         case Effect.Publish publish -> ports.publish(publish.answers());
         case Effect.ConfigureLinks request -> configureLinks.accept(request);
         case Effect.HoldAddresses request -> holdAddresses.accept(request);
+        case Effect.RunChecks request -> runChecks.accept(request);
         case Effect.SetRoutes request -> setRoutes.accept(request);
         case Effect.AskKernel(KernelRequest request) -> askKernel.accept(request);
         case Effect.Announce announce -> announce(announce);

@@ -136,6 +136,7 @@ public final class EventQueue {
       case Event.Configured _ -> "Configured";
       case Event.PlanChanged _ -> "PlanChanged";
       case Event.HealthChanged _ -> "HealthChanged";
+      case Event.ChecksRan _ -> "ChecksRan";
       case Event.SessionsChanged _ -> "SessionsChanged";
       case Event.KernelReported _ -> "KernelReported";
       case Event.LinksConfigured _ -> "LinksConfigured";

@@ -80,6 +80,7 @@ class WireProtocolTest {
     lines.add("field " + FieldCodec.STANDING + " has the standing");
     lines.add("field " + FieldCodec.ROUTES + " has the routes");
     lines.add("field " + FieldCodec.RESTART + " has the restart grace");
+    lines.add("field " + FieldCodec.HEALTH_CHALLENGES + " has the health challenges");
     Baseline.assertKept("wire-extensions.txt", lines);
   }
 }

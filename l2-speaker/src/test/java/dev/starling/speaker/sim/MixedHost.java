@@ -31,6 +31,9 @@ final class MixedHost {
   private static final long MS = 1_000_000;
   private static final Penalty MINOR = Penalty.of(ServiceHealth.DEMOTED, 15);
 
+  /** How long a check may take to follow a change. */
+  private static final long LAG = 4_000 * MS;
+
   final int index;
   final String name;
 
@@ -157,8 +160,13 @@ final class MixedHost {
               if (service.equals("db") && isBackingOff()) {
                 sum = sum.plus(options.checks().getLast().penalty());
               }
-              cluster.step(node(), new Event.HealthChanged(service, sum.health(), sum.weight()));
+              cluster.step(
+                  node(), new Event.HealthChanged(service, sum.health(), sum.weight(), -1, LAG));
             });
+  }
+
+  private void rerunChecks(Effect.RunChecks request) {
+    cluster.step(node(), new Event.ChecksRan(request.id(), false));
   }
 
   /** Whether the check with {@code when: owner} counts as failing. */
@@ -224,6 +232,8 @@ final class MixedHost {
         commands.expectRestart();
         // The loop has stopped, so the process cannot merge back in its last moments.
         cluster.pause(index, 100);
+      } else if (effect instanceof Effect.RunChecks request) {
+        later(node, MS, () -> rerunChecks(request));
       } else if (effect instanceof Effect.Leave) {
         commands.stop();
         runCommands();

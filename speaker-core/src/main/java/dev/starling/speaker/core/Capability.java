@@ -45,6 +45,9 @@ public enum Capability {
   /** The speaker orders unhealthy nodes by the weight of their failing checks. */
   CHECK_WEIGHTS(13, "check-weights"),
 
+  /** The speaker repeats its checks when a peer's health changes, before an IP moves for it. */
+  HEALTH_CHALLENGES(16, "health-challenges"),
+
   /** The speaker elects by the shares of {@code spread: even}. */
   EVEN_SPREAD(14, "even-spread");
 

@@ -33,6 +33,7 @@ record DescriptionFields(
     int used =
         size(linkChecks.field())
             + size(serviceLists.field())
+            + placement.challenges().bytesMax()
             + size(bgp.field())
             + size(stale.field())
             + size(stalls.field());
@@ -68,6 +69,7 @@ record DescriptionFields(
     fields.put(FieldCodec.LINK_REPORTS, linkChecks.field());
     fields.compute(FieldCodec.SERVICE_LIST, (_, _) -> serviceLists.field());
     fields.compute(FieldCodec.STANDING, (_, _) -> placement.field());
+    fields.compute(FieldCodec.HEALTH_CHALLENGES, (_, _) -> placement.challenges().field());
     fields.compute(FieldCodec.ROUTES, (_, _) -> bgp.field());
     fields.compute(FieldCodec.RESTART, (_, _) -> restarts.field());
     fields.compute(FieldCodec.STALL, (_, _) -> stalls.field());

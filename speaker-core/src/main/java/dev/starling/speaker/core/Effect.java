@@ -51,6 +51,17 @@ public sealed interface Effect {
       Map<ServiceIp, CardAddress> cards)
       implements Effect {}
 
+  /**
+   * Run checks of a service ahead of their interval, and post {@link Event.ChecksRan}.
+   *
+   * @param passing the checks to run if they pass now, as a set of {@code Reruns.bit}
+   * @param failing the checks to run if they fail now
+   * @param quick whether to skip the checks that take long
+   */
+  @Internal
+  record RunChecks(long id, String service, int passing, int failing, boolean quick)
+      implements Effect {}
+
   /** Bring FRR to this state, and post {@link Event.SessionsChanged}. Replaces the last request. */
   @Internal
   record SetRoutes(Routing routing, BgpStatus status) implements Effect {}

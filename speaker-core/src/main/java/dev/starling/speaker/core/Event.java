@@ -139,14 +139,31 @@ public sealed interface Event {
    * result and for each change. It holds across later plans while the service has checks.
    *
    * @param weight of the failing checks; it orders the demoted nodes
+   * @param failing the failing checks, as a set of {@code Reruns.bit}
+   * @param lagNanos how long the slowest check may take to follow a change; 0 if no check answers
+   *     an {@link Effect.RunChecks}
    */
   @Internal
-  record HealthChanged(String service, ServiceHealth health, int weight) implements Event {
+  record HealthChanged(String service, ServiceHealth health, int weight, int failing, long lagNanos)
+      implements Event {
+    /** The result of checks that cannot be repeated, which applies at once. */
+    public HealthChanged(String service, ServiceHealth health, int weight) {
+      this(service, health, weight, 0, 0);
+    }
+
     /** The result of checks without weights. */
     public HealthChanged(String service, ServiceHealth health) {
       this(service, health, ServiceHealth.FULL_WEIGHT);
     }
   }
+
+  /**
+   * The checks of an {@link Effect.RunChecks} have run, and any change of health has been posted.
+   *
+   * @param unsteady whether one of them has recently had a result that contradicts its verdict
+   */
+  @Internal
+  record ChecksRan(long id, boolean unsteady) implements Event {}
 
   /** The names of the neighbors whose BGP sessions are established; replaces the last set. */
   @Internal

@@ -38,6 +38,9 @@ public final class FieldCodec {
   /** The field with the IPs whose connections a member may have. */
   public static final int CONNECTIONS = 9;
 
+  /** The field with a member's health challenges, and its answers to those of its peers. */
+  public static final int HEALTH_CHALLENGES = 11;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

@@ -187,6 +187,7 @@ public final class Speaker {
         // This installs views, so the parts above still see the previous members.
         Part.UNTIMED.handles(this::handle),
         Part.due(placement::deadlineNanos).handles((event, now, _) -> placement.handle(event, now)),
+        Part.due(placement.challenges()::deadlineNanos).advances(placement::compareHealth),
         Part.due(addresses::deadlineNanos).handles((event, now, _) -> addresses.handle(event, now)),
         Part.due(connections::deadlineNanos)
             .handles((event, now, _) -> connections.handle(event, now)),

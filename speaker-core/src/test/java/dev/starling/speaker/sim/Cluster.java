@@ -331,6 +331,7 @@ final class Cluster {
         }
         case Effect.ConfigureLinks request -> links.configure(node, request);
         case Effect.HoldAddresses request -> addresses.hold(node, request);
+        case Effect.RunChecks _ -> {}
         case Effect.AskKernel(var request) -> connections.ask(node, request);
         case Effect.SetRoutes request -> router.set(node, request);
         case Effect.Announce announce -> {

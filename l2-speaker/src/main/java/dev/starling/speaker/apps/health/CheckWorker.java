@@ -4,8 +4,11 @@ import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.core.health.CheckResult;
 import dev.starling.speaker.core.health.CommandScheduler;
 import dev.starling.speaker.core.health.OwnerCheck;
+import dev.starling.speaker.core.health.RunHistory;
 import dev.starling.speaker.core.health.Tenure;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -18,20 +21,34 @@ final class CheckWorker {
   private final Supplier<Prober> prober;
   private final Function<String, Tenure> tenures;
   private final Runnable changed;
+  private final Runnable ran;
+  private final Object lock;
   private final Thread thread;
+  private final Semaphore requests = new Semaphore(0);
+  private volatile RunHistory history = RunHistory.NONE;
   private volatile CheckState state = CheckState.untested(System.nanoTime());
   private volatile boolean stopped;
 
-  /** {@code changed} runs on the worker's thread after each change of the verdict. */
+  /**
+   * Creates a worker, which calls back on its own thread.
+   *
+   * @param lock held while the history changes and {@code changed} runs, so that both are one step
+   * @param changed runs after each change of the verdict
+   * @param ran runs after each change of {@link #history}
+   */
   CheckWorker(
       Check.Test test,
       Supplier<Prober> prober,
       Function<String, Tenure> tenures,
-      Runnable changed) {
+      Object lock,
+      Runnable changed,
+      Runnable ran) {
     this.test = test;
     this.prober = prober;
     this.tenures = tenures;
     this.changed = changed;
+    this.ran = ran;
+    this.lock = lock;
     thread = Thread.ofPlatform().daemon().name("check").unstarted(this::run);
   }
 
@@ -41,6 +58,16 @@ final class CheckWorker {
 
   CheckState state() {
     return state;
+  }
+
+  /** Returns the runs of a test that every node runs. */
+  RunHistory history() {
+    return history;
+  }
+
+  /** Asks for one run ahead of the interval, after any run that is under way. */
+  void runSoon() {
+    requests.release();
   }
 
   /** Starts no further run, and kills a running program. */
@@ -68,13 +95,24 @@ final class CheckWorker {
   }
 
   private void runAlways(Prober running) throws InterruptedException {
+    boolean requested = false;
     while (!stopped) {
+      var _ = requests.drainPermits();
       long start = System.nanoTime();
       CheckResult result = runOnce(running);
       long now = System.nanoTime();
-      publish(state.after(result, state.verdict().after(result, test.thresholds()), start, now));
-      long pause = test.interval().toNanos() - (now - start);
-      Thread.sleep(Duration.ofNanos(Math.max(pause, PAUSE_MIN_NANOS)));
+      RunHistory next = history.after(result, test.thresholds(), start, now);
+      CheckState after = state.after(result, next.verdict(), start, now);
+      synchronized (lock) {
+        history = next;
+        publish(after);
+      }
+      ran.run();
+      long pause = Math.max(test.interval().toNanos() - (now - start), PAUSE_MIN_NANOS);
+      // Requests skip the least pause only once in a row, so that peers cannot cause a busy loop.
+      long fixed = !next.isSteady() ? pause : requested ? PAUSE_MIN_NANOS : 0;
+      TimeUnit.NANOSECONDS.sleep(fixed);
+      requested = requests.tryAcquire(pause - fixed, TimeUnit.NANOSECONDS);
     }
   }
 

@@ -2,9 +2,12 @@ package dev.starling.speaker.apps.health;
 
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.health.Check;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.health.HealthRange;
 import dev.starling.speaker.core.health.Penalty;
+import dev.starling.speaker.core.health.Reruns;
+import dev.starling.speaker.core.health.RunHistory;
 import dev.starling.speaker.core.health.Tenure;
 import dev.starling.speaker.core.health.Verdict;
 import dev.starling.speaker.core.placement.ServiceHealth;
@@ -18,6 +21,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +39,29 @@ public final class HealthMonitor {
   /** One check that many services share must not flood the log. */
   private static final int LINES_MAX = 20;
 
+  /** A challenge whose request does not fit ends by its deadline. */
+  private static final int REQUESTS_MAX = 1024;
+
   private final Function<Check.Test, Prober> probers;
   private final Map<Check.Test, CheckWorker> workers = new HashMap<>();
   private final Map<Check.Test, Verdict.State> logged = new HashMap<>();
   private final Map<String, Penalty> health = new HashMap<>();
-  private final Map<String, Penalty> posted = new HashMap<>();
+  private final Map<String, Event.HealthChanged> posted = new HashMap<>();
+  private final Reruns<Check.Test> reruns = new Reruns<>(this::historyOf);
+
+  /** Keeps the event loop from waiting for this object's lock. */
+  private final ThreadPoolExecutor requests =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(REQUESTS_MAX),
+          Thread.ofPlatform().daemon().name("check-requests").factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
+
   private SortedMap<String, List<Check>> services = new TreeMap<>();
-  private @Nullable Consumer<Event.HealthChanged> core;
+  private @Nullable Consumer<Event> core;
   private volatile Function<String, Tenure> tenures = _ -> Tenure.NONE;
   private boolean stopped;
 
@@ -55,7 +77,7 @@ public final class HealthMonitor {
   }
 
   /** Posts the results so far and all later ones. The core must have the plan. */
-  public synchronized void postTo(Consumer<Event.HealthChanged> target) {
+  public synchronized void postTo(Consumer<Event> target) {
     core = target;
     evaluate();
   }
@@ -84,13 +106,56 @@ public final class HealthMonitor {
     }
     unused.values().forEach(CheckWorker::stop);
     logged.keySet().retainAll(workers.keySet());
+    if (!workers.isEmpty()) {
+      var _ = requests.prestartCoreThread();
+    }
     evaluate();
+    finishReruns();
+  }
+
+  /** Runs checks ahead of their interval, and posts {@link Event.ChecksRan}. Does not block. */
+  public void rerun(Effect.RunChecks request) {
+    requests.execute(() -> open(request));
+  }
+
+  private synchronized void open(Effect.RunChecks request) {
+    List<Reruns.Check<Check.Test>> checks = new ArrayList<>();
+    for (Check check : services.getOrDefault(request.service(), List.of())) {
+      checks.add(new Reruns.Check<>(check.test(), check.name(), lagNanos(check.test())));
+    }
+    for (Check.Test test : reruns.open(request, checks, System.nanoTime())) {
+      Objects.requireNonNull(workers.get(test)).runSoon();
+    }
+    finishReruns();
+  }
+
+  private synchronized void finishReruns() {
+    List<Event.ChecksRan> finished = reruns.finish(System.nanoTime());
+    if (core != null && !stopped) {
+      finished.forEach(core);
+    }
+  }
+
+  private RunHistory historyOf(Check.Test test) {
+    CheckWorker worker = workers.get(test);
+    return worker == null ? RunHistory.NONE : worker.history();
+  }
+
+  private static long lagNanos(Check.Test test) {
+    return test.owner() == null
+        ? Reruns.lagNanos(test.thresholds(), test.interval(), test.timeout())
+        : 0;
   }
 
   private CheckWorker startWorker(Check.Test test) {
     CheckWorker worker =
         new CheckWorker(
-            test, () -> probers.apply(test), name -> tenures.apply(name), this::evaluate);
+            test,
+            () -> probers.apply(test),
+            name -> tenures.apply(name),
+            this,
+            this::evaluate,
+            this::finishReruns);
     worker.start();
     return worker;
   }
@@ -120,6 +185,7 @@ public final class HealthMonitor {
       stopped = true;
       running = List.copyOf(workers.values());
     }
+    requests.shutdown();
     running.forEach(CheckWorker::stop);
     long end = System.nanoTime() + STOP_LIMIT.toNanos();
     for (CheckWorker worker : running) {
@@ -140,16 +206,22 @@ public final class HealthMonitor {
 
   private void evaluate(String service, List<Check> checks) {
     HealthRange range = HealthRange.HEALTHY;
+    int failing = 0;
+    long lag = 0;
     for (Check check : checks) {
-      range = range.with(stateOf(check).verdict().state(), check.penalty());
+      Verdict.State state = stateOf(check).verdict().state();
+      range = range.with(state, check.penalty());
+      failing |= state == Verdict.State.FAILING ? Reruns.bit(check.name()) : 0;
+      lag = Math.max(lag, lagNanos(check.test()));
     }
     Penalty now = range.resolve(health.get(service));
     if (now == null) {
       return;
     }
     health.put(service, now);
-    if (core != null && !checks.isEmpty() && !now.equals(posted.put(service, now))) {
-      core.accept(new Event.HealthChanged(service, now.health(), now.weight()));
+    var result = new Event.HealthChanged(service, now.health(), now.weight(), failing, lag);
+    if (core != null && !checks.isEmpty() && !result.equals(posted.put(service, result))) {
+      core.accept(result);
     }
   }
 

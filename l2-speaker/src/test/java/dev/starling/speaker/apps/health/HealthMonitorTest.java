@@ -5,7 +5,10 @@ import static dev.starling.speaker.ServiceFiles.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.speaker.config.health.Probe;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.health.CheckResult;
+import dev.starling.speaker.core.health.Reruns;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,8 +76,34 @@ class HealthMonitorTest {
     assertThat(new String[] {next(), next()}).containsExactlyInAnyOrder("web DEMOTED", "x DEMOTED");
   }
 
+  @Test
+  void aRequestRunsTheNamedCheckAtOnceAndEndsAfterItsHealth() throws InterruptedException {
+    connect();
+    monitor.configure(
+        config(web("checks: [{tcp: 1, interval: 1h, name: a}, {tcp: 2, interval: 1h, name: b}]")));
+    give(1, CheckResult.PASSED);
+    give(2, CheckResult.PASSED);
+    assertThat(next()).isEqualTo("web HEALTHY");
+
+    monitor.rerun(new Effect.RunChecks(1, "web", Reruns.bit("a"), 0, false));
+    give(1, DOWN);
+    assertThat(next()).isEqualTo("web DEMOTED");
+    assertThat(next()).isEqualTo(new Event.ChecksRan(1, true).toString());
+
+    monitor.rerun(new Effect.RunChecks(2, "gone", -1, -1, false));
+    assertThat(next()).isEqualTo(new Event.ChecksRan(2, false).toString());
+    assertThat(monitor.status())
+        .extracting(it -> it.passes() + it.failures())
+        .containsExactly(2L, 1L);
+  }
+
   private void connect() {
-    monitor.postTo(event -> posted.add(event.service() + " " + event.health()));
+    monitor.postTo(
+        event ->
+            posted.add(
+                event instanceof Event.HealthChanged result
+                    ? result.service() + " " + result.health()
+                    : event.toString()));
   }
 
   private TransferQueue<CheckResult> queue(int port) {

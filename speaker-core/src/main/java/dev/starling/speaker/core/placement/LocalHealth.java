@@ -38,6 +38,8 @@ public final class LocalHealth {
 
   private static final State UNCHECKED = new State(ServiceHealth.HEALTHY, Instants.NEVER, true);
 
+  final HealthChallenges challenges = new HealthChallenges();
+
   private SortedMap<String, State> states = new TreeMap<>();
   private Set<String> refused = Set.of();
 
@@ -50,12 +52,13 @@ public final class LocalHealth {
 
   /** Follows the plans and the results. */
   public void handle(Event event, long nowNanos) {
+    challenges.handle(event, nowNanos);
     switch (event) {
       case Event.PlanChanged changed -> {
         waitEndNanos = plan == null ? nowNanos + FIRST_RESULTS_NANOS : waitEndNanos;
         plan(changed);
       }
-      case Event.HealthChanged(String service, ServiceHealth health, int weight) -> {
+      case Event.HealthChanged(String service, ServiceHealth health, int weight, _, _) -> {
         State last = states.get(service);
         if (last != null) {
           long recovered = last.health == health ? last.recoveredNanos : nowNanos;
@@ -153,7 +156,7 @@ public final class LocalHealth {
 
   /** Returns a counter that grows whenever the health of a service may have changed. */
   public long revision() {
-    return revision;
+    return revision + challenges.revision();
   }
 
   long recoveredNanos(String service) {
@@ -169,6 +172,15 @@ public final class LocalHealth {
   ServiceHealth declared(String service) {
     State state = states.getOrDefault(service, UNCHECKED);
     return state.tested || waitEndNanos == Instants.NEVER ? of(service) : ofAddresses(service);
+  }
+
+  /**
+   * Takes the entry that follows from a service's latest result, and returns those to declare. No
+   * peer can disprove that this host refuses an address, so that needs no challenge.
+   */
+  Stream<Standing.Entry> confirmed(String service, Standing.Entry latest) {
+    List<Standing.Entry> entries = challenges.declare(service, latest);
+    return refused.contains(service) ? Stream.of(latest) : entries.stream();
   }
 
   /** Returns when the wait for the first results ends, or {@link Instants#NEVER} after it. */

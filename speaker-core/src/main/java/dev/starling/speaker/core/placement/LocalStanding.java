@@ -116,7 +116,10 @@ final class LocalStanding {
       Predicate<ServiceIp> owned, Predicate<ServiceIp> heldByPeer, int bytesMax, long nowNanos) {
     stableNanos = Instants.NEVER;
     List<Standing.Entry> entries =
-        ownServices.stream().filter(this::needsEntry).map(each -> entry(each, nowNanos)).toList();
+        ownServices.stream()
+            .filter(this::needsEntry)
+            .flatMap(each -> health.confirmed(each.name(), entry(each, nowNanos)))
+            .toList();
     SortedSet<ServiceIp> held =
         holds.update(leaders, keys.anyOfService(owned), keys.anyOfService(heldByPeer), nowNanos);
     Bid fallback = bid(ServiceHealth.HEALTHY, rules.defaults(), fitNanos, nowNanos);

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.FieldCodec;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.StepEffects;
 import dev.starling.speaker.core.cluster.DescriptionExchange;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.time.Instants;
@@ -87,6 +88,17 @@ public final class Placement {
     return health;
   }
 
+  /** Returns the exchange of health challenges. */
+  public HealthChallenges challenges() {
+    return health.challenges;
+  }
+
+  /** Advances the health challenges. Runs before the description of a step is made. */
+  public void compareHealth(long nowNanos, StepEffects out) {
+    var role = new HealthChallenges.Role(node, candidate, owners, inherited, own.latest().held());
+    health.challenges.advance(members, role, nowNanos, out);
+  }
+
   /** Follows the plans, the merges and the results of the health checks. */
   public void handle(Event event, long nowNanos) {
     health.handle(event, nowNanos);
@@ -124,7 +136,7 @@ public final class Placement {
    * ends first would take every IP of a new cluster, and with a failback time keep it.
    */
   public boolean awaitsFirstResults() {
-    return health.deadlineNanos() != Instants.NEVER;
+    return health.deadlineNanos() != Instants.NEVER || health.challenges.delaysCandidacy();
   }
 
   /** Whether this node knows enough of its peers' standings to take an IP. */
@@ -168,6 +180,7 @@ public final class Placement {
    */
   @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
   public void update(SortedMap<ServiceIp, String> elected, int room, long nowNanos) {
+    health.challenges.release(own.deadlineNanos() == Instants.NEVER);
     boolean comparisonIsStale = membersRevision != members.revision();
     if (comparisonIsStale) {
       membersRevision = members.revision();

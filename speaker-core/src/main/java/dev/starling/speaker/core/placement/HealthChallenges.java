@@ -1,0 +1,224 @@
+package dev.starling.speaker.core.placement;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.Capability;
+import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.placement.ChallengeField.Challenge;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges health challenges with the peers, for all services that have checks and an owner.
+ * {@link HealthChange} has the rule. While a member lacks {@link Capability#HEALTH_CHALLENGES},
+ * each result applies at once.
+ */
+public final class HealthChallenges {
+  private final ChallengeAnswers answers = new ChallengeAnswers();
+  private SortedMap<String, HealthChange> changes = new TreeMap<>();
+  private Map<ServiceIp, String> owners = Map.of();
+  private List<Challenge> sent = List.of();
+  private long membersRevision = -1;
+  private long nextId;
+  private long deadlineNanos = Instants.NEVER;
+  private boolean starting = true;
+  private boolean delaysCandidacy;
+  private boolean stale;
+  private long revision;
+
+  /**
+   * This node's part in the last election.
+   *
+   * @param owners the same map while they do not change
+   * @param inherited the IPs of the previous speaker
+   * @param held the IPs that this node holds by a failback time
+   */
+  record Role(
+      String node,
+      boolean candidate,
+      Map<ServiceIp, String> owners,
+      Set<ServiceIp> inherited,
+      Set<ServiceIp> held) {}
+
+  HealthChallenges() {}
+
+  void handle(Event event, long nowNanos) {
+    switch (event) {
+      case Event.PlanChanged changed -> plan(changed, nowNanos);
+      case Event.HealthChanged result -> {
+        HealthChange change = changes.get(result.service());
+        if (change != null) {
+          change.record(result, nextId++, starting);
+          stale = true;
+        }
+      }
+      case Event.ChecksRan result -> {
+        answers.ran(result);
+        for (HealthChange change : changes.values()) {
+          change.ran(result.id());
+        }
+        stale = true;
+      }
+      default -> {}
+    }
+  }
+
+  private void plan(Event.PlanChanged changed, long nowNanos) {
+    if (nextId == 0) {
+      // The ids must differ from those of the peers, and of this node's previous speaker.
+      nextId = MemberId.hash(changed.linkPolicy().node()) + nowNanos;
+    }
+    SortedMap<String, HealthChange> kept = new TreeMap<>();
+    for (ServicePlan service : changed.plan().services()) {
+      ServiceRule rule = changed.placement().services().get(service.name());
+      if (rule != null && rule.untested() != ServiceHealth.HEALTHY) {
+        HealthChange change = changes.get(service.name());
+        change = change == null ? new HealthChange(service) : change;
+        change.plan(service);
+        kept.put(service.name(), change);
+      }
+    }
+    stale |= !changes.isEmpty() || !kept.isEmpty();
+    changes = kept;
+  }
+
+  /** Answers the peers' challenges and advances this node's, before its standing is derived. */
+  @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
+  void advance(MemberTable members, Role role, long nowNanos, StepEffects out) {
+    stale |= starting && role.candidate;
+    starting &= !role.candidate;
+    boolean news = membersRevision != members.revision();
+    if (!stale && !news && role.owners == owners && !Instants.hasCome(deadlineNanos, nowNanos)) {
+      return;
+    }
+    boolean open = false;
+    for (HealthChange change : changes.values()) {
+      change.elected(role.node, role.owners, role.inherited, role.held);
+      open |= change.isOpen();
+    }
+    revision += open || (stale && !changes.isEmpty()) ? 1 : 0;
+    stale = false;
+    owners = role.owners;
+    membersRevision = members.revision();
+    Map<String, ChallengeField> fields = news || open ? read(members) : Map.of();
+    if (news) {
+      List<Challenge> theirs = new ArrayList<>();
+      fields.values().forEach(field -> theirs.addAll(field.challenges()));
+      answers.follow(theirs, this::serviceOf).forEach(out::send);
+    }
+    boolean supported = !open || members.nodesKnownToLack(Capability.HEALTH_CHALLENGES).isEmpty();
+    advanceOwn(open && supported ? peers(members, fields) : List.of(), supported, nowNanos, out);
+  }
+
+  private void advanceOwn(
+      List<HealthChange.Peer> peers, boolean supported, long nowNanos, StepEffects out) {
+    List<Challenge> next = new ArrayList<>();
+    deadlineNanos = Instants.NEVER;
+    delaysCandidacy = false;
+    for (HealthChange change : changes.values()) {
+      if (!supported) {
+        change.confirm();
+      }
+      Effect.RunChecks retry = change.advance(peers, owners, starting, nowNanos);
+      if (retry != null) {
+        out.send(retry);
+      }
+      Challenge challenge = change.sent();
+      // The other challenges follow as these end.
+      if (challenge != null && next.size() < ChallengeField.CHALLENGES_MAX) {
+        next.add(challenge);
+      }
+      deadlineNanos = Instants.earlier(deadlineNanos, change.deadlineNanos());
+      delaysCandidacy |= change.delaysCandidacy();
+    }
+    sent = next;
+  }
+
+  private static Map<String, ChallengeField> read(MemberTable members) {
+    Map<String, ChallengeField> fields = new TreeMap<>();
+    for (var field : members.field(FieldCodec.HEALTH_CHALLENGES).entrySet()) {
+      ChallengeField read = ChallengeField.parse(field.getValue());
+      fields.put(field.getKey(), Objects.requireNonNullElse(read, ChallengeField.EMPTY));
+    }
+    return fields;
+  }
+
+  private static List<HealthChange.Peer> peers(
+      MemberTable members, Map<String, ChallengeField> fields) {
+    Map<String, Description> descriptions = new HashMap<>();
+    for (MemberId member : members.others()) {
+      descriptions.put(members.nameOf(member), members.descriptionOf(member));
+    }
+    List<HealthChange.Peer> peers = new ArrayList<>();
+    for (var field : members.field(FieldCodec.STANDING).entrySet()) {
+      String node = field.getKey();
+      Description said = descriptions.getOrDefault(node, Description.UNKNOWN);
+      peers.add(
+          new HealthChange.Peer(
+              node,
+              said.settled(),
+              said.draining(),
+              Objects.requireNonNullElse(Standing.parse(field.getValue()), Standing.NEUTRAL),
+              fields.getOrDefault(node, ChallengeField.EMPTY)));
+    }
+    return peers;
+  }
+
+  private @Nullable String serviceOf(int hash) {
+    for (var each : changes.entrySet()) {
+      if (each.getKey().hashCode() == hash && each.getValue().canRerun()) {
+        return each.getKey();
+      }
+    }
+    return null;
+  }
+
+  /** Takes the entry that follows from a service's latest result, and returns those to declare. */
+  List<Standing.Entry> declare(String service, Standing.Entry latest) {
+    HealthChange change = changes.get(service);
+    return change == null ? List.of(latest) : change.declare(latest);
+  }
+
+  /** See {@link ChallengeAnswers#release}. */
+  void release(boolean standingAcknowledged) {
+    answers.release(standingAcknowledged);
+  }
+
+  /** Whether a starting speaker's results differ from a peer's, and are not confirmed yet. */
+  boolean delaysCandidacy() {
+    return delaysCandidacy;
+  }
+
+  /** Returns a counter that grows whenever {@link #declare} may give another result. */
+  long revision() {
+    return revision;
+  }
+
+  /** Returns the field for this node's description; null if it is empty. */
+  public @Nullable List<Byte> field() {
+    return bytesMax() == 0 ? null : new ChallengeField(sent, answers.released()).encode();
+  }
+
+  /** Returns the size that the field can reach in this step. */
+  public int bytesMax() {
+    return ChallengeField.bytes(sent.size(), answers.size());
+  }
+
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+}
