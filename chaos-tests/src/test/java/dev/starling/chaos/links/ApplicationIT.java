@@ -116,6 +116,22 @@ class ApplicationIT extends ServedCase {
   }
 
   @Test
+  void aCheckThatFailsAndRecoversOnBothHostsMovesNothing() throws IOException {
+    Path shared = Files.createFile(folder.resolve("shared"));
+    String check = ", {exec: [test, -e, '%s'], name: shared, weight: 15, interval: 1s}]";
+    reconfigure(CHECK.replace("]", check.formatted(shared)));
+    nodes.forEach(node -> awaitStatus(node, "\"shared\",\"state\":\"passing\""));
+    Watch outages = Watch.start(lab);
+    for (int outage = 0; outage < 3; outage++) {
+      Files.delete(shared);
+      nodes.forEach(node -> awaitStatus(node, "\"shared\",\"state\":\"failing\""));
+      Files.createFile(shared);
+      nodes.forEach(node -> awaitStatus(node, "\"shared\",\"state\":\"passing\""));
+    }
+    outages.nothingLost().onlyFrom(owner);
+  }
+
+  @Test
   void anApplicationThatRunsOnlyOnTheOwnerMovesOnceWhenItDies() {
     lab.application(heir).kill();
     reconfigure(CHECK.replace("}", ", when: owner, backoff: 1s, name: own}"));
