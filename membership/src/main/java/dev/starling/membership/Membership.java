@@ -60,13 +60,9 @@ public interface Membership extends AutoCloseable {
   @Internal
   default void stallPolicy(StallPolicy policy) {}
 
-  /**
-   * Takes what the speaker has found out about a silent member.
-   *
-   * @param serving true if its kernel has just replied on a service link; false revokes its grace
-   */
+  /** Takes what the speaker has found out about a silent member. */
   @Internal
-  default void judgeStall(MemberId member, boolean serving) {}
+  default void judgeStall(MemberId member, Stall.Finding finding) {}
 
   /** Greets every expected speaker outside of the view at once: one that lives is then heard. */
   void hail();

@@ -11,17 +11,28 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 public record Stall(MemberId member, Phase phase, long silentNanos) {
   /** What the observer has found. */
   public enum Phase {
-    /** A heartbeat is late, and the host answers no echo request: probe it on the service links. */
+    /** A heartbeat is late: probe the host on the service links. */
     LATE,
     /** The speaker has been silent for the timeout, and its kernel answers. */
     STALLED,
     /** The speaker has answered. */
     RESUMED,
-    /** The grace has passed. */
+    /** The grace has passed, and the kernel answers. */
     EXPIRED,
-    /** The kernel has been silent for the timeout. */
+    /** The kernel does not answer, and the member is reported or has left the view. */
     HOST_SILENT,
-    /** The grace was revoked, or this member has stopped observing that one. */
+    /** The kernel answers, but the grace was revoked or this member has stopped observing it. */
     REVOKED
+  }
+
+  /** What the speaker has found out on its service links about a silence. */
+  @Internal
+  public enum Finding {
+    /** The member's kernel has just answered ARP or NDP. */
+    HOST_ANSWERS,
+    /** The grace would leave an IP unserved, and must end. */
+    REVOKE,
+    /** The witnesses are silent too, so this host may be the one that is cut off. */
+    WITNESS_SILENT
   }
 }

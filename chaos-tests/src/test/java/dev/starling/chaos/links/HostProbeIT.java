@@ -1,5 +1,6 @@
 package dev.starling.chaos.links;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.LabSetup;
@@ -7,7 +8,6 @@ import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
-import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -55,15 +55,13 @@ class HostProbeIT extends ServedCase {
     awaitActive();
     Watch watch = Watch.start(lab);
 
-    firewall(
-        "table ip6 firewall { chain in { type filter hook input priority 0; ip6 saddr { "
-            + String.join(", ", others(owner).stream().map(Plan::ipv6Of).toList())
-            + " } drop; }; }\n");
+    lab.network()
+        .rule(others(owner).stream().map(peer -> Network.part(owner, peer)).collect(joining()));
     try {
       awaitServedBy(heir);
       awaitVerdict(watch);
     } finally {
-      firewall("delete table ip6 firewall\n");
+      lab.network().heal();
     }
 
     Steadiness.await(lab);
@@ -95,9 +93,5 @@ class HostProbeIT extends ServedCase {
                 .filter(event -> event.name().equals("host-silent"))
                 .anyMatch(event -> event.fields().path("node").asText().equals(owner)),
         () -> Ledger.page(lab, heir, "/status"));
-  }
-
-  private void firewall(String rules) {
-    Command.run(lab.network().node(owner).command(List.of("nft", "-f", "-")), rules);
   }
 }

@@ -111,7 +111,7 @@ public final class EffectExecutor {
         case Effect.Defer defer -> ports.defer(defer);
         case Effect.DemandQuorum request -> membership.demandQuorum(request.demand());
         case Effect.SetStallPolicy request -> membership.stallPolicy(request.policy());
-        case Effect.JudgeStall stall -> membership.judgeStall(stall.member(), stall.serving());
+        case Effect.JudgeStall stall -> membership.judgeStall(stall.member(), stall.finding());
         case Effect.ProbeSource _ -> probeSource.run();
         case Effect.Hail _ -> membership.hail();
         case Effect.Tell tell -> notifications.post(tell.note(), nowNanos);

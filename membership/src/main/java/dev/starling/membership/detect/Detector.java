@@ -5,6 +5,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.ObserverRings;
 import dev.starling.membership.Observers;
 import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * member does not grow with the view. A hint that a process has crashed shortens this: the member
  * is asked three times within milliseconds, and that decides. So does a host whose kernel is
  * silent, if the members use {@link HostProbes}. A silent member whose kernel answers gets a grace
- * ({@link StallProbes}).
+ * ({@link StallProbes}). An observer that was cut off itself waits ({@link OwnOutage}).
  *
  * <p>Reads no clock: the caller passes the time, calls {@link #tick} when {@link
  * #nextDeadlineNanos} has come, and carries out the effects in order. Not thread-safe.
@@ -37,9 +38,6 @@ public final class Detector {
    * as many with each repetition, since in a split all of the first may be on the other side.
    */
   private static final int TOLD = 8;
-
-  /** An open alert is repeated in every third round, so that a lost one is made good in time. */
-  private static final int ALERT_ROUNDS = 3;
 
   private final MemberId self;
   private final DetectorSettings settings;
@@ -76,8 +74,8 @@ public final class Detector {
     accusations = new Accusations(settings);
     refutedHints = new RefutedHints(settings);
     suspicions = new Suspicions(settings);
-    hostProbes = new HostProbes(self, hostProbe, subjects, probing, this::observersOf);
     stalls = new StallProbes(settings, subjects, lease);
+    hostProbes = new HostProbes(self, hostProbe, subjects, probing, stalls, this::observersOf);
     members = List.of(self);
   }
 
@@ -115,6 +113,7 @@ public final class Detector {
     lease.observedBy(observers.getOrDefault(self, new TreeSet<>()), nowNanos);
     if (wasAlone) {
       nextRoundNanos = nowNanos;
+      subjects.outage.start(nowNanos);
     }
     renewPermit(nowNanos);
     List<Effect> effects = new ArrayList<>(tick(nowNanos));
@@ -162,6 +161,7 @@ public final class Detector {
   /** A signal has come; from whomever, each probe is answered. */
   public List<Effect> received(MemberId from, Signal signal, long nowNanos) {
     List<Effect> effects = new ArrayList<>();
+    subjects.outage.heard(nowNanos);
     switch (signal) {
       case Signal.Probe probe -> {
         lease.confirmed(from, probe);
@@ -205,18 +205,21 @@ public final class Detector {
   /** Replaces the policy. With a grace, pass on the kernels' replies before each {@link #tick}. */
   @Internal
   public void stallPolicy(StallPolicy policy, long nowNanos) {
-    subjects.grace(policy.graceNanos());
-    lease.policy(policy);
+    stalls.policy(policy);
     renewPermit(nowNanos);
   }
 
   /** See {@link dev.starling.membership.Membership#judgeStall}. */
   @Internal
-  public void judgeStall(MemberId member, boolean serving, long nowNanos) {
-    if (serving) {
-      stalls.repliedOnLink(member);
-    } else {
-      stalls.revoke(member);
+  public void judgeStall(MemberId member, Stall.Finding finding, long nowNanos) {
+    switch (finding) {
+      case HOST_ANSWERS -> {
+        if (stalls.repliedOnLink(member, nowNanos)) {
+          hostProbes.repliedOnLink(member, nowNanos);
+        }
+      }
+      case REVOKE -> stalls.revoke(member);
+      case WITNESS_SILENT -> stalls.witnessSilent(nowNanos);
     }
     renewPermit(nowNanos);
   }
@@ -238,6 +241,7 @@ public final class Detector {
   /** A kernel has replied to the {@link Effect.ProbeHost} with this number. */
   @Internal
   public void hostReplied(long number, long nowNanos) {
+    subjects.outage.heard(nowNanos);
     hostProbes.replied(number, nowNanos);
     stalls.replied(number);
     renewPermit(nowNanos);
@@ -273,7 +277,9 @@ public final class Detector {
 
   private void hostReported(
       MemberId subject, MemberId observer, long nowNanos, List<Effect> effects) {
-    if (hostProbes.reported(subject, observer, nowNanos) && !suspicions.contains(subject)) {
+    if (!subjects.outage.isWaiting()
+        && hostProbes.reported(subject, observer, nowNanos)
+        && !suspicions.contains(subject)) {
       hostProbes.suspected(subject, nowNanos);
       suspect(subject, Suspicions.Ground.HOST, nowNanos, effects);
       // An answer ends the suspicion, also where this member is no observer.
@@ -345,6 +351,7 @@ public final class Detector {
     }
     long next = subjects.nextVerificationNanos(subjects.nextTimeoutNanos(nextRoundNanos));
     next = stalls.nextNanos(hostProbes.nextNanos(subjects.nextOverdueNanos(next)));
+    next = subjects.outage.nextNanos(next);
     return answersAwaited && answersLateNanos - next < 0 ? answersLateNanos : next;
   }
 
@@ -384,10 +391,12 @@ public final class Detector {
 
   private void watch(
       MemberId id, Subject subject, boolean round, long nowNanos, List<Effect> effects) {
-    boolean alert = subject.fallsSilent(nowNanos, subjects.timeoutNanos(id));
-    if (!alert && subject.silent && round) {
-      subject.roundsSilent++;
-      alert = subject.roundsSilent % ALERT_ROUNDS == 0;
+    boolean waiting = subjects.outage.isWaiting();
+    if (round) {
+      subject.roundPassed();
+    }
+    if (!waiting) {
+      subject.fallsSilent(nowNanos, subjects.timeoutNanos(id));
     }
     if (subject.isOverdue(nowNanos)) {
       knock(id, nowNanos, effects);
@@ -402,9 +411,9 @@ public final class Detector {
     if (subject.silent && !subject.borrowed) {
       subject.accused = true;
       accusations.add(id, self, nowNanos);
-      if (alert) {
-        int repetition = Math.min(subject.roundsSilent / ALERT_ROUNDS, 16);
-        tell(id, new Signal.Alert(id), TOLD << repetition, effects);
+      if (subject.alertDue && !waiting) {
+        subject.alertDue = false;
+        tell(id, new Signal.Alert(id), TOLD << Math.min(subject.alertRepetitions(), 16), effects);
       }
     }
   }
@@ -428,7 +437,10 @@ public final class Detector {
       subject.accusingUntilNanos =
           nowNanos + Accusations.windowNanos(settings) + settings.timeoutNanos();
       accusations.withdraw(from, self);
-      tell(from, new Signal.Clear(from), Integer.MAX_VALUE, effects);
+      // Also to a silent member, which may find the alert in its socket when it wakes.
+      members.stream()
+          .filter(member -> !member.equals(self) && !member.equals(from))
+          .forEach(member -> effects.add(new Effect.Send(member, new Signal.Clear(from))));
     }
     if (suspicions.remove(from)) {
       effects.add(new Effect.Unsuspect(from));
@@ -464,7 +476,7 @@ public final class Detector {
   }
 
   private void evaluate(MemberId subject, long nowNanos, List<Effect> effects) {
-    if (isConvicted(subject, nowNanos)) {
+    if (!subjects.outage.isWaiting() && isConvicted(subject, nowNanos)) {
       suspect(subject, Suspicions.Ground.REPORTS, nowNanos, effects);
     } else {
       call(subject, nowNanos);
@@ -518,7 +530,7 @@ public final class Detector {
   }
 
   private void doubtWhoHasToAct(long nowNanos, List<Effect> effects) {
-    if (suspicions.overdueTimeouts(nowNanos) == 0) {
+    if (suspicions.overdueTimeouts(nowNanos) == 0 || subjects.outage.isWaiting()) {
       return;
     }
     // A suspicion that rests on the silence of observers would end with their roll call.

@@ -176,6 +176,13 @@ final class HostCheck {
     }
   }
 
+  /** The kernel has answered ARP or NDP, so a firewall may be dropping the probes. */
+  void repliedOnLink(long nowNanos) {
+    if (phase == Phase.CHECKING) {
+      test(nowNanos);
+    }
+  }
+
   /** Some other kernel has replied to the probe {@code number}. */
   void otherReplied(long number) {
     referenceReplied |= number == referenceProbe;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Finds a dead host before the timeout, by probing its kernel when a heartbeat is late
  * (docs/explanation/design-detection.md). A probe counts as unanswered only if a reference host has
  * replied to the probe after it, so an observer that is cut off, or behind a switch that pauses,
- * reports no member.
+ * reports no member. A kernel that answers ARP or NDP is not reported either.
  */
 final class HostProbes {
   /** A report is repeated after three probes, and outlasts one repetition. */
@@ -36,6 +36,7 @@ final class HostProbes {
   private final boolean enabled;
   private final Subjects subjects;
   private final Probing probing;
+  private final StallProbes stalls;
   private final Function<MemberId, Set<MemberId>> observersOf;
   private final HostOffers offers = new HostOffers();
   private final NavigableMap<MemberId, HostCheck> hosts = new TreeMap<>();
@@ -60,11 +61,13 @@ final class HostProbes {
       boolean enabled,
       Subjects subjects,
       Probing probing,
+      StallProbes stalls,
       Function<MemberId, Set<MemberId>> observersOf) {
     this.self = self;
     this.enabled = enabled;
     this.subjects = subjects;
     this.probing = probing;
+    this.stalls = stalls;
     this.observersOf = observersOf;
     reference = self;
   }
@@ -131,6 +134,14 @@ final class HostProbes {
     }
   }
 
+  /** The kernel of {@code member} has answered ARP or NDP. */
+  void repliedOnLink(MemberId member, long nowNanos) {
+    HostCheck host = hosts.get(member);
+    if (host != null) {
+      host.repliedOnLink(nowNanos);
+    }
+  }
+
   private @Nullable HostCheck hostOf(long number) {
     boolean known = number > 0 && number <= lastProbe && lastProbe - number < REMEMBERED;
     return known ? probed[(int) (number % REMEMBERED)] : null;
@@ -189,6 +200,7 @@ final class HostProbes {
     long number = send(member, host, effects);
     host.probed(number, probeReference(host.isReferenceGood(), effects), nowNanos);
     probing.ask(member, subject, nowNanos, effects);
+    stalls.watch(member, subject, nowNanos, effects);
   }
 
   /**

@@ -22,15 +22,18 @@ final class KernelWatch {
 
   boolean revoked;
 
+  /** Whether this observer was cut off in this silence, so that it may have been evicted. */
+  boolean cutOff;
+
   private long heardNanos;
   private int probes;
   private int lastAnswered;
   private int repliesOwed;
 
-  KernelWatch(long sinceNanos, long nowNanos) {
+  KernelWatch(long sinceNanos, long dueNanos) {
     this.sinceNanos = sinceNanos;
     heardNanos = sinceNanos;
-    dueNanos = nowNanos;
+    this.dueNanos = dueNanos;
   }
 
   /** Counts a probe, and returns its index. */
@@ -62,7 +65,7 @@ final class KernelWatch {
 
   /** Whether the speaker is the cause of the silence, and not a path that has just healed. */
   boolean provesStall() {
-    return !revoked && repliesOwed == 0;
+    return lastAnswered > 0 && !revoked && !cutOff && repliesOwed == 0;
   }
 
   /** When the host was last known to run. */

@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
+import dev.starling.membership.StallPolicy;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -10,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a stalled speaker from a dead host, by probing the kernel of each observed member whose
- * heartbeat is late (docs/explanation/design-detection.md). {@link Subjects#timeoutNanos} acts on
- * the replies.
+ * heartbeat is late (docs/explanation/design-detection.md). This class sends echo requests, and the
+ * speaker ARP or NDP requests. {@link Subjects#timeoutNanos} acts on a reply of either kind.
  */
 final class StallProbes {
   /** {@link HostProbes} shares the socket, and counts from 1. */
@@ -33,6 +34,7 @@ final class StallProbes {
   private long nextNumber = FIRST_NUMBER;
   private long lastSentNanos;
   private boolean awaitsReplies;
+  private boolean linkReplies;
 
   StallProbes(DetectorSettings settings, Subjects subjects, Lease lease) {
     this.settings = settings;
@@ -42,6 +44,12 @@ final class StallProbes {
 
   static boolean isOwn(long number) {
     return number >= FIRST_NUMBER;
+  }
+
+  void policy(StallPolicy policy) {
+    subjects.grace(policy.graceNanos());
+    lease.policy(policy);
+    linkReplies = policy.linkReplies();
   }
 
   boolean awaitsReplies() {
@@ -60,19 +68,31 @@ final class StallProbes {
   }
 
   private void probe(MemberId member, Subject subject, long nowNanos, List<Effect> effects) {
-    KernelWatch watch = subject.kernel;
     if (nowNanos - dueNanos(subject) >= 0) {
-      if (watch == null) {
-        watch = new KernelWatch(subject.lastAckNanos, nowNanos);
-        subject.kernel = watch;
-        watches.put(member, watch);
-      }
+      KernelWatch watch = watchOf(member, subject);
       watch.dueNanos = nowNanos + settings.intervalNanos() / 2;
       send(new Sent(member, subject, watch, watch.probed(), nowNanos), effects);
     } else if (!subject.echoes && nowNanos - subject.echoTestNanos >= 0) {
       subject.echoTestNanos = nowNanos + TEST_NANOS;
       send(new Sent(member, subject, null, 0, nowNanos), effects);
     }
+  }
+
+  /** Has the speaker probe {@code member} on its links now, before the heartbeat counts as late. */
+  void watch(MemberId member, Subject subject, long nowNanos, List<Effect> effects) {
+    if (subjects.hasGrace(subject)) {
+      report(member, watchOf(member, subject), nowNanos, effects);
+    }
+  }
+
+  private KernelWatch watchOf(MemberId member, Subject subject) {
+    KernelWatch watch = subject.kernel;
+    if (watch == null) {
+      watch = new KernelWatch(subject.lastAckNanos, dueNanos(subject));
+      subject.kernel = watch;
+      watches.put(member, watch);
+    }
+    return watch;
   }
 
   private long dueNanos(Subject subject) {
@@ -99,12 +119,22 @@ final class StallProbes {
     }
   }
 
-  /** A switch may answer ARP for a dead host, so this counts only where echo requests fail. */
-  void repliedOnLink(MemberId member) {
+  /** The kernel of {@code member} has answered ARP or NDP. Returns whether that counts. */
+  boolean repliedOnLink(MemberId member, long nowNanos) {
+    subjects.outage.heard(nowNanos);
     Subject subject = subjects.get(member);
     KernelWatch watch = watches.get(member);
-    if (subject != null && watch != null && !subject.echoes) {
-      heard(member, watch, watch.lastProbe(), watch.dueNanos - settings.intervalNanos() / 2);
+    if (subject == null || watch == null || (subject.echoes && !linkReplies)) {
+      return false;
+    }
+    heard(member, watch, watch.lastProbe(), watch.dueNanos - settings.intervalNanos() / 2);
+    return true;
+  }
+
+  /** No witness answers the speaker. */
+  void witnessSilent(long nowNanos) {
+    if (subjects.outage.witnessSilent(nowNanos)) {
+      watches.values().forEach(watch -> watch.cutOff = true);
     }
   }
 
@@ -143,15 +173,15 @@ final class StallProbes {
   private boolean report(MemberId member, KernelWatch watch, long nowNanos, List<Effect> effects) {
     Subject subject = subjects.get(member);
     Stall.Phase phase = subject == null ? endOf(watch, nowNanos) : phase(subject, watch, nowNanos);
-    boolean over = phase != null && phase != Stall.Phase.LATE && phase != Stall.Phase.STALLED;
-    if (phase != null && phase != watch.told && !(over && watch.told == null)) {
+    boolean over = phase != Stall.Phase.LATE && phase != Stall.Phase.STALLED;
+    if (phase != watch.told && !(over && watch.told == null)) {
       watch.told = phase;
       effects.add(new Effect.StallChanged(new Stall(member, phase, nowNanos - watch.sinceNanos)));
     }
     return over;
   }
 
-  private Stall.@Nullable Phase phase(Subject subject, KernelWatch watch, long nowNanos) {
+  private Stall.Phase phase(Subject subject, KernelWatch watch, long nowNanos) {
     if (!watch.equals(subject.kernel)) {
       return Stall.Phase.RESUMED;
     }
@@ -161,12 +191,12 @@ final class StallProbes {
     if (watch.answers() && nowNanos - subject.lastAckNanos >= settings.timeoutNanos()) {
       return Stall.Phase.STALLED;
     }
-    return watch.told == null && !subject.echoes ? Stall.Phase.LATE : watch.told;
+    return watch.told == null ? Stall.Phase.LATE : watch.told;
   }
 
   /* The other observers may reach their verdict, and the view, an interval before this one. */
   private Stall.Phase endOf(KernelWatch watch, long nowNanos) {
-    if (watch.isSilent()) {
+    if (!watch.answers()) {
       return Stall.Phase.HOST_SILENT;
     }
     long leftNanos = subjects.graceNanos() - (nowNanos - watch.sinceNanos);

@@ -10,6 +10,9 @@ final class Subject {
   /** How many pauses of ours one silence may be longer for: more, and the dead would live on. */
   private static final int PAUSES_MAX = 2;
 
+  /** An open alert is repeated in every third round. */
+  private static final int ALERT_ROUNDS = 3;
+
   final RoundTrips roundTrips;
 
   /** When it last answered; at the start, when the watching began. */
@@ -70,7 +73,10 @@ final class Subject {
   boolean accused;
 
   /** Rounds of probes since it fell silent. */
-  int roundsSilent;
+  private int roundsSilent;
+
+  /** Whether an alert is to be sent, as soon as this observer trusts its own silence. */
+  boolean alertDue;
 
   /** For a roll call only: when to stop probing it. Not meaningful for one of ours. */
   long borrowedUntilNanos;
@@ -121,15 +127,26 @@ final class Subject {
     return pauses > 0;
   }
 
-  /** Whether it is from now on, and was not until now, silent for {@code timeoutNanos}. */
-  boolean fallsSilent(long nowNanos, long timeoutNanos) {
-    if (silent || nowNanos - lastAckNanos < timeoutNanos) {
-      return false;
+  /** Marks it as {@link #silent} if it has not answered for {@code timeoutNanos}. */
+  void fallsSilent(long nowNanos, long timeoutNanos) {
+    if (!silent && nowNanos - lastAckNanos >= timeoutNanos) {
+      silent = true;
+      silentSinceNanos = nowNanos;
+      roundsSilent = 0;
+      alertDue = true;
     }
-    silent = true;
-    silentSinceNanos = nowNanos;
-    roundsSilent = 0;
-    return true;
+  }
+
+  /** Counts a round of probes. An open alert is repeated in case it was lost. */
+  void roundPassed() {
+    if (silent && ++roundsSilent % ALERT_ROUNDS == 0) {
+      alertDue = true;
+    }
+  }
+
+  /** Returns how often the alert has been repeated. */
+  int alertRepetitions() {
+    return roundsSilent / ALERT_ROUNDS;
   }
 
   /** It asks first, and is to ask again within {@code periodNanos}. */

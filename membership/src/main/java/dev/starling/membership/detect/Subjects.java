@@ -28,6 +28,7 @@ final class Subjects {
   private final DetectorSettings settings;
   private final long timeoutNanos;
   private final StarvationDetector strain;
+  final OwnOutage outage;
   private boolean pauseAhead;
   private long graceNanos;
   private final SortedMap<MemberId, Subject> probed = new TreeMap<>();
@@ -49,6 +50,7 @@ final class Subjects {
     this.settings = settings;
     timeoutNanos = settings.timeoutNanos();
     strain = new StarvationDetector(settings);
+    outage = new OwnOutage(settings);
   }
 
   /**
@@ -276,6 +278,7 @@ final class Subjects {
     long lateNanos = nowNanos - nextTimeoutNanos(nextRoundNanos, eased);
     eased.clear();
     strain.looked(lateNanos, nowNanos);
+    outage.looked(lateNanos, nowNanos);
     if (lateNanos > settings.intervalNanos() / 2) {
       probed.values().forEach(subject -> subject.forgive(lateNanos, nowNanos));
     }
@@ -305,7 +308,7 @@ final class Subjects {
     long next = elseNanos;
     for (var entry : probed.entrySet()) {
       Subject subject = entry.getValue();
-      long timeout = subject.lastAckNanos + timeoutNanos(entry.getKey());
+      long timeout = outage.postpone(subject.lastAckNanos + timeoutNanos(entry.getKey()));
       if (!subject.silent && timeout - next < 0 && !without.contains(entry.getKey())) {
         next = timeout;
       }

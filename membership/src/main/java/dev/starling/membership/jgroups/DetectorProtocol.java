@@ -5,6 +5,7 @@ import dev.starling.membership.HostProber;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.detect.Effect;
@@ -334,8 +335,8 @@ final class DetectorProtocol extends Protocol {
   }
 
   /** See {@link Detector#judgeStall}. */
-  void judgeStall(MemberId member, boolean serving) {
-    change(now -> detector.judgeStall(member, serving, now));
+  void judgeStall(MemberId member, Stall.Finding finding) {
+    change(now -> detector.judgeStall(member, finding, now));
   }
 
   private void change(LongConsumer input) {

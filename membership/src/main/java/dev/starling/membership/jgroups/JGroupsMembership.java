@@ -12,6 +12,7 @@ import dev.starling.membership.Observers;
 import dev.starling.membership.Peer;
 import dev.starling.membership.Problem;
 import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
 import dev.starling.membership.detect.Detector;
 import dev.starling.membership.diagnose.Diagnoser;
@@ -329,8 +330,8 @@ public final class JGroupsMembership implements Membership {
   }
 
   @Override
-  public void judgeStall(MemberId member, boolean serving) {
-    Optional.ofNullable(stack).ifPresent(current -> current.detector().judgeStall(member, serving));
+  public void judgeStall(MemberId member, Stall.Finding finding) {
+    Optional.ofNullable(stack).ifPresent(current -> current.detector().judgeStall(member, finding));
   }
 
   @Override

@@ -4,9 +4,13 @@ import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Observers;
 import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.Stall;
+import dev.starling.membership.StallPolicy;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -58,6 +62,12 @@ final class DetectorNet {
 
   /** Whether a member's own kernel takes a host probe to the second member. */
   BiPredicate<MemberId, MemberId> probeLeaves = (from, to) -> true;
+
+  /** Whether the second member's kernel answers ARP requests of the first. */
+  BiPredicate<MemberId, MemberId> answersArp = (from, to) -> false;
+
+  /** The last phase of each observer's silent subjects. */
+  final Map<List<MemberId>, Stall.Phase> phases = new HashMap<>();
 
   /** Sees each signal that is sent, and its receiver. */
   BiConsumer<MemberId, Signal> tap = (to, signal) -> {};
@@ -133,6 +143,16 @@ final class DetectorNet {
 
   void demandQuorum(MemberId member, QuorumDemand demand) {
     of(member).demandQuorum(demand, nowNanos);
+  }
+
+  void stallPolicy(StallPolicy policy) {
+    members.forEach(member -> of(member).stallPolicy(policy, nowNanos));
+    members.forEach(this::schedule);
+  }
+
+  void judge(MemberId by, MemberId of, Stall.Finding finding) {
+    of(by).judgeStall(of, finding, nowNanos);
+    schedule(by);
   }
 
   void announcePause(MemberId member, boolean ahead) {
@@ -241,9 +261,25 @@ final class DetectorNet {
                 new Suspicion(by, of, nowNanos, permitHeld(of), isFaultless(by), silent));
         case Effect.Unsuspect _, Effect.Dropped _ -> {}
         case Effect.Knock knock -> knocks.add(knock.member());
-        case Effect.StallChanged _ -> {}
+        case Effect.StallChanged(Stall stall) -> {
+          phases.put(List.of(by, stall.member()), stall.phase());
+          if (stall.phase() == Stall.Phase.LATE) {
+            at(1000 * US, () -> probeLink(by, stall.member()));
+          }
+        }
         case Effect.ProbeHost(MemberId to, long number) -> probeHost(by, to, number);
       }
+    }
+  }
+
+  /* What the speaker does while a peer is silent. */
+  private void probeLink(MemberId from, MemberId to) {
+    Stall.Phase phase = phases.get(List.of(from, to));
+    if (phase == Stall.Phase.LATE || phase == Stall.Phase.STALLED) {
+      if (answersArp.test(from, to)) {
+        judge(from, to, Stall.Finding.HOST_ANSWERS);
+      }
+      at(20_000 * US, () -> probeLink(from, to));
     }
   }
 

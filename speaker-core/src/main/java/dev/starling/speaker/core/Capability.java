@@ -42,6 +42,9 @@ public enum Capability {
   /** The speaker keeps a silent member in the view while its kernel answers. */
   STALL_GRACE(8, "stall-grace"),
 
+  /** The speaker gives the stall grace to any host that answers ARP or NDP. */
+  FIREWALL_GRACE(20, "firewall-grace"),
+
   /** The speaker orders unhealthy nodes by the weight of their failing checks. */
   CHECK_WEIGHTS(13, "check-weights"),
 

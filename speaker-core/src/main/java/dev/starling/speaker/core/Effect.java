@@ -6,6 +6,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.frr.model.Routing;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.QuorumDemand;
+import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
 import dev.starling.speaker.core.address.CardAddress;
 import dev.starling.speaker.core.bgp.BgpStatus;
@@ -110,7 +111,7 @@ public sealed interface Effect {
 
   /** See {@link dev.starling.membership.Membership#judgeStall}. */
   @Internal
-  record JudgeStall(MemberId member, boolean serving) implements Effect {}
+  record JudgeStall(MemberId member, Stall.Finding finding) implements Effect {}
 
   /** A request to the edges that keep connections. */
   @Internal

@@ -52,7 +52,7 @@ final class SimKernels {
   }
 
   void judge(SimNode node, JudgeStall stall) {
-    node.detector.judgeStall(stall.member(), stall.serving(), cluster.nowNanos());
+    node.detector.judgeStall(stall.member(), stall.finding(), cluster.nowNanos());
     cluster.perform(node, List.of());
   }
 

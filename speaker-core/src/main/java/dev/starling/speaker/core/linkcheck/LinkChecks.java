@@ -239,6 +239,14 @@ public final class LinkChecks {
     return addresses;
   }
 
+  /** Whether the heartbeats to {@code peer} use a checked link other than {@code name}. */
+  public boolean heartbeatsUseOtherLink(String peer, String name) {
+    ServiceLink link = links.get(name);
+    return (link == null || !link.isBound())
+        && links.values().stream()
+            .anyMatch(it -> it.isBound() && it.addressOf(peer, peers) != null);
+  }
+
   /** Returns this node's reports, as a field of its description. */
   public List<Byte> field() {
     return field;

@@ -7,6 +7,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
+import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -80,6 +81,7 @@ public final class StallGrace implements Advertiser {
   /** Their one route needs the owner's lease, so the owner gets no grace. */
   private Set<ServiceIp> uniqueRoutes = Set.of();
 
+  private @Nullable OutageCheck outage;
   private @Nullable Conditions conditions;
   private @Nullable Input input;
   private Map<String, Map<ServiceIp, MacAddress>> holds = Map.of();
@@ -118,8 +120,9 @@ public final class StallGrace implements Advertiser {
     return StallField.encode(configuredNanos);
   }
 
+  /** Whether a peer is stalled. A late heartbeat does not count. */
   public boolean isAnyPeerSilent() {
-    return !silent.isEmpty();
+    return !silent.isEmpty() && silent.values().stream().anyMatch(peer -> peer.stalled);
   }
 
   public StallStatus stalls() {
@@ -197,12 +200,22 @@ public final class StallGrace implements Advertiser {
   }
 
   private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
+    if (outage != null) {
+      outage.answered(reply);
+    }
     for (SilentPeer peer : silent.values()) {
       HostMonitor monitor = peer.monitors.get(reply.link());
       boolean first = monitor != null && monitor.mac() == null;
-      if (monitor != null && monitor.answered(reply, listening.at(nowNanos))) {
-        input = first ? null : input;
-        out.frame(new Effect.JudgeStall(peer.member, true));
+      if (monitor == null || !monitor.answered(reply, listening.at(nowNanos))) {
+        continue;
+      }
+      if (first) {
+        // A switch with ARP suppression answers a broadcast for a dead host.
+        input = null;
+        out.frame(new Effect.ProbeLink(reply.link(), reply.target(), reply.mac()));
+      } else if (!linkChecks.heartbeatsUseOtherLink(peer.node, reply.link())) {
+        // A reply on a second link must not hide that the cable of the heartbeats is cut.
+        out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.HOST_ANSWERS));
       }
     }
   }
@@ -221,6 +234,7 @@ public final class StallGrace implements Advertiser {
   public void reconcile(Assignment assignment, long nowNanos, StepEffects out) {
     updatePolicy(assignment, out);
     history.update(assignment.owners(), nowNanos);
+    checkOutage(nowNanos, out);
     Conditions now = conditions;
     if (silent.isEmpty() || now == null) {
       holds = Map.of();
@@ -246,13 +260,29 @@ public final class StallGrace implements Advertiser {
     }
   }
 
+  /* One late peer of several is no outage, and must not cost the gateway a probe. */
+  private void checkOutage(long nowNanos, StepEffects out) {
+    if (silent.isEmpty() || (silent.size() == 1 && members.members().size() > 2)) {
+      outage = null;
+      return;
+    }
+    if (outage == null) {
+      outage = new OutageCheck(linkChecks.evidence(), timeoutNanos, listening.at(nowNanos));
+    }
+    // A lost carrier needs no probe to tell.
+    if (outage.probe(listening.at(nowNanos), out) && !linkChecks.evidence().isEmpty()) {
+      out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_SILENT));
+    }
+  }
+
   private void updatePolicy(Assignment assignment, StepEffects out) {
     if (membersRevision != members.revision()) {
       membersRevision = members.revision();
       long graceNanos = StallField.shortestNanos(configuredNanos, members);
       policyObstacle = graceNanos > 0 ? "" : StallField.obstacle(configuredNanos, members);
+      boolean linkReplies = members.nodesKnownToLack(Capability.FIREWALL_GRACE).isEmpty();
       StallPolicy next =
-          graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease) : StallPolicy.OFF;
+          graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease, linkReplies) : StallPolicy.OFF;
       if (!next.equals(policy)) {
         policy = next;
         out.frame(new Effect.SetStallPolicy(next));
@@ -301,7 +331,7 @@ public final class StallGrace implements Advertiser {
         peer.neededNanos = Instants.NEVER;
         peer.monitors.clear();
         input = null;
-        out.frame(new Effect.JudgeStall(peer.member, false));
+        out.frame(new Effect.JudgeStall(peer.member, Stall.Finding.REVOKE));
       }
       peer.monitors.values().forEach(monitor -> monitor.probe(listeningNanos, out));
       input = peer.foreseeEviction(misses, nowNanos) ? null : input;
@@ -385,7 +415,7 @@ public final class StallGrace implements Advertiser {
 
   @Override
   public long deadlineNanos() {
-    long next = Instants.NEVER;
+    long next = outage == null ? Instants.NEVER : listening.when(outage.deadlineNanos());
     for (SilentPeer peer : silent.values()) {
       next = Instants.earlier(next, peer.neededNanos);
       next = Instants.earlier(next, peer.lastTimeoutNanos);

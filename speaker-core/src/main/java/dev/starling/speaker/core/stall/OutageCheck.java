@@ -1,0 +1,64 @@
+package dev.starling.speaker.core.stall;
+
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.linkcheck.Reach;
+import dev.starling.speaker.core.time.Instants;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * Probes the witnesses when the peers fall silent. If those are silent too, this host is cut off or
+ * its switch pauses. Times are those of the listening clock.
+ */
+final class OutageCheck {
+  /** Unanswered rounds of probes that mean silence. */
+  private static final int MISSES = 3;
+
+  private static final int ROUNDS_PER_TIMEOUT = 8;
+  private static final int ROUNDS_MAX = 3 * ROUNDS_PER_TIMEOUT;
+
+  private final long gapNanos;
+  private final Map<String, LinkEvidence> links;
+  private int rounds;
+  private long dueNanos;
+
+  /**
+   * Starts a check, unless a link has no answering witness. A speaker that is alone may claim on
+   * such a link, so waiting would delay a failover.
+   */
+  OutageCheck(SortedMap<String, LinkEvidence> links, long timeoutNanos, long nowNanos) {
+    this.links = links;
+    gapNanos = timeoutNanos / ROUNDS_PER_TIMEOUT;
+    boolean witnessed =
+        !links.isEmpty() && links.values().stream().allMatch(it -> it.reach() == Reach.WITNESS);
+    dueNanos = witnessed ? nowNanos : Instants.NEVER;
+  }
+
+  /** The first reply of a witness ends the check. */
+  void answered(Event.ProbeAnswered reply) {
+    LinkEvidence link = links.get(reply.link());
+    if (link != null && link.witnesses().contains(reply.target())) {
+      dueNanos = Instants.NEVER;
+    }
+  }
+
+  /** Sends the probes that are due, and returns whether it did so to silent witnesses. */
+  boolean probe(long nowNanos, StepEffects out) {
+    if (!Instants.hasCome(dueNanos, nowNanos)) {
+      return false;
+    }
+    links.forEach(
+        (name, link) ->
+            link.witnesses().forEach(ip -> out.frame(new Effect.ProbeLink(name, ip, null))));
+    rounds++;
+    dueNanos = rounds < ROUNDS_MAX ? nowNanos + gapNanos : Instants.NEVER;
+    return rounds > MISSES;
+  }
+
+  long deadlineNanos() {
+    return dueNanos;
+  }
+}

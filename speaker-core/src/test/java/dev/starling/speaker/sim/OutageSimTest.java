@@ -1,0 +1,269 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.placement.Preference;
+import dev.starling.speaker.core.stall.StallStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Firewall reloads, and pauses of the switch or of all hosts, in clusters of two to eight. */
+class OutageSimTest {
+  private static final long FIREWALL_GRACE_BIT = 1L << 20;
+
+  @Test
+  void aFirewallReloadOnAnyNodeChangesNoView() {
+    simulate(
+        2,
+        run -> {
+          run.forEachNode(
+              node -> {
+                run.cluster.say("firewall on " + SimNode.nameOf(node));
+                run.cluster.faults.firewall(node);
+                run.cluster.runMillis(run.random.nextLong(40, 700));
+                run.healAndExpectNoChange();
+              });
+        });
+  }
+
+  @Test
+  void aFirewallReloadOnAllNodesChangesNoView() {
+    simulate(
+        2,
+        run -> {
+          run.forEachNode(
+              node -> {
+                run.cluster.faults.firewall(node);
+                run.cluster.runMillis(run.random.nextLong(100));
+              });
+          run.cluster.runMillis(500);
+          run.healAndExpectNoChange();
+        });
+  }
+
+  @Test
+  void theOwnerServesWhileTheFirewallOfAnotherNodeReloads() {
+    simulate(
+        2,
+        run -> {
+          run.cluster.faults.firewall(run.standby);
+          for (int millis = 0; millis < 600; millis += 5) {
+            run.cluster.runMillis(5);
+            assertThat(run.placed.answering(run.ip)).containsExactly(run.owners.get(run.ip));
+          }
+        });
+  }
+
+  @Test
+  void aFirewallThatStaysEndsTheGraceOfAHostThatAnswers() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.faults.firewall(run.owner);
+          run.cluster.runMillis(2_800);
+          run.expectSameViews();
+          run.cluster.runMillis(500);
+          assertThat(run.placed.answering(run.ip)).hasSize(1).doesNotContain(run.ownerName());
+          assertThat(run.outcomesOfOwner()).isNotEmpty().containsOnly("expired");
+        });
+  }
+
+  @Test
+  void aPowerCutDuringAFirewallReloadTakesOneTimeout() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.faults.firewall(run.owner);
+          run.cluster.runMillis(run.random.nextLong(300, 1_000));
+          run.cutPower(run.owner);
+          run.cluster.runMillis(230);
+          assertThat(run.placed.answering(run.ip)).hasSize(1);
+          assertThat(run.outcomesOfOwner()).isNotEmpty().containsOnly("host-silent");
+        });
+  }
+
+  @Test
+  void aPowerCutWaitsForNoOtherSignOfLife() {
+    simulate(
+        2,
+        run -> {
+          run.cutPower(run.owner);
+          run.cluster.runMillis(run.hostProbe && run.placed.size > 2 ? 110 : 210);
+          assertThat(run.cluster.nodes)
+              .filteredOn(node -> node.alive)
+              .extracting(node -> Objects.requireNonNull(node.view).members().size())
+              .containsOnly(run.placed.size - 1);
+        });
+  }
+
+  @Test
+  void besideAnOlderReleaseAFirewalledOwnerLosesItsLeaseInTime() {
+    simulate(
+        3,
+        run -> {
+          run.cluster.terminate(run.standby);
+          run.cluster.runMillis(1_000);
+          run.placed.start(run.standby);
+          run.cluster.nodes.get(run.standby).lacks = FIREWALL_GRACE_BIT;
+          run.cluster.runMillis(4_000);
+          run.cluster.faults.firewall(run.owner);
+          run.cluster.runMillis(190);
+          assertThat(run.cluster.nodes.get(run.owner).hasPermit(run.cluster.nowNanos())).isFalse();
+        });
+  }
+
+  @Test
+  void aPauseOfTheSwitchChangesNoView() {
+    simulate(2, run -> run.pauseSwitch(550));
+  }
+
+  /** A pair cannot tell such a pause from a power cut, and others only for two timeouts. */
+  @Test
+  void withoutAWitnessAShortPauseOfTheSwitchChangesNoView() {
+    simulate(3, cluster -> cluster.network.hasRouter = false, run -> run.pauseSwitch(290));
+  }
+
+  @Test
+  void aHostThatDiesDuringAPauseOfTheSwitchIsFoundAfterIt() {
+    simulate(
+        2,
+        run -> {
+          run.forEachNode(run.cluster.faults::cut);
+          run.cluster.runMillis(run.random.nextLong(150, 450));
+          run.cluster.faults.heal();
+          run.cutPower(run.owner);
+          run.cluster.runMillis(300);
+          assertThat(run.placed.answering(run.ip)).hasSize(1);
+        });
+  }
+
+  @Test
+  void aNodeThatStaysCutOffGivesUpItsPeers() {
+    simulate(
+        2,
+        run -> {
+          run.cluster.faults.cut(run.owner);
+          run.cluster.runMillis(run.placed.size > 5 ? 2_000 : 1_200);
+          assertThat(Objects.requireNonNull(run.cluster.nodes.get(run.owner).view).members())
+              .hasSize(1);
+        });
+  }
+
+  /** The kernels stand still too, as in a snapshot of the virtual machines. */
+  @Test
+  void hostsThatPauseTogetherAndWakeInTurnChangeNoView() {
+    simulate(
+        2,
+        run -> {
+          for (int round = 0; round < 4; round++) {
+            long millis = run.random.nextLong(150, 2_000);
+            run.forEachNode(run.cluster.faults::cut);
+            run.forEachNode(node -> run.cluster.pause(node, millis + run.random.nextLong(80)));
+            run.cluster.runMillis(millis + 80);
+            run.healAndExpectNoChange();
+          }
+        });
+  }
+
+  private static void simulate(int sizeMin, Consumer<Run> history) {
+    simulate(sizeMin, _ -> {}, history);
+  }
+
+  private static void simulate(int sizeMin, Consumer<Cluster> setUp, Consumer<Run> history) {
+    int count = Math.max(4, Histories.COUNT / 60);
+    assertThat(Histories.firstFailure(count, seed -> run(seed, sizeMin, setUp, history))).isEmpty();
+  }
+
+  private static void run(long seed, int sizeMin, Consumer<Cluster> setUp, Consumer<Run> history) {
+    var placed = new PlacedCluster(seed, sizeMin, List.of(sizeMin, 3, 5, 8).get((int) (seed % 4)));
+    setUp.accept(placed.cluster);
+    try {
+      history.accept(new Run(placed));
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "\n" + placed.cluster.story(), e);
+    }
+  }
+
+  /** A settled cluster, with or without a unique IP and the host probe. */
+  private static final class Run {
+    final PlacedCluster placed;
+    final Cluster cluster;
+    final SplittableRandom random;
+    final boolean hostProbe;
+    final SortedMap<ServiceIp, String> owners;
+    final ServiceIp ip;
+    final int owner;
+    final int standby;
+    private final View view;
+
+    Run(PlacedCluster placed) {
+      this.placed = placed;
+      cluster = placed.cluster;
+      random = placed.random;
+      cluster.stallNanos = 3_000_000_000L;
+      cluster.configuration.unique = random.nextBoolean();
+      hostProbe = random.nextBoolean();
+      cluster.kernels.hasSetting = _ -> hostProbe;
+      placed.failback = random.nextBoolean() ? Duration.ZERO : Preference.NEVER;
+      placed.startAll();
+      cluster.runMillis(random.nextLong(50));
+      owners = placed.agreedOwners();
+      ip = cluster.ips.getFirst();
+      owner = Integer.parseInt(placed.answering(ip).getFirst().substring(1)) - 1;
+      standby = (owner + random.nextInt(1, placed.size)) % placed.size;
+      view = Objects.requireNonNull(cluster.nodes.getFirst().view);
+    }
+
+    String ownerName() {
+      return SimNode.nameOf(owner);
+    }
+
+    void forEachNode(IntConsumer action) {
+      IntStream.range(0, placed.size).forEach(action);
+    }
+
+    void cutPower(int node) {
+      cluster.say("power cut of " + SimNode.nameOf(node));
+      cluster.faults.cut(node);
+      cluster.nodes.get(node).alive = false;
+    }
+
+    void pauseSwitch(long millisMax) {
+      for (int round = 0; round < 4; round++) {
+        cluster.say("the switch pauses");
+        forEachNode(cluster.faults::cut);
+        cluster.runMillis(random.nextLong(100, millisMax));
+        healAndExpectNoChange();
+      }
+    }
+
+    void healAndExpectNoChange() {
+      cluster.say("heal");
+      cluster.faults.heal();
+      cluster.runMillis(random.nextLong(1_200, 1_250));
+      expectSameViews();
+      assertThat(placed.agreedOwners()).isEqualTo(owners);
+    }
+
+    void expectSameViews() {
+      assertThat(cluster.nodes).extracting(node -> node.view).containsOnly(view);
+    }
+
+    List<String> outcomesOfOwner() {
+      return cluster.nodes.stream()
+          .flatMap(node -> node.speaker.diagnosis().stalls().latest().stream())
+          .filter(stall -> stall.node().equals(ownerName()))
+          .map(StallStatus.Entry::outcome)
+          .toList();
+    }
+  }
+}
