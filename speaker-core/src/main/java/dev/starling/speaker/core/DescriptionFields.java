@@ -5,6 +5,7 @@ import dev.starling.speaker.core.bgp.BgpAdvertiser;
 import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.connections.Connections;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
+import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.placement.Placement;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.servicelist.ServiceLists;
@@ -27,7 +28,8 @@ record DescriptionFields(
     RestartGrace restarts,
     StallGrace stalls,
     StalePlans stale,
-    Connections connections) {
+    Connections connections,
+    HeadStart headStart) {
   /** Shortens the fields that list IPs, and returns the bytes that remain for the standing. */
   int fit() {
     int used =
@@ -36,6 +38,8 @@ record DescriptionFields(
             + placement.challenges().bytesMax()
             + size(bgp.field())
             + size(stale.field())
+            + size(headStart.field())
+            + placement.seniorityBytesMax()
             + size(stalls.field());
     return connections.fit(restarts.fit(ExtensionFields.BYTES_MAX - used));
   }
@@ -75,6 +79,8 @@ record DescriptionFields(
     fields.compute(FieldCodec.STALL, (_, _) -> stalls.field());
     fields.compute(FieldCodec.SOURCE, (_, _) -> stale.field());
     fields.compute(FieldCodec.CONNECTIONS, (_, _) -> connections.field());
+    fields.compute(FieldCodec.SENIORITY, (_, _) -> placement.seniority());
+    fields.compute(FieldCodec.CUT_OFF, (_, _) -> headStart.field());
     return fields;
   }
 }

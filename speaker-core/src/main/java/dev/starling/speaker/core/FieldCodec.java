@@ -38,8 +38,14 @@ public final class FieldCodec {
   /** The field with the IPs whose connections a member may have. */
   public static final int CONNECTIONS = 9;
 
+  /** The field that decides between two members that hold one IP. */
+  public static final int SENIORITY = 10;
+
   /** The field with a member's health challenges, and its answers to those of its peers. */
   public static final int HEALTH_CHALLENGES = 11;
+
+  /** The field of a member that was just cut off, and so does not know which nodes have failed. */
+  public static final int CUT_OFF = 13;
 
   private FieldCodec() {}
 

@@ -41,5 +41,7 @@ public enum Silence {
   STALE_PLAN,
 
   /** Its service has {@code together}, and the file of the service's owner lacks it. */
-  OWNER_LACKS_IP
+  OWNER_LACKS_IP,
+  /** This node has won it, and gives its last owner a moment to resume after a disturbance. */
+  AWAITING_OWNER
 }

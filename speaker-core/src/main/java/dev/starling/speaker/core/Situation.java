@@ -1,7 +1,10 @@
 package dev.starling.speaker.core;
 
 import dev.starling.speaker.core.cluster.DrainState;
+import dev.starling.speaker.core.cluster.IsolationDetector;
+import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.cluster.QuorumStatus;
+import dev.starling.speaker.core.cluster.Settling;
 
 /**
  * What the speaker as a whole is doing, in a word and in a few.
@@ -27,6 +30,29 @@ record Situation(
     boolean idle,
     boolean replaced,
     int elsewhere) {
+  static Situation of(
+      QuorumStatus quorum,
+      DrainState drain,
+      LocalMemberState own,
+      Settling settling,
+      IsolationDetector isolation,
+      boolean idle,
+      boolean replaced,
+      int elsewhere) {
+    return new Situation(
+        quorum,
+        drain,
+        own.effective().settled(),
+        settling.isSettled(),
+        own.unconfirmed(),
+        isolation.permitHeld(),
+        isolation.isHailing(),
+        isolation.doubtsWitnessedLinks(),
+        idle,
+        replaced,
+        elsewhere);
+  }
+
   SpeakerState state() {
     if (drainState.isDraining()) {
       return SpeakerState.DRAINING;

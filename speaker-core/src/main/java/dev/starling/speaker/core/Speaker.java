@@ -24,6 +24,7 @@ import dev.starling.speaker.core.connections.Connections;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.l2.LinkTable;
+import dev.starling.speaker.core.l2.OwnerProbe;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.Assignment;
@@ -97,6 +98,8 @@ public final class Speaker {
   private final StateClock clock;
   private final DescriptionFields fields;
   private final MembershipChanges membership;
+  private final Connectivity connectivity;
+  private final Continuity continuity;
   private final List<Part> parts = new ArrayList<>();
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
@@ -128,34 +131,44 @@ public final class Speaker {
       long seed,
       long nowNanos) {
     this.node = node;
+    long lease = patience.leaseNanos();
     memberTable = new MemberTable(self, node);
-    guard = new UniqueGuard(self, memberTable, patience.leaseNanos(), observers);
+    guard = new UniqueGuard(self, memberTable, lease, observers);
     exchange = new DescriptionExchange(self, memberTable, own);
     exchange.withholdFrom(guard::holdsBack);
     placement = new Placement(node, memberTable, exchange);
-    addresses =
-        new HostAddresses(node, patience.leaseNanos(), placement.health(), links::hasLostCard);
+    addresses = new HostAddresses(node, lease, placement.health(), links::hasLostCard);
     settling = new Settling(patience.settleNanos());
     l2 = new L2Advertiser(node, memberTable, links, listening, seed);
     bgp = new BgpAdvertiser(memberTable, exchange, placement.health());
     var table = new OwnerTable();
     linkChecks = new LinkChecks(node, memberTable, table);
     var shared = new RestartGrace.Parts(memberTable, drainState, linkChecks, placement, listening);
-    restarts = new RestartGrace(node, patience.leaseNanos(), shared, table, bgp::keptRoutesOf);
+    restarts = new RestartGrace(node, lease, shared, table, bgp::keptRoutesOf);
     bgp.restartsBy(restarts::isAwaited);
-    stalls = new StallGrace(node, patience.leaseNanos(), shared, links, table, guard);
+    stalls = new StallGrace(node, lease, shared, links, table, guard);
     var proxies = new ProxyAdvertiser(node, restarts, links, listening, stalls::heldIps);
     advertisers = List.of(stalls, proxies, l2, bgp);
-    ownership = new OwnershipReconciler(node, patience.leaseNanos(), table, advertisers);
+    var probe = new OwnerProbe(node, table, links);
+    continuity = new Continuity(node, memberTable, own, isolation, placement, probe, lease);
+    ownership = new OwnershipReconciler(node, lease, table, advertisers);
     spread = new EvenSpread(node, memberTable, own, placement, ownership, restarts);
     serviceLists = new ServiceLists(node, memberTable, ownership.table());
     stale = new StalePlans(node, memberTable, exchange, ownership);
     connections = new Connections(node, memberTable, table, placement.health());
-    quorums = new QuorumTracker(memberTable, own, isolation, holdDown, patience.leaseNanos());
+    quorums = new QuorumTracker(memberTable, own, isolation, holdDown, lease);
     clock = new StateClock(nowNanos);
     fields =
         new DescriptionFields(
-            linkChecks, serviceLists, placement, bgp, restarts, stalls, stale, connections);
+            linkChecks,
+            serviceLists,
+            placement,
+            bgp,
+            restarts,
+            stalls,
+            stale,
+            connections,
+            continuity.headStart);
     membership =
         new MembershipChanges(
             memberTable,
@@ -167,8 +180,11 @@ public final class Speaker {
             listening,
             restarts,
             stalls,
-            placement,
+            continuity,
             ownership);
+    connectivity =
+        new Connectivity(
+            memberTable, quorums, links, linkChecks, isolation, bgp, restarts, listening);
     registerParts();
   }
 
@@ -192,9 +208,13 @@ public final class Speaker {
         Part.due(connections::deadlineNanos)
             .handles((event, now, _) -> connections.handle(event, now)),
         Part.due(() -> listening.when(linkChecks.deadlineNanos()))
-            .handles((event, now, _) -> recordLinks(event, now))
+            .handles((event, now, _) -> connectivity.handle(event, now))
             .advances(this::checkLinks),
-        Part.due(() -> listening.when(isolation.deadlineNanos())).advances(this::checkIsolation),
+        Part.due(() -> listening.when(isolation.deadlineNanos()))
+            .advances(connectivity::checkIsolation),
+        Part.due(continuity::deadlineNanos)
+            .handles((event, now, _) -> continuity.handle(event, now))
+            .advances((now, out) -> continuity.update(quorum(now), now, out)),
         Part.due(serviceLists::deadlineNanos).advances((now, _) -> compareServices(now)),
         Part.due(settling::deadlineNanos).advances(this::describe),
         Part.due(spread::deadlineNanos)
@@ -355,17 +375,12 @@ public final class Speaker {
         membership.viewInstalled(view, plan, nowNanos, out);
         viewIsNew = true;
       }
-      case Event.Suspected suspected -> membership.suspected(suspected, nowNanos, out);
-      case Event.Unsuspected(MemberId member) -> ownership.unsuspected(memberTable.nameOf(member));
       case Event.MessageReceived(MemberId from, PeerMessage message) ->
           exchange.received(from, message, out);
-      case Event.OutsiderHeard heard -> membership.outsiderHeard(heard, nowNanos);
-      case Event.PermitChanged(boolean held) -> isolation.permitChanged(held);
       case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos);
-      case Event.WitnessHeard _ -> isolation.witnessHeard(listening.at(nowNanos));
       case Event.Announced _ -> ownership.announced(nowNanos, out);
       case Event.DrainRequested _ -> drainState.leave();
-      default -> {}
+      default -> membership.handle(event, nowNanos, out);
     }
   }
 
@@ -419,23 +434,10 @@ public final class Speaker {
     clock.update(now.state(), now.why(), nowNanos).forEach(out::note);
   }
 
-  private void recordLinks(Event event, long nowNanos) {
-    if (linkChecks.handle(event)) {
-      // The capture reports a witness once in 100 ms, and may have spent that on this reply.
-      isolation.witnessHeard(listening.at(nowNanos));
-    }
-  }
-
   private void checkLinks(long nowNanos, StepEffects out) {
-    boolean reported =
-        memberTable.hasAllFields() || nowNanos - quorums.viewNanos() >= DESCRIBE_NANOS;
-    var group =
-        new LinkChecks.Group(
-            memberTable.members().size(), quorum(nowNanos).isAlone(), reported, isCandidate());
-    linkChecks.update(group, listening.at(nowNanos), out);
+    boolean reported = memberTable.hasAllFields() || isViewOld(nowNanos);
+    connectivity.checkLinks(reported, isCandidate(), nowNanos, out);
     awaitsReports = !reported && linkChecks.isPending();
-    links.demote(linkChecks.demotion());
-    links.reachesRouter(bgp.reachesRouter());
   }
 
   private boolean isCandidate() {
@@ -466,26 +468,14 @@ public final class Speaker {
         && !stalls.isAnyPeerSilent();
   }
 
-  private void checkIsolation(long nowNanos, StepEffects out) {
-    var group =
-        new IsolationDetector.GroupState(
-            quorum(nowNanos).isAlone(),
-            memberTable.expectedMembers() == 2,
-            memberTable.isAnyPeerDraining() || restarts.isAnyPeerRestarting());
-    isolation
-        .update(group, links.witnessing(), linkChecks::isProven, listening.at(nowNanos))
-        .forEach(out::send);
-    links.doubt(isolation.doubtedLinks());
-  }
-
   private void describe(long nowNanos, StepEffects out) {
     Plan current = Objects.requireNonNull(plan);
-    boolean complete =
-        knowsAll(nowNanos) && isolation.permitHeld() && memberTable.covers(current.expected());
+    boolean informed = knowsAll(nowNanos) && isolation.permitHeld() && restarts.knowsPeers();
     boolean assured = isolation.witnessAnswers() || quorum(nowNanos).majority();
     boolean awaitsChecks = (linkChecks.isPending() || guard.delaysCandidacy()) && !isCandidate();
     awaitsChecks |= stale.delaysCandidacy() && !isCandidate();
-    settling.update(complete && restarts.knowsPeers(), assured, nowNanos);
+    settling.metPeers(informed && !memberTable.others().isEmpty());
+    settling.update(informed && memberTable.covers(current.expected()), assured, nowNanos);
     drainState.update(current.drain(), nowNanos);
     Description wanted =
         new Description(
@@ -519,8 +509,15 @@ public final class Speaker {
   }
 
   private boolean knowsAll(long nowNanos) {
-    return (memberTable.knowsAll() && placement.knowsPeers())
-        || nowNanos - quorums.viewNanos() >= DESCRIBE_NANOS;
+    return (memberTable.knowsAll() && placement.knowsPeers()) || isViewOld(nowNanos);
+  }
+
+  private boolean mayGain(long nowNanos) {
+    return (knowsAll(nowNanos) && !continuity.awaitsAcknowledgements()) || isViewOld(nowNanos);
+  }
+
+  private boolean isViewOld(long nowNanos) {
+    return nowNanos - quorums.viewNanos() >= DESCRIBE_NANOS;
   }
 
   private void elect(long nowNanos, StepEffects out) {
@@ -542,10 +539,17 @@ public final class Speaker {
     for (Advertiser advertiser : advertisers) {
       advertiser.prepare(conditions, nowNanos);
     }
-    var delayed = placement.delayed().and(spread.waiting());
+    continuity.update(quorum, nowNanos, out);
     var group =
         new OwnershipReconciler.GroupState(
-            facts, memberTable.isEstablished(), quorum, knowsAll(nowNanos), delayed);
+            facts,
+            memberTable.isEstablished(),
+            quorum,
+            mayGain(nowNanos),
+            placement.delayed().and(spread.waiting()),
+            continuity.headStart.awaited(),
+            continuity.carryOver,
+            isolation.permitHeld());
     ownership.place(placement.standings());
     stale.update(facts, nowNanos, out);
     ownership.resume(restarts.isResuming());
@@ -578,16 +582,14 @@ public final class Speaker {
   }
 
   private Situation situation(long nowNanos) {
-    return new Situation(
+    boolean idle = ownership.table().wanted().isEmpty() && links.all().isEmpty();
+    return Situation.of(
         quorum(nowNanos),
         drainState,
-        own.effective().settled(),
-        settling.isSettled(),
-        own.unconfirmed(),
-        isolation.permitHeld(),
-        isolation.isHailing(),
-        isolation.doubtsWitnessedLinks(),
-        ownership.table().wanted().isEmpty() && links.all().isEmpty(),
+        own,
+        settling,
+        isolation,
+        idle,
         memberTable.isReplaced(),
         l2.answeredElsewhere());
   }

@@ -85,8 +85,13 @@ class SpeakerAddressTest {
     alone.runMillis(2_000);
     assertThat(alone.status().state()).isEqualTo(SpeakerState.ISOLATED);
 
-    alone.step(new Event.ProbeAnswered("eth2", peer, Cast.MACS.first()));
-    alone.runMillis(100);
+    for (int tenths = 0; tenths < 16; tenths++) {
+      assertThat(alone.answers)
+          .as("during the unknown owner's head start")
+          .doesNotContainKey("eth1");
+      alone.step(new Event.ProbeAnswered("eth2", peer, Cast.MACS.first()));
+      alone.runMillis(100);
+    }
     assertThat(alone.answers.get("eth1")).contains(FRONT);
   }
 

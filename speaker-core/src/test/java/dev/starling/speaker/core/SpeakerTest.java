@@ -132,14 +132,11 @@ class SpeakerTest {
   }
 
   @Test
-  void linkThatReturnsSettlesAgain() {
+  void linkThatReturnsWaitsForThePeersButNotForAMissingNode() {
     Hand hand = Hand.settled(PLAN, "a", "b");
     hand.step(new Event.LinkSeen(link(ETH0, false, true)));
     hand.step(new Event.LinkSeen(link(ETH0, true, true)));
-    hand.confirmAll();
-    assertThat(hand.status().state()).isEqualTo(SpeakerState.SETTLING);
     assertThat(hand.answered()).isEmpty();
-    hand.after(1000);
     hand.confirmAll();
     assertThat(hand.answered()).containsExactly(OURS);
   }

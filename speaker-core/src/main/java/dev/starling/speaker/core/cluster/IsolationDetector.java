@@ -28,6 +28,9 @@ public final class IsolationDetector {
    */
   private static final long LAST_CALL_NANOS = 30_000_000L;
 
+  /** One lost probe of the witness, or a slow router, does not mean that a speaker is cut off. */
+  private static final long CUT_OFF_NANOS = WitnessMonitor.ASK_NANOS * 3 / 2;
+
   private final WitnessMonitor witness = new WitnessMonitor();
   private boolean permitHeld = true;
   private long suspicionUntilNanos = NEVER;
@@ -38,6 +41,8 @@ public final class IsolationDetector {
   private final SortedSet<String> doubted = new TreeSet<>();
   private boolean leaveHeard;
   private boolean lacksWitness;
+  private long unansweredNanos = NEVER;
+  private boolean cutOff;
 
   /** The links as they were when the last peer left in order, until a witness answers. */
   private final SortedMap<String, LinkState> provenByLeave = new TreeMap<>();
@@ -104,6 +109,11 @@ public final class IsolationDetector {
     return doubts;
   }
 
+  /** Whether this speaker reaches neither enough observers nor any other neighbour. */
+  public boolean isCutOff() {
+    return cutOff;
+  }
+
   /** Whether one who is alone may claim. */
   public boolean mayClaimAlone() {
     return witness.answers() && called;
@@ -139,6 +149,7 @@ public final class IsolationDetector {
     for (String link : witness.update(needed, links, proven, nowNanos)) {
       effects.add(new Effect.AskWitness(link));
     }
+    followSilence((group.alone() || !permitHeld) && !witness.answers(), nowNanos);
     doubts = group.alone() && witness.verdict() == WitnessMonitor.Verdict.UNWITNESSED;
     lacksWitness =
         group.alone()
@@ -160,6 +171,12 @@ public final class IsolationDetector {
     }
     called = Instants.hasCome(lastCallNanos, nowNanos);
     return effects;
+  }
+
+  private void followSilence(boolean unanswered, long nowNanos) {
+    // The step that ends a silence counts it too, so no deadline is needed.
+    cutOff = unansweredNanos != NEVER && nowNanos - unansweredNanos >= CUT_OFF_NANOS;
+    unansweredNanos = unanswered ? Instants.earlier(unansweredNanos, nowNanos) : NEVER;
   }
 
   private boolean isProvenByLeave(LinkState link) {

@@ -142,6 +142,7 @@ public final class MemberTable {
         }
       }
       told.entrySet().removeIf(entry -> isOutdated(entry.getKey(), entry.getValue().view()));
+      fields.keySet().retainAll(told.keySet());
     }
     told.keySet().retainAll(next.members());
     rejoined.keySet().retainAll(next.members());
@@ -237,6 +238,11 @@ public final class MemberTable {
   /** Whether no member's fields are still to come. */
   public boolean hasAllFields() {
     return fields.keySet().containsAll(others()) || hasOlderMember();
+  }
+
+  /** Whether the fields of this member are not still to come. */
+  public boolean hasFields(MemberId member) {
+    return fields.containsKey(member) || hasOlderMember();
   }
 
   private boolean usesFields(MemberId member) {

@@ -5,9 +5,10 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.time.Instants;
 
 /**
- * Silences this side of a healing partition while it hears a larger group, so that the two sides do
- * not answer at once. The hold-down lasts while that group is heard, because a merge is slow under
- * CPU starvation, but 30 s at most. It starts again if the group is heard after a gap.
+ * Makes this side of a healing partition give way while it hears a larger group: it claims no IP,
+ * and releases those that the other side answers for. The hold-down lasts while that group is
+ * heard, because a merge is slow under CPU starvation, but 30 s at most. It starts again if the
+ * group is heard after a gap.
  */
 public final class MergeHoldDown {
   /** How long to be silent for the sake of a group that was heard, and is heard no more. */

@@ -32,7 +32,7 @@ public record QuorumStatus(
     return 2 * confirmed > expected && !unheard;
   }
 
-  /** Whether it is silent for the sake of a larger group; a majority is the larger one. */
+  /** Whether it gives way to a larger group; a majority is the larger one. */
   public boolean yields() {
     return largerHeard && !majority();
   }
@@ -76,6 +76,10 @@ public record QuorumStatus(
    * Whether an owner keeps an IP of this policy for a moment, though nobody could claim it anew.
    */
   public boolean keeps(boolean unique) {
-    return unique && young && !yields() && 2 * members > expected;
+    if (yields()) {
+      // The owner probes the segment, and releases each IP that the larger group answers for.
+      return !unique && mustAsk() && (witnessed || !isAlone());
+    }
+    return unique && young && 2 * members > expected;
   }
 }

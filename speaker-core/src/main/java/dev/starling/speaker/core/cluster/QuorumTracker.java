@@ -1,6 +1,8 @@
 package dev.starling.speaker.core.cluster;
 
+import dev.starling.membership.MemberId;
 import dev.starling.membership.View;
+import java.util.List;
 
 /** Derives the {@link QuorumStatus} from the current view, its age and the way it came about. */
 public final class QuorumTracker {
@@ -41,13 +43,25 @@ public final class QuorumTracker {
 
   /** Whether the view has more than half of the expected nodes. */
   public boolean isMajority(View view) {
-    return 2 * view.members().stream().filter(it -> members.nodeOf(it) != null).count() > expected;
+    return isMajority(view.members());
+  }
+
+  /** Whether this speaker's side of a merge has more than half of the expected nodes. */
+  public boolean bringsMajority(View merged) {
+    return merged.subgroups().stream()
+        .filter(group -> group.stream().anyMatch(members::isSelf))
+        .anyMatch(this::isMajority);
+  }
+
+  private boolean isMajority(List<MemberId> group) {
+    return 2 * group.stream().filter(it -> members.nodeOf(it) != null).count() > expected;
   }
 
   /** Handles a view before the member table does; {@code kept} excuses a lapsed lease. */
   public void beforeView(View view, boolean kept, long nowNanos) {
     viewHadMajority = (kept || isolation.permitHeld()) && at(nowNanos).majority();
-    viewIsTrusted = isolation.permitHeld() && !view.isMerge();
+    viewIsTrusted =
+        isolation.permitHeld() && (!view.isMerge() || (viewHadMajority && bringsMajority(view)));
     viewNanos = nowNanos;
   }
 

@@ -8,7 +8,8 @@ import dev.starling.speaker.core.time.Instants;
  * view.
  *
  * <p>A speaker that lost its lease and then got a smaller view may itself be cut off. It settles
- * again, and finishes as soon as its witness answers or it has a quorum.
+ * again, and finishes as soon as its witness answers or it has a quorum. A speaker that has settled
+ * before needs no more than the descriptions of its peers.
  */
 public final class Settling {
   /** How much longer to wait for a common view with somebody who was heard. */
@@ -20,6 +21,8 @@ public final class Settling {
   private long sinceNanos;
   private boolean heard;
   private boolean doubting;
+  private boolean hasSettled;
+  private boolean metPeers;
 
   public Settling(long settleNanos) {
     this.settleNanos = settleNanos;
@@ -36,6 +39,11 @@ public final class Settling {
     sinceNanos = nowNanos;
     heard = false;
     doubting = false;
+  }
+
+  /** Sets whether the view has other members, and all of them have described themselves. */
+  public void metPeers(boolean met) {
+    metPeers = met;
   }
 
   /** Starts over in the milder form; one that is waiting already goes on. */
@@ -66,9 +74,10 @@ public final class Settling {
    * @param assured whether it is not this speaker that is cut off
    */
   public void update(boolean complete, boolean assured, long nowNanos) {
-    boolean enough = complete || (doubting && assured) || Instants.hasCome(endNanos(), nowNanos);
-    if (!settled && begun && enough) {
+    boolean enough = complete || (doubting && assured) || (hasSettled && metPeers);
+    if (!settled && begun && (enough || Instants.hasCome(endNanos(), nowNanos))) {
       settled = true;
+      hasSettled = true;
     }
   }
 

@@ -255,7 +255,7 @@ public final class CommandScheduler<T> {
     if (!stopped && news && (held || !lapsed)) {
       observe(election, null, nowNanos);
     }
-    return dispatch();
+    return dispatch(held);
   }
 
   private void observe(Election election, @Nullable String silence, long nowNanos) {
@@ -279,11 +279,11 @@ public final class CommandScheduler<T> {
         });
   }
 
-  private List<Start<T>> dispatch() {
+  private List<Start<T>> dispatch(boolean leased) {
     List<Start<T>> starts = new ArrayList<>();
     // A release without a command frees a claim of another service, hence the second pass.
     for (int pass = 0; pass < 2; pass++) {
-      entries.values().forEach(entry -> dispatch(entry, starts));
+      entries.values().forEach(entry -> dispatch(entry, leased, starts));
     }
     entries
         .values()
@@ -292,10 +292,11 @@ public final class CommandScheduler<T> {
     return starts;
   }
 
-  private void dispatch(Entry entry, List<Start<T>> starts) {
+  private void dispatch(Entry entry, boolean leased, List<Start<T>> starts) {
     Transitions transitions = entry.tracker.transitions();
     while (!running.containsKey(entry) && !transitions.isIdle() && running.size() < RUNNING_MAX) {
-      Transitions.Run run = transitions.poll(this::isInUse);
+      // Without its lease a speaker may win IPs in a view that its peers have left.
+      Transitions.Run run = transitions.poll(ip -> !leased || isInUse(ip));
       if (run == null) {
         return;
       }

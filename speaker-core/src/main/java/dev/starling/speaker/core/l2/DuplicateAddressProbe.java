@@ -197,6 +197,21 @@ public final class DuplicateAddressProbe {
     changes++;
   }
 
+  /**
+   * Probes for each claimed IP at once, and leaves it claimed meanwhile.
+   *
+   * @return false if the IPs are too many for one burst, so that an overlap would last
+   */
+  boolean verify(long nowNanos) {
+    List<Check> claimed = checks.values().stream().filter(each -> each.claimed).toList();
+    for (Check check : claimed) {
+      check.questions = 0;
+      check.waitNanos = WAIT_MIN_NANOS / 4;
+      at(check, nowNanos);
+    }
+    return claimed.size() <= ProbeQueue.BURST;
+  }
+
   /** Begins an election: whatever is not named to {@link #admits} until the end is forgotten. */
   public void begin() {
     round++;

@@ -41,6 +41,7 @@ public final class L2Advertiser implements Advertiser {
       SortedMap<String, SortedSet<String>> usableLinks,
       boolean mustProbe,
       boolean mayProbe,
+      boolean yields,
       long probeChanges,
       List<SortedSet<ServiceIp>> yielded) {}
 
@@ -57,7 +58,7 @@ public final class L2Advertiser implements Advertiser {
 
   private @Nullable Plan plan;
   private boolean missesMajority;
-  private Input input = new Input(Collections.emptySortedMap(), false, false, 0, List.of());
+  private Input input = new Input(Collections.emptySortedMap(), false, false, false, 0, List.of());
   private Assignment assignment = Assignment.NONE;
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private Set<ServiceIp> withheld = Set.of();
@@ -65,6 +66,7 @@ public final class L2Advertiser implements Advertiser {
   private boolean permitHeld = true;
   private boolean draining;
   private boolean lacksWitness;
+  private boolean verifies;
   private boolean mayKeepAnswering;
   private boolean probeAwaitsLinks;
   private boolean answersAreStale;
@@ -254,6 +256,9 @@ public final class L2Advertiser implements Advertiser {
     if (!quorum.mustAsk()) {
       probe.forget();
     }
+    if (quorum.yields() && !input.yields()) {
+      verifies = probe.verify(listening.at(nowNanos));
+    }
     probe.evaluate(quorum.isAlone(), listening.at(nowNanos));
     missesMajority = quorum.missesMajority();
     draining = now.draining();
@@ -261,12 +266,21 @@ public final class L2Advertiser implements Advertiser {
     // Without a quorum the next owner probes first, and would hear this speaker's answers.
     mayKeepAnswering = !quorum.mustAsk() && canServe(now.self());
     // Without a lease no claim stands: peers may have probed and heard nothing.
-    boolean mayProbe = permitHeld && (quorum.silence(false) == null || now.hailing());
+    boolean mayProbe =
+        permitHeld
+            && (quorum.yields()
+                ? verifies && quorum.keeps(false)
+                : quorum.silence(false) == null || now.hailing());
     // A peer outside the view hears of no demotion, and takes only what nobody answers for.
     List<SortedSet<ServiceIp>> yielded = quorum.mustAsk() ? links.incomplete() : List.of();
     var next =
         new Input(
-            links.resolve(now.usableLinks()), quorum.mustAsk(), mayProbe, probe.changes(), yielded);
+            links.resolve(now.usableLinks()),
+            quorum.mustAsk(),
+            mayProbe,
+            quorum.yields(),
+            probe.changes(),
+            yielded);
     if (!next.equals(input)) {
       input = next;
       revision++;
@@ -299,6 +313,14 @@ public final class L2Advertiser implements Advertiser {
   public boolean admits(ClaimRequest request, long nowNanos) {
     if (reserved.containsKey(request.ip()) || isYielded(request.ip())) {
       return false;
+    }
+    if (input.yields()) {
+      // A probe says nothing about the other side's routes.
+      return input.mayProbe()
+          && request.previous() == ClaimRequest.Previous.OWN
+          && !request.service().unique()
+          && !request.service().isRouted()
+          && probe.admits(request.ip(), request.previous(), true, listening.at(nowNanos));
     }
     if (request.service().unique() || !input.mustProbe() || request.service().isRouted()) {
       return true;

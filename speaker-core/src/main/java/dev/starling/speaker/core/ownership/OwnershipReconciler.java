@@ -19,6 +19,7 @@ import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.placement.ClaimDelays;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -39,13 +40,17 @@ public final class OwnershipReconciler {
    *
    * @param established whether a settled member reports that the group has formed
    * @param described whether every member has sent its description, or the wait for it is over
+   * @param leased whether this speaker holds its lease
    */
   public record GroupState(
       SortedMap<String, NodeFacts> facts,
       boolean established,
       QuorumStatus quorum,
       boolean described,
-      ClaimDelays.Delayed delayed) {}
+      ClaimDelays.Delayed delayed,
+      HeadStart.Awaited awaited,
+      MergeCarryOver carryOver,
+      boolean leased) {}
 
   /** All inputs of an election but the plan; equal inputs give an equal result. */
   private record Input(
@@ -54,12 +59,14 @@ public final class OwnershipReconciler {
       @Nullable Silence available,
       @Nullable Silence unique,
       boolean keeps,
+      boolean keepsAvailable,
       boolean described,
       boolean mustAskSoon,
       boolean fencing,
       UniqueGuard.Verdict guard,
       SortedSet<String> leftOut,
       ClaimDelays.Delayed delayed,
+      HeadStart.Awaited awaited,
       long advertiserRevisions) {}
 
   private final String node;
@@ -69,6 +76,7 @@ public final class OwnershipReconciler {
   private final BootstrapBarrier bootstrap;
   private final DrainSuccessors successors;
   private final Claims claims;
+  private final LastOwners lastOwners;
   private final FailoverTracker failovers = new FailoverTracker();
 
   private SortedMap<String, Description> gone = new TreeMap<>();
@@ -77,6 +85,10 @@ public final class OwnershipReconciler {
   private Assignment assignment = Assignment.NONE;
   private UniqueGuard.Verdict guard = UniqueGuard.Verdict.FREE;
   private boolean ownsUnique;
+
+  /** The IPs that the last election left free for their last owners. */
+  private List<ServiceIp> deferred = List.of();
+
   private String epoch = "";
   private long viewNanos;
   private SortedSet<ServiceIp> linkless = new TreeSet<>();
@@ -84,6 +96,7 @@ public final class OwnershipReconciler {
 
   public OwnershipReconciler(
       String node, long leaseNanos, OwnerTable table, List<Advertiser> advertisers) {
+    lastOwners = new LastOwners(node, table);
     this.table = table;
     this.node = node;
     this.advertisers = List.copyOf(advertisers);
@@ -95,6 +108,11 @@ public final class OwnershipReconciler {
 
   public OwnerTable table() {
     return table;
+  }
+
+  /** Returns the IPs that this node owns by the last election. */
+  public Set<ServiceIp> owned() {
+    return assignment.owned().keySet();
   }
 
   /** Returns the latest failovers to this node, newest first. */
@@ -243,7 +261,7 @@ public final class OwnershipReconciler {
     QuorumStatus quorum = group.quorum();
     fencing.update(quorum.majority(), nowNanos);
     bootstrap.update(group.facts(), group.established(), nowNanos);
-    long revisions = 0;
+    long revisions = group.carryOver().revision();
     for (Advertiser advertiser : advertisers) {
       revisions += advertiser.revision();
     }
@@ -254,22 +272,26 @@ public final class OwnershipReconciler {
             quorum.silence(false),
             quorum.silence(true),
             quorum.keeps(true),
+            quorum.keeps(false),
             group.described(),
             quorum.mustAskSoon(),
             fencing.isOpen(nowNanos),
             guard,
             fencing.leftOut(nowNanos),
             group.delayed(),
+            group.awaited(),
             revisions);
     if (!input.equals(lastInput)) {
       lastInput = input;
-      elect(input, quorum, nowNanos, out);
+      elect(input, group, nowNanos, out);
     }
+    NodeFacts self = group.facts().get(node);
+    lastOwners.update(assignment, group.leased(), self != null && self.settled());
     trigger = Claims.Trigger.OTHER;
     return assignment;
   }
 
-  private void elect(Input input, QuorumStatus quorum, long nowNanos, StepEffects out) {
+  private void elect(Input input, GroupState group, long nowNanos, StepEffects out) {
     SortedMap<ServiceIp, String> before = table.owners();
     OwnerTable.Gate gate =
         (want, owner, previous, claimable) ->
@@ -277,9 +299,11 @@ public final class OwnershipReconciler {
                 && !isGuarded(want, owner.equals(previous), input)
                 && (!owner.equals(node) || mayHold(want, previous, claimable, input, nowNanos));
     ownsUnique = false;
+    deferred = new ArrayList<>();
     // A member releases its IPs before it sends its description, so a gain waits for that.
+    String patient = input.described() ? null : node;
     table.elect(
-        input.facts(), quorum, input.described() ? null : node, gate, holder(input), nowNanos);
+        input.facts(), group.quorum(), patient, gate, holder(input, group.carryOver()), nowNanos);
     ownsUnique |=
         table.wanted().values().stream()
             .anyMatch(
@@ -300,8 +324,11 @@ public final class OwnershipReconciler {
     outcome.notes().forEach(out::note);
   }
 
-  private OwnerTable.Holder holder(Input input) {
+  private OwnerTable.Holder holder(Input input, MergeCarryOver carryOver) {
     return (want, previous, winner) -> {
+      if (previous.equals(node) && carryOver.keeps(want)) {
+        return true;
+      }
       // An answer in the name of a host that answers probes needs no witness.
       boolean mayAnswer =
           want.service().unique()
@@ -326,8 +353,12 @@ public final class OwnershipReconciler {
       long nowNanos) {
     if (!node.equals(previous)
         && (bootstrap.isForAnotherNode(want, input.expectedFacts())
-            || input.delayed().covers(want.ip(), want.service())
-            || awaitsASettlingPeer(want, input.delayed().settling()))) {
+            || input.delayed().covers(want.ip(), want.service()))) {
+      return false;
+    }
+    if (!node.equals(previous)
+        && lastOwners.defers(want, previous, input.awaited(), input.facts().keySet())) {
+      deferred.add(want.ip());
       return false;
     }
     var request =
@@ -338,28 +369,6 @@ public final class OwnershipReconciler {
       admitted &= advertiser.admits(request, nowNanos);
     }
     return admitted;
-  }
-
-  /* The peer's file may lack this IP of a together service, and have the others. */
-  private boolean awaitsASettlingPeer(OwnerTable.Wanted want, SortedSet<String> settling) {
-    return !settling.isEmpty()
-        && (isForASettlingPeer(want, settling)
-            || (table.isRefused(want.ip())
-                && table.standings().together(want.ip()).stream()
-                    .map(ip -> table.wanted().get(ip))
-                    .anyMatch(other -> other != null && isForASettlingPeer(other, settling))));
-  }
-
-  /* The last owner resumes at once, unless the peer has served the IP meanwhile. */
-  private boolean isForASettlingPeer(OwnerTable.Wanted want, SortedSet<String> settling) {
-    return !settling.isEmpty()
-        && want.order().stream()
-            .takeWhile(each -> !each.equals(node))
-            .filter(peer -> settling.contains(peer) && want.demand().eligibility().of(peer) != null)
-            .anyMatch(
-                peer ->
-                    table.standings().isHeldBy(peer, want.ip())
-                        || !node.equals(table.lastOwnerBefore(want.ip())));
   }
 
   private static boolean isGuarded(OwnerTable.Wanted want, boolean stays, Input input) {
@@ -393,9 +402,10 @@ public final class OwnershipReconciler {
     return of.draining() ? ClaimRequest.Previous.HANDED_OVER : ClaimRequest.Previous.UNKNOWN;
   }
 
-  /** Returns the IPs that wait for the bootstrap barrier or the fencing delay. */
+  /** Returns the IPs that wait for their last owner, the bootstrap barrier or the fencing delay. */
   public SortedMap<ServiceIp, Silence> silences() {
     SortedMap<ServiceIp, Silence> silences = new TreeMap<>();
+    deferred.forEach(ip -> silences.put(ip, Silence.AWAITING_OWNER));
     Input last = lastInput;
     if (last != null && !last.expectedFacts().isEmpty()) {
       for (OwnerTable.Wanted want : table.wanted().values()) {

@@ -1,65 +1,253 @@
 package dev.starling.speaker.core.placement;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.health.ServiceTracker;
+import dev.starling.speaker.core.placement.Seniority.Level;
 import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The IPs with a failback time that this node declares as its own. A hold outlasts the ownership
- * until another member holds the IP, for a short time: after a merge the owner settles again, and
- * must not lose the IP by that to the node that returns.
+ * The IPs with a failback time that this node served last. A hold lasts through a lost lease, a
+ * lost quorum, settling and a merge. It ends only when another node has served the IP.
  */
 final class Holds {
+  /** How long a hold outlasts a move to a node that declares none. */
   static final long GRACE_NANOS = 3_000_000_000L;
 
-  /** By IP: when the hold ends, or {@link Instants#NEVER} while this node is the owner. */
-  private final Map<ServiceIp, Long> endNanos = new HashMap<>();
+  /** What a member declares. */
+  record Peer(SortedSet<ServiceIp> held, Seniority seniority, boolean settled) {}
 
+  /**
+   * The result of the election. Each test takes the first IP of a service.
+   *
+   * @param moved tests whether another node is the owner
+   * @param inherited tests whether this node's previous speaker was the owner
+   */
+  record Election(
+      Predicate<ServiceIp> owned, Predicate<ServiceIp> moved, Predicate<ServiceIp> inherited) {}
+
+  /** The hold of one service, which all its IPs share. */
+  private static final class Hold {
+    /** What the peers compare. It stays fixed while a merge is resolved. */
+    Level declared = Level.CONFIRMED;
+
+    boolean inherited;
+    boolean unbroken;
+
+    /** Since when the node has not served the IPs; never while it does. */
+    long idleNanos = Instants.NEVER;
+
+    long endNanos = Instants.NEVER;
+
+    /** A senior peer holds the IPs, and this node serves them only until that peer has settled. */
+    boolean outranked;
+  }
+
+  private Map<ServiceIp, Hold> byIp = new HashMap<>();
+  private ServingState state = ServingState.STARTING;
+  private List<Peer> peers = List.of();
+  private boolean peersHaveSettled;
+  private int clock;
+  private int generation;
+  private Seniority seniority = Seniority.UNDECLARED;
+  private @Nullable List<Byte> field;
   private long deadlineNanos = Instants.NEVER;
-  private long barredNanos = Instants.NEVER;
 
-  /** Ends all holds, and takes no new one before {@code untilNanos}. */
-  void forfeit(long untilNanos) {
-    endNanos.clear();
-    barredNanos = untilNanos;
+  /** Takes the circumstances for the next update, and returns whether they are new. */
+  boolean follow(ServingState next) {
+    boolean changed = !next.equals(state);
+    state = next;
+    return changed;
+  }
+
+  /**
+   * Takes the members' declarations for the next update, and returns whether they are new.
+   *
+   * @param allSettled whether every member has settled and declared its holds
+   */
+  boolean observe(List<Peer> members, boolean allSettled) {
+    boolean changed = allSettled != peersHaveSettled || !members.equals(peers);
+    peers = members;
+    peersHaveSettled = allSettled;
+    members.forEach(peer -> clock = Math.max(clock, peer.seniority.generation()));
+    return changed;
+  }
+
+  /** Fixes the level of each hold as it was before this merge. */
+  void merged() {
+    byIp.values().forEach(hold -> hold.declared = levelOf(hold));
+  }
+
+  private Level levelOf(Hold hold) {
+    if (hold.inherited) {
+      return Level.UNCONFIRMED;
+    }
+    if (hold.idleNanos != Instants.NEVER) {
+      return Level.DORMANT;
+    }
+    if (state.quorum()) {
+      return Level.CONFIRMED;
+    }
+    return hold.unbroken ? Level.UNBROKEN : Level.UNCONFIRMED;
   }
 
   /**
    * Follows the election, and returns the held IPs.
    *
-   * @param leaders for each IP with a failback time, the IP whose owner holds it
-   * @param owned tests whether this node owns an IP
-   * @param heldByPeer tests whether a settled peer holds an IP
+   * @param leaders for each IP with a failback time, the first IP of those that share its owner
    */
-  SortedSet<ServiceIp> update(
-      Map<ServiceIp, ServiceIp> leaders,
-      Predicate<ServiceIp> owned,
-      Predicate<ServiceIp> heldByPeer,
-      long nowNanos) {
-    endNanos.keySet().retainAll(leaders.keySet());
-    barredNanos = Instants.hasCome(barredNanos, nowNanos) ? Instants.NEVER : barredNanos;
-    deadlineNanos = barredNanos;
-    if (barredNanos != Instants.NEVER) {
-      return new TreeSet<>();
-    }
+  SortedSet<ServiceIp> update(Map<ServiceIp, ServiceIp> leaders, Election election, long nowNanos) {
+    Map<ServiceIp, List<ServiceIp>> services = new HashMap<>();
     leaders.forEach(
         (ip, leader) -> {
-          Long end = endNanos.get(ip);
-          if (owned.test(leader)) {
-            endNanos.put(ip, Instants.NEVER);
-          } else if (end != null && (Instants.hasCome(end, nowNanos) || heldByPeer.test(leader))) {
-            endNanos.remove(ip);
-          } else if (end != null) {
-            long ends = Instants.earlier(end, nowNanos + GRACE_NANOS);
-            endNanos.put(ip, ends);
-            deadlineNanos = Instants.earlier(deadlineNanos, ends);
+          if (byIp.containsKey(ip)
+              || election.owned.test(leader)
+              || election.inherited.test(leader)) {
+            services.computeIfAbsent(leader, _ -> new ArrayList<>(1)).add(ip);
           }
         });
-    return new TreeSet<>(endNanos.keySet());
+    Map<ServiceIp, Hold> byLeader = new HashMap<>();
+    deadlineNanos = Instants.NEVER;
+    services.forEach(
+        (leader, ips) -> byLeader.compute(leader, (_, _) -> next(leader, ips, election, nowNanos)));
+    byIp = new HashMap<>();
+    leaders.forEach((ip, leader) -> byIp.compute(ip, (_, _) -> byLeader.get(leader)));
+    declare();
+    // The verdict uses the declared levels, so that the two rivals reach the same one.
+    byLeader.forEach(
+        (leader, hold) -> {
+          if (!hold.outranked && isOutranked(hold, services.getOrDefault(leader, List.of()))) {
+            hold.outranked = true;
+            hold.endNanos = nowNanos + GRACE_NANOS;
+          }
+          deadlineNanos = Instants.earlier(deadlineNanos, hold.endNanos);
+        });
+    SortedSet<ServiceIp> held = new TreeSet<>(byIp.keySet());
+    held.removeIf(ip -> byIp.get(ip) instanceof Hold hold && hold.outranked);
+    field = held.isEmpty() ? null : seniority.encode();
+    return held;
+  }
+
+  private @Nullable Hold next(
+      ServiceIp leader, List<ServiceIp> ips, Election election, long nowNanos) {
+    boolean owned = election.owned.test(leader);
+    boolean serves = owned && state.leased();
+    boolean inherited = !owned && election.inherited.test(leader);
+    Hold hold = null;
+    for (int i = 0; hold == null && i < ips.size(); i++) {
+      hold = byIp.get(ips.get(i));
+    }
+    if (hold != null && hold.outranked) {
+      if ((owned || inherited) && !Instants.hasCome(hold.endNanos, nowNanos)) {
+        return hold;
+      }
+      hold = null;
+    }
+    if (hold == null) {
+      if (!serves && !inherited) {
+        return null;
+      }
+      hold = begin(inherited);
+    }
+    hold.inherited = inherited;
+    followService(hold, serves, nowNanos);
+    if (serves && hold.declared != Level.CONFIRMED && isUndisputed(ips)) {
+      hold.declared = Level.CONFIRMED;
+      advanceGeneration();
+    }
+    boolean moved = !owned && !inherited && state.settled() && election.moved.test(leader);
+    hold.endNanos =
+        moved ? Instants.earlier(hold.endNanos, nowNanos + GRACE_NANOS) : Instants.NEVER;
+    boolean over =
+        Instants.hasCome(hold.endNanos, nowNanos) || (!owned && isHeldByAnEqual(ips, hold));
+    return over ? null : hold;
+  }
+
+  private Hold begin(boolean inherited) {
+    var hold = new Hold();
+    if (inherited) {
+      hold.declared = Level.UNCONFIRMED;
+    } else {
+      advanceGeneration();
+    }
+    return hold;
+  }
+
+  /** The IPs that a node takes together share one generation. */
+  private void advanceGeneration() {
+    generation = Math.max(generation, Math.min(clock, Integer.MAX_VALUE - 1) + 1);
+  }
+
+  private void followService(Hold hold, boolean serves, long nowNanos) {
+    if (serves) {
+      // After this time the node has run onRelease.
+      boolean wasReleased =
+          hold.idleNanos != Instants.NEVER
+              && nowNanos - hold.idleNanos >= ServiceTracker.DOUBT_NANOS;
+      hold.unbroken = state.quorum() || (hold.unbroken && !wasReleased);
+      hold.idleNanos = Instants.NEVER;
+    } else if (!state.merging() || !state.leased()) {
+      hold.idleNanos = Instants.earlier(hold.idleNanos, nowNanos);
+    }
+    hold.unbroken &= !state.cutOff();
+  }
+
+  private boolean isUndisputed(List<ServiceIp> ips) {
+    return peersHaveSettled && state.settled() && !anyRival(ips, (_, _) -> true);
+  }
+
+  private boolean isOutranked(Hold hold, List<ServiceIp> ips) {
+    return hold.declared != Level.CONFIRMED
+        && anyRival(ips, (peer, ip) -> peer.seniority.outranks(seniority, ip));
+  }
+
+  /** An ordinary move, or a tie after a merge: the election has chosen the other holder. */
+  private boolean isHeldByAnEqual(List<ServiceIp> ips, Hold hold) {
+    return hold.declared == Level.CONFIRMED
+        && anyRival(
+            ips, (peer, ip) -> peer.settled && peer.seniority.levelOf(ip) == Level.CONFIRMED);
+  }
+
+  private boolean anyRival(List<ServiceIp> ips, BiPredicate<Peer, ServiceIp> test) {
+    for (Peer peer : peers) {
+      for (ServiceIp ip : ips) {
+        if (peer.held.contains(ip) && test.test(peer, ip)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private void declare() {
+    SortedMap<ServiceIp, Level> levels = new TreeMap<>();
+    if (byIp.values().stream().anyMatch(hold -> hold.declared != Level.CONFIRMED)) {
+      byIp.forEach((ip, hold) -> levels.put(ip, hold.declared));
+    }
+    seniority = Seniority.of(generation, levels);
+  }
+
+  /** Whether {@code peer} holds the IP too, and is about to give that hold up. */
+  boolean outranks(Peer peer, ServiceIp ip) {
+    return byIp.get(ip) instanceof Hold hold
+        && !hold.outranked
+        && peer.held.contains(ip)
+        && seniority.outranks(peer.seniority, ip);
+  }
+
+  /** Returns the seniority as a field of the description; null without holds. */
+  @Nullable List<Byte> field() {
+    return field;
   }
 
   long deadlineNanos() {

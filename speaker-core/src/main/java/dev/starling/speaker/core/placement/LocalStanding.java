@@ -4,7 +4,6 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
-import dev.starling.speaker.core.cluster.LocalMemberState;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,13 +13,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /** Derives this node's standing from its settings, its health and how long it has been fit. */
 final class LocalStanding {
   private final String node;
   private final LocalHealth health;
-  private final Holds holds = new Holds();
+  final Holds holds = new Holds();
   final HashKeys keys = new HashKeys();
   private PlacementRules rules = PlacementRules.NONE;
   private List<ServicePlan> ownServices = List.of();
@@ -112,16 +110,19 @@ final class LocalStanding {
         .anyMatch(weight -> weight > 0 && weight < ServiceHealth.FULL_WEIGHT);
   }
 
-  Standing derive(
-      Predicate<ServiceIp> owned, Predicate<ServiceIp> heldByPeer, int bytesMax, long nowNanos) {
+  Standing derive(Holds.Election election, int bytesMax, long nowNanos) {
     stableNanos = Instants.NEVER;
     List<Standing.Entry> entries =
         ownServices.stream()
             .filter(this::needsEntry)
             .flatMap(each -> health.confirmed(each.name(), entry(each, nowNanos)))
             .toList();
-    SortedSet<ServiceIp> held =
-        holds.update(leaders, keys.anyOfService(owned), keys.anyOfService(heldByPeer), nowNanos);
+    var byService =
+        new Holds.Election(
+            keys.anyOfService(election.owned()),
+            keys.anyOfService(election.moved()),
+            keys.anyOfService(election.inherited()));
+    SortedSet<ServiceIp> held = holds.update(leaders, byService, nowNanos);
     Bid fallback = bid(ServiceHealth.HEALTHY, rules.defaults(), fitNanos, nowNanos);
     Standing standing =
         Standing.of(fallback, stableMillis(nowNanos), digest, entries, held, bytesMax);
@@ -182,27 +183,6 @@ final class LocalStanding {
     boolean passed = Instants.hasCome(end, nowNanos);
     stableNanos = passed ? stableNanos : Instants.earlier(stableNanos, end);
     return passed;
-  }
-
-  /**
-   * A view has come while the lease was lost, so a peer may have served this node's IPs. After a
-   * merge that peer first has to settle and declare its holds.
-   */
-  void doubt(boolean merge, long nowNanos) {
-    fitNanos = Instants.NEVER;
-    // Without a merge the bar outlasts only this step, whose election releases the IPs.
-    holds.forfeit(nowNanos + (merge ? LocalMemberState.GAIN_NANOS : 1));
-  }
-
-  /**
-   * Returns the IPs with placement settings or a managed address that {@code standing} does not
-   * hold.
-   */
-  SortedSet<ServiceIp> unheld(Standing standing) {
-    SortedSet<ServiceIp> ips = new TreeSet<>(leaders.keySet());
-    ownServices.forEach(service -> ips.addAll(service.ips()));
-    ips.removeAll(standing.held());
-    return ips;
   }
 
   /** Returns the IPs of the file's placed services that have one in a lost subnet. */

@@ -53,7 +53,7 @@ public final class Placement {
   private SortedMap<String, ServiceRule> shared = Collections.emptySortedMap();
   private SortedMap<ServiceIp, String> owners = new TreeMap<>();
   private final Set<ServiceIp> owned = new HashSet<>();
-  private List<Standing> settledPeers = List.of();
+  private Map<String, Holds.Peer> holders = Map.of();
   private List<String> older = List.of();
   private Set<ServiceIp> inherited = Set.of();
   private Standings standings = Standings.NONE;
@@ -70,7 +70,6 @@ public final class Placement {
   private boolean candidate;
   private boolean wasCandidate;
 
-  private SortedSet<String> settling = new TreeSet<>();
   private boolean managesAddresses;
   private boolean fromFile;
   private boolean ownIsStale;
@@ -103,10 +102,9 @@ public final class Placement {
   public void handle(Event event, long nowNanos) {
     health.handle(event, nowNanos);
 
-    if (event instanceof Event.ViewInstalled(View view)
-        && view.isMerge()
-        && (used || managesAddresses)) {
-      delays.merged(nowNanos);
+    if (event instanceof Event.ViewInstalled(View view) && view.isMerge()) {
+      local.holds.merged();
+      ownIsStale = true;
     }
     if (event instanceof Event.ViewInstalled(View view) && view.members().size() == 1) {
       delays.lostPeers(local.impaired(), nowNanos);
@@ -123,12 +121,15 @@ public final class Placement {
     }
   }
 
-  /** Gives up what this node holds by a failback time: a peer may have served it meanwhile. */
-  public void doubt(View view, long nowNanos) {
-    if (used) {
-      local.doubt(view.isMerge(), nowNanos);
-      ownIsStale = true;
-    }
+  /** Takes the circumstances in which this speaker serves, for the next {@link #update}. */
+  public void follow(ServingState state) {
+    ownIsStale |= local.holds.follow(state) && local.hasFailback();
+  }
+
+  /** Whether a peer holds an IP that this node has the senior hold on. */
+  public boolean outranks(String peer, ServiceIp ip) {
+    Holds.Peer holder = holders.get(peer);
+    return holder != null && local.holds.outranks(holder, ip);
   }
 
   /**
@@ -154,16 +155,7 @@ public final class Placement {
     wasCandidate |= candidate;
     candidate = wanted.settled();
     ownIsStale |= local.describe(wanted, mayClaim, nowNanos);
-    delays.update(mayClaim, members.members().size() == 1, this::unheld, nowNanos);
-  }
-
-  private SortedSet<ServiceIp> unheld() {
-    SortedSet<ServiceIp> ips = local.unheld(own.latest());
-    spreadServices.stream()
-        .flatMap(service -> service.ips().stream())
-        .filter(ip -> !own.latest().share().has(ip))
-        .forEach(ip -> ips.add(ip));
-    return ips;
+    delays.update(members.members().size() == 1, nowNanos);
   }
 
   /** Sets this node's share for the next {@link #update}; null without the even spread. */
@@ -204,7 +196,8 @@ public final class Placement {
       owners = elected;
       bytesMax = room;
       healthRevision = health.revision();
-      derived = local.derive(this::isOwned, this::isHeldByPeer, room, nowNanos);
+      var election = new Holds.Election(owned::contains, owners::containsKey, inherited::contains);
+      derived = local.derive(election, room, nowNanos);
       shareIsNew = true;
       comparisonIsStale = true;
     }
@@ -231,10 +224,6 @@ public final class Placement {
           name -> peers.getOrDefault(name, Standing.NEUTRAL).digest() == own.latest().digest());
     }
     return names;
-  }
-
-  private boolean isOwned(ServiceIp ip) {
-    return owned.contains(ip) || (inherited.contains(ip) && !isHeldByPeer(ip));
   }
 
   /** Returns the IPs that a peer holds by a failback time, or has in its share. */
@@ -273,10 +262,6 @@ public final class Placement {
     inherited = ips;
   }
 
-  private boolean isHeldByPeer(ServiceIp ip) {
-    return settledPeers.stream().anyMatch(peer -> peer.held().contains(ip));
-  }
-
   private void readPeers(long nowNanos) {
     SortedMap<String, Standing> next = new TreeMap<>();
     members
@@ -289,14 +274,11 @@ public final class Placement {
               next.put(name, Objects.requireNonNullElse(read, Standing.NEUTRAL));
             });
     List<Standing> settled = new ArrayList<>();
-    settling = new TreeSet<>();
     SortedSet<String> absent = new TreeSet<>(peers.keySet());
     for (MemberId member : members.others()) {
       Standing standing = next.get(members.nameOf(member));
       absent.remove(members.nameOf(member));
-      if (!members.descriptionOf(member).settled()) {
-        settling.add(members.nameOf(member));
-      } else if (standing != null) {
+      if (members.descriptionOf(member).settled() && standing != null) {
         settled.add(standing);
       }
     }
@@ -318,15 +300,33 @@ public final class Placement {
     }
     boolean changed = !next.equals(peers) || !lacking.equals(older);
     standingsAreStale |= changed;
-    ownIsStale |= changed || !settled.equals(settledPeers);
+    ownIsStale |= changed;
     peers = next;
-    settledPeers = settled;
     older = lacking;
+    readHolders();
+  }
+
+  private void readHolders() {
+    Map<String, List<Byte>> seniorities = members.field(FieldCodec.SENIORITY);
+    Map<String, Holds.Peer> next = new TreeMap<>();
+    boolean allSettled = members.hasAllFields();
+    for (MemberId member : members.others()) {
+      String name = members.nameOf(member);
+      boolean settled = members.descriptionOf(member).settled();
+      allSettled &= settled;
+      SortedSet<ServiceIp> held = peers.getOrDefault(name, Standing.NEUTRAL).held();
+      if (!held.isEmpty()) {
+        next.put(name, new Holds.Peer(held, Seniority.parse(seniorities.get(name)), settled));
+      }
+    }
+    holders = next;
+    ownIsStale |=
+        local.holds.observe(List.copyOf(next.values()), allSettled) && local.hasFailback();
   }
 
   /** Returns the IPs that this node must not claim yet, although it may win them. */
   public ClaimDelays.Delayed delayed() {
-    return delays.delayed(settling);
+    return delays.delayed();
   }
 
   /** Returns the standings to elect by; the same object while they do not change. */
@@ -342,6 +342,16 @@ public final class Placement {
   /** Returns this node's standing as a field of its description; null if it is neutral. */
   public @Nullable List<Byte> field() {
     return own.latest().equals(Standing.NEUTRAL) ? null : own.latest().field();
+  }
+
+  /** Returns the seniority of this node's holds as a field of its description, or null. */
+  public @Nullable List<Byte> seniority() {
+    return older.isEmpty() ? local.holds.field() : null;
+  }
+
+  /** Returns the room to keep for {@link #seniority}, which is derived with the standing. */
+  public int seniorityBytesMax() {
+    return local.hasFailback() ? Seniority.BYTES_MAX : 0;
   }
 
   /** Returns why the placement settings are not in full effect. */

@@ -53,6 +53,10 @@ public final class ElectionReasons {
               "the previous owner might still hold its lease",
               "Ask again; the lease ends within the detection timeout, or within eight timeouts"
                   + " where there are more peers than observers.");
+      case "AWAITING_OWNER" ->
+          new Reason(
+              "the speakers have lost contact, and the last owner may resume first",
+              "Ask again; another node claims the IP after a few seconds.");
       case "CARD_LOST" -> CARD_LOST;
       case "UNIQUE_NEEDS_OBSERVERS" ->
           new Reason(

@@ -34,6 +34,7 @@ public record Suspect(String code, boolean routed) {
           "ISOLATED",
           "ASKING",
           "SUCCESSION",
+          "AWAITING_OWNER",
           "YIELDING",
           "LOCAL_STALL",
           "SETTLING" ->

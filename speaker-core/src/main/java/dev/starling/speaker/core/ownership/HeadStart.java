@@ -1,0 +1,264 @@
+package dev.starling.speaker.core.ownership;
+
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Stall;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.FieldCodec;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for which nodes this speaker keeps IPs free, so that the last owner resumes first after a
+ * disturbance. An owner whose host is silent while this speaker is connected gets no head start, so
+ * a power cut costs no time.
+ */
+public final class HeadStart {
+  /** For an owner whose host answers: time to probe for its IPs and to claim them again. */
+  static final long RESUME_NANOS = 500_000_000L;
+
+  /** After this speaker was cut off. A kernel retries a failed neighbour only once a second. */
+  static final long RECONNECT_NANOS = 1_500_000_000L;
+
+  /** For an owner whose speaker runs: time to merge, or to settle again. */
+  static final long REJOIN_NANOS = 2_000_000_000L;
+
+  private static final List<Byte> CUT_OFF = List.of((byte) 1);
+
+  /**
+   * The nodes that have a head start.
+   *
+   * @param allAbsent whether every node outside the view has one, because this speaker was cut off
+   * @param absent the nodes outside the view that have shown a sign of life
+   * @param settling the members that settle again
+   * @param arriving those of them that have only just begun to
+   */
+  public record Awaited(
+      boolean allAbsent, Set<String> absent, Set<String> settling, Set<String> arriving) {
+    static final Awaited NONE = new Awaited(false, Set.of(), Set.of(), Set.of());
+  }
+
+  private final MemberTable members;
+
+  /** The silent members whose hosts answer, each with the start of its silence. */
+  private final Map<MemberId, Long> stalled = new HashMap<>();
+
+  /** Those of them whose speakers answer on the segment. */
+  private final Set<MemberId> answering = new HashSet<>();
+
+  /** The nodes that left while this speaker had no majority to confirm their failure. */
+  private final Set<String> unconfirmed = new HashSet<>();
+
+  /** When the head start of each absent node ends. */
+  private final Map<String, Long> absentEndNanos = new HashMap<>();
+
+  /** When each absent node's speaker was last heard. */
+  private final Map<String, Long> heardNanos = new HashMap<>();
+
+  /** The members that will count as settling again if they are not settled. */
+  private final Set<MemberId> known = new HashSet<>();
+
+  private final Map<MemberId, Long> settlingSinceNanos = new HashMap<>();
+
+  /** The members that a merge has brought since this speaker was cut off. */
+  private final Set<MemberId> met = new HashSet<>();
+
+  private final long timeoutNanos;
+  private List<MemberId> previousMembers = List.of();
+  private long membersRevision = -1;
+  private boolean leased = true;
+  private long leaseLostNanos = Instants.NEVER;
+  private long leaseRegainedNanos = Instants.NEVER;
+  private long reconnectEndNanos = Instants.NEVER;
+  private Awaited awaited = Awaited.NONE;
+  private long deadlineNanos = Instants.NEVER;
+
+  public HeadStart(MemberTable members, long timeoutNanos) {
+    this.members = members;
+    this.timeoutNanos = timeoutNanos;
+  }
+
+  /** Records the evidence of an event. */
+  public void handle(Event event, long nowNanos) {
+    switch (event) {
+      case Event.StallChanged(Stall stall) -> stallChanged(stall, nowNanos);
+      case Event.PortClosed(MemberId member) -> forget(member);
+      case Event.PermitChanged(boolean held) -> {
+        leased = held;
+        leaseLostNanos = held ? leaseLostNanos : nowNanos;
+        leaseRegainedNanos = nowNanos;
+      }
+      case Event.ForeignClaim claim when claim.states() && !stalled.isEmpty() -> {
+        MemberId member = members.claimant(claim.mac());
+        if (member != null && stalled.containsKey(member)) {
+          answering.add(member);
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private void stallChanged(Stall stall, long nowNanos) {
+    switch (stall.phase()) {
+      case STALLED -> stalled.put(stall.member(), nowNanos - stall.silentNanos());
+      case RESUMED, HOST_SILENT -> forget(stall.member());
+      case LATE, EXPIRED, REVOKED -> {}
+    }
+  }
+
+  private void forget(MemberId member) {
+    stalled.remove(member);
+    answering.remove(member);
+  }
+
+  /**
+   * Handles a view, after the member table has.
+   *
+   * @param majority whether the view has more than half of the expected nodes
+   */
+  public void viewInstalled(View view, boolean majority, boolean complete, long nowNanos) {
+    stalled.forEach(
+        (member, sinceNanos) -> {
+          if (!view.members().contains(member)
+              && mayBeFit(member, sinceNanos, majority, nowNanos)) {
+            absentEndNanos.put(members.nameOf(member), nowNanos + RESUME_NANOS);
+          }
+        });
+    stalled.keySet().retainAll(view.members());
+    answering.retainAll(view.members());
+    if (majority) {
+      unconfirmed.forEach(node -> absentEndNanos.putIfAbsent(node, nowNanos + RESUME_NANOS));
+      unconfirmed.clear();
+    } else {
+      unconfirmed.addAll(members.names(previousMembers));
+      unconfirmed.retainAll(members.knownNodes());
+    }
+    List<String> present = members.names(view.members());
+    unconfirmed.removeAll(present);
+    absentEndNanos.keySet().removeAll(present);
+    heardNanos.keySet().removeAll(present);
+    if (view.isMerge()) {
+      known.addAll(members.others());
+      members.others().stream().filter(it -> !previousMembers.contains(it)).forEach(met::add);
+    }
+    previousMembers = view.members();
+    reconnectEndNanos = complete ? Instants.NEVER : reconnectEndNanos;
+  }
+
+  /** Whether the silence of a member whose host answers may be this speaker's own fault. */
+  private boolean mayBeFit(MemberId member, long sinceNanos, boolean majority, long nowNanos) {
+    boolean lostLease =
+        leaseLostNanos != Instants.NEVER
+            && (!leased || leaseRegainedNanos + timeoutNanos - sinceNanos > 0);
+    if (majority) {
+      return lostLease;
+    }
+    // The last of a pair loses its lease at the end of any grace.
+    return answering.contains(member) || (lostLease && nowNanos - leaseLostNanos > timeoutNanos);
+  }
+
+  /** Returns the silent members whose speakers may be running. */
+  public Set<String> unproven() {
+    if (stalled.size() == answering.size()) {
+      return Set.of();
+    }
+    return Set.copyOf(
+        members.names(stalled.keySet().stream().filter(it -> !answering.contains(it)).toList()));
+  }
+
+  /** The speaker of an expected node was heard outside the view, so a merge will follow. */
+  public void outsiderHeard(String node, boolean majority, long nowNanos) {
+    Long last = heardNanos.put(node, nowNanos);
+    boolean first = last == null || nowNanos - last > REJOIN_NANOS;
+    if (first && (!majority || awaited.allAbsent || absentEndNanos.containsKey(node))) {
+      absentEndNanos.put(node, nowNanos + REJOIN_NANOS);
+    }
+  }
+
+  /** Derives who has a head start, before the speaker describes itself. */
+  public void update(boolean isCutOff, long nowNanos) {
+    if (isCutOff) {
+      reconnectEndNanos = nowNanos + RECONNECT_NANOS;
+      met.clear();
+    }
+    if (membersRevision != members.revision()) {
+      membersRevision = members.revision();
+      readMembers(nowNanos);
+    }
+    deadlineNanos = Instants.NEVER;
+    reconnectEndNanos = runs(reconnectEndNanos, nowNanos) ? reconnectEndNanos : Instants.NEVER;
+    absentEndNanos.values().removeIf(end -> !runs(end, nowNanos));
+    settlingSinceNanos.values().removeIf(since -> !runs(since + REJOIN_NANOS, nowNanos));
+    boolean allAbsent = reconnectEndNanos != Instants.NEVER;
+    if (deadlineNanos == Instants.NEVER) {
+      awaited = Awaited.NONE;
+      return;
+    }
+    Set<String> settling = new HashSet<>();
+    Set<String> arriving = new HashSet<>();
+    settlingSinceNanos.forEach(
+        (member, since) -> {
+          settling.add(members.nameOf(member));
+          if (runs(since + RESUME_NANOS, nowNanos)) {
+            arriving.add(members.nameOf(member));
+          }
+        });
+    awaited = new Awaited(allAbsent, Set.copyOf(absentEndNanos.keySet()), settling, arriving);
+  }
+
+  /** Whether a wait goes on; its end then becomes a deadline. */
+  private boolean runs(long endNanos, long nowNanos) {
+    boolean runs = endNanos != Instants.NEVER && !Instants.hasCome(endNanos, nowNanos);
+    deadlineNanos = runs ? Instants.earlier(deadlineNanos, endNanos) : deadlineNanos;
+    return runs;
+  }
+
+  private void readMembers(long nowNanos) {
+    Set<MemberId> others = new HashSet<>(members.others());
+    known.retainAll(others);
+    met.retainAll(others);
+    settlingSinceNanos.keySet().retainAll(others);
+    heardNanos.keySet().retainAll(members.knownNodes());
+    for (MemberId member : others) {
+      if (members.descriptionOf(member).settled()) {
+        known.add(member);
+        settlingSinceNanos.remove(member);
+      } else if (known.remove(member)) {
+        settlingSinceNanos.put(member, nowNanos);
+      }
+    }
+    if (reconnectEndNanos != Instants.NEVER && metAConnectedMember()) {
+      reconnectEndNanos = Instants.NEVER;
+    }
+  }
+
+  /** Such a member knows who has failed, and releases its IPs to this speaker without a wait. */
+  private boolean metAConnectedMember() {
+    Set<String> alsoCutOff = members.field(FieldCodec.CUT_OFF).keySet();
+    return met.stream()
+        .anyMatch(
+            member ->
+                members.descriptionOf(member).settled()
+                    && members.hasFields(member)
+                    && !alsoCutOff.contains(members.nameOf(member)));
+  }
+
+  public Awaited awaited() {
+    return awaited;
+  }
+
+  /** Returns the field that tells the peers of {@link Awaited#allAbsent}, or null. */
+  public @Nullable List<Byte> field() {
+    return reconnectEndNanos == Instants.NEVER ? null : CUT_OFF;
+  }
+
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+}

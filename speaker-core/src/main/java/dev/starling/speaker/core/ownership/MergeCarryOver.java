@@ -1,0 +1,101 @@
+package dev.starling.speaker.core.ownership;
+
+import dev.starling.election.Election;
+import dev.starling.election.NodeFacts;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.Description;
+import dev.starling.speaker.core.cluster.LocalMemberState;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.placement.Placement;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Lets a speaker on the smaller side of a merge answer for its IPs while it settles again. Its
+ * probes have just shown that the larger side does not serve them. It releases an IP as soon as it
+ * knows a better candidate, which waits for its acknowledgement.
+ */
+public final class MergeCarryOver {
+  /** Ends before the peers stop waiting for the acknowledgement. */
+  static final long LIMIT_NANOS = 400_000_000L;
+
+  private final String node;
+  private final MemberTable members;
+  private final LocalMemberState own;
+  private final Placement placement;
+  private final Set<ServiceIp> ips = new HashSet<>();
+  private SortedMap<String, NodeFacts> candidates = new TreeMap<>();
+  private long endNanos = Instants.NEVER;
+  private long membersRevision;
+  private long revision;
+
+  public MergeCarryOver(
+      String node, MemberTable members, LocalMemberState own, Placement placement) {
+    this.node = node;
+    this.members = members;
+    this.own = own;
+    this.placement = placement;
+  }
+
+  /** Starts at a merge, with the IPs that this speaker has kept through the hold-down. */
+  public void begin(Set<ServiceIp> owned, long nowNanos) {
+    ips.clear();
+    ips.addAll(owned);
+    endNanos = ips.isEmpty() ? Instants.NEVER : nowNanos + LIMIT_NANOS;
+    membersRevision = -1;
+  }
+
+  /** Prepares an election. */
+  public void update(boolean leased, long nowNanos) {
+    if (endNanos == Instants.NEVER) {
+      return;
+    }
+    if (!leased
+        || own.effective().settled()
+        || members.hasOlderMember()
+        || members.isReplaced()
+        || Instants.hasCome(endNanos, nowNanos)) {
+      begin(Set.of(), nowNanos);
+      revision++;
+      return;
+    }
+    Description self = own.effective();
+    candidates =
+        members.facts(
+            new Description(true, self.draining(), self.usableLinks(), self.lostSubnets()));
+    for (MemberId member : members.others()) {
+      // A member's first description in a view lacks its standing.
+      if (!members.hasFields(member)) {
+        candidates.remove(members.nameOf(member));
+      }
+    }
+    revision += membersRevision == members.revision() ? 0 : 1;
+    membersRevision = members.revision();
+  }
+
+  /** Whether the IP stays with this node, which has lost the election only by settling. */
+  boolean keeps(OwnerTable.Wanted want) {
+    if (!ips.contains(want.ip())) {
+      return false;
+    }
+    SortedMap<String, NodeFacts> rivals = new TreeMap<>(candidates);
+    rivals.keySet().removeIf(peer -> placement.outranks(peer, want.ip()));
+    if (!node.equals(Election.owner(want.demand(), want.order(), rivals))) {
+      ips.remove(want.ip());
+    }
+    return ips.contains(want.ip());
+  }
+
+  /** Returns a counter that grows whenever the election must run again. */
+  long revision() {
+    return revision;
+  }
+
+  public long deadlineNanos() {
+    return endNanos;
+  }
+}
