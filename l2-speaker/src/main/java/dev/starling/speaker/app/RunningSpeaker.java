@@ -419,7 +419,8 @@ final class RunningSpeaker {
   }
 
   private void warmUp() {
-    WarmUps.failover(loop::isCalm, kernel.isUsed() || inForce.connections().isOn(), heap);
+    boolean checks = inForce.services().stream().anyMatch(each -> !each.checks().isEmpty());
+    WarmUps.failover(loop::isCalm, kernel.isUsed() || inForce.connections().isOn(), checks, heap);
   }
 
   private boolean isKeySettled(ConfigReloader reloading) {

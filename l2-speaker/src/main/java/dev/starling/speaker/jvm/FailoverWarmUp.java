@@ -30,8 +30,15 @@ import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.connections.KernelReport;
 import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.health.CheckResult;
+import dev.starling.speaker.core.health.Reruns;
+import dev.starling.speaker.core.health.RunHistory;
+import dev.starling.speaker.core.health.Thresholds;
 import dev.starling.speaker.core.l2.LinkAddresses;
 import dev.starling.speaker.core.placement.PlacementRules;
+import dev.starling.speaker.core.placement.Preference;
+import dev.starling.speaker.core.placement.ServiceHealth;
+import dev.starling.speaker.core.placement.ServiceRule;
 import dev.starling.speaker.loop.EffectExecutor;
 import dev.starling.speaker.loop.EventQueue;
 import dev.starling.speaker.loop.FramePermit;
@@ -49,6 +56,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,8 +80,10 @@ final class FailoverWarmUp {
   private final Loop loop;
   private final InMemoryLink link;
   private final boolean connections;
+  private final EffectExecutor executor;
   private @Nullable Throwable broken;
   private long views;
+  private long descriptions;
   private long now;
 
   private FailoverWarmUp(NotificationDispatcher notifications, boolean connections) {
@@ -97,15 +107,15 @@ final class FailoverWarmUp {
     Speaker core =
         new Speaker(
             members.getFirst(), NODES.getFirst(), new Speaker.Patience(SETTLE_NANOS, 0), 1, now);
-    var executor =
+    executor =
         new EffectExecutor(ports, _ -> {}, membership, notifications, () -> {}, _ -> {}, this::now);
     executor.askKernelBy(this::applyRules);
     loop = new Loop(queue, core, executor, this::now, permit, cause -> broken = cause);
-    configure(ips);
+    configure(ips, PlacementRules.NONE);
     queue.post(new Event.LinkSeen(port.state()));
   }
 
-  private void configure(SortedSet<ServiceIp> ips) {
+  private void configure(SortedSet<ServiceIp> ips, PlacementRules placement) {
     var service = ServicePlan.alike("web", ips, new TreeSet<>(List.of(LINK)), null, false);
     ServiceIp own = ServiceIp.of("192.0.2.11");
     Set<InetAddress> peers = Set.of(ServiceIp.of("192.0.2.12").address());
@@ -122,7 +132,7 @@ final class FailoverWarmUp {
             policy,
             true,
             true,
-            PlacementRules.NONE,
+            placement,
             Map.of(),
             BgpPlan.NONE,
             kept));
@@ -174,6 +184,47 @@ final class FailoverWarmUp {
     }
   }
 
+  /**
+   * Fails and recovers a health check in turn. The peers echo this speaker's challenges and
+   * answers, so it plays both parts.
+   *
+   * @return how many runs of checks the speaker has asked for
+   */
+  static int runChecks(Runnable giveWay) throws InterruptedException {
+    try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
+      return new FailoverWarmUp(notifications, false).changeHealth(giveWay);
+    }
+  }
+
+  private int changeHealth(Runnable giveWay) throws InterruptedException {
+    var runs = new AtomicInteger();
+    RunHistory passing = RunHistory.NONE.after(CheckResult.PASSED, Thresholds.DEFAULT, 0, 0);
+    Reruns<String> reruns = new Reruns<>(_ -> passing);
+    executor.runChecksBy(
+        request -> {
+          runs.incrementAndGet();
+          var _ = reruns.open(request, List.of(new Reruns.Check<>("check", "check", 1)), 0);
+          reruns.finish(0).forEach(queue::post);
+        });
+    var rule = new ServiceRule(Preference.NONE, null, ServiceHealth.DEMOTED);
+    configure(ips(), new PlacementRules(Preference.NONE, new TreeMap<>(Map.of("web", rule))));
+    ViewId view = install(members);
+    for (int round = 0; round < 2 * ROUNDS; round++) {
+      giveWay.run();
+      ServiceHealth health = round % 2 == 0 ? ServiceHealth.HEALTHY : ServiceHealth.DEMOTED;
+      queue.post(new Event.HealthChanged("web", health, 1, round % 2, SETTLE_NANOS));
+      // The peers send the challenge, the answer and the new standing.
+      for (int message = 0; message < 3; message++) {
+        pass();
+        echo(members, view);
+      }
+    }
+    if (broken != null) {
+      throw new IllegalStateException("in the warm-up of health checks", broken);
+    }
+    return runs.get();
+  }
+
   /** All three meet; the second is lost, and comes back. */
   private void runRound() throws InterruptedException {
     install(members);
@@ -191,15 +242,21 @@ final class FailoverWarmUp {
     pass();
   }
 
-  private void install(List<MemberId> present) throws InterruptedException {
+  private ViewId install(List<MemberId> present) throws InterruptedException {
     ViewId id = new ViewId(members.getFirst(), ++views);
     events.viewInstalled(new View(id, present, List.of()), now);
     turnAll();
+    echo(present, id);
+    return id;
+  }
+
+  private void echo(List<MemberId> present, ViewId id) throws InterruptedException {
+    descriptions++;
     Description description = new Description(true, false, new TreeSet<>(List.of(LINK)));
     for (MemberId member : present.subList(1, present.size())) {
       var plain =
           new PeerMessage.Described(
-              views, id, description, true, Capability.addTo(new TreeSet<>()));
+              descriptions, id, description, true, Capability.addTo(new TreeSet<>()));
       PeerMessage said = new PeerMessage.Extended(plain, membership.lastFields());
       events.messageReceived(member, PeerMessage.encode(said), now);
     }

@@ -48,14 +48,19 @@ public final class WarmUps {
    *
    * @param calm whether the speaker has time for it
    * @param connections whether its failovers keep connections
+   * @param checks whether a service has health checks
    * @param heap has the thread afterwards
    */
-  public static void failover(BooleanSupplier calm, boolean connections, HeapKeeper heap) {
+  public static void failover(
+      BooleanSupplier calm, boolean connections, boolean checks, HeapKeeper heap) {
     start(
         () -> {
           try {
             long latestNanos = System.nanoTime() + GIVE_WAY_NANOS;
             var _ = FailoverWarmUp.run(connections, () -> giveWay(calm, latestNanos));
+            if (checks) {
+              var _ = FailoverWarmUp.runChecks(() -> giveWay(calm, latestNanos));
+            }
             heap.collect();
             LOG.atInfo()
                 .addKeyValue("event", "warmed-up")

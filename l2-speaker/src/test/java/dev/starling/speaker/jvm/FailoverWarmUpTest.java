@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,5 +24,10 @@ class FailoverWarmUpTest {
               assertThat(flight.from()).isEqualTo("n2");
               assertThat(flight.firstFrameNanos()).isNotZero();
             });
+  }
+
+  @Test
+  void mostChangesOfHealthGoThroughAChallenge() throws InterruptedException {
+    assertThat(FailoverWarmUp.runChecks(() -> {})).isGreaterThan(60);
   }
 }
