@@ -55,6 +55,8 @@ final class MixedHistory {
         history.rest();
         history.invariants.checkSpread();
       }
+      history.begin("shared check", history.hosts.getFirst(), _ -> history.failSharedServer());
+      history.rest();
       if (history.settings.drains()) {
         history.clients.close();
         history.pass(7_000);
@@ -96,6 +98,13 @@ final class MixedHistory {
   private void toggleHealth(MixedHost host) {
     changes(host, host.sick);
     host.setSick(!host.sick);
+  }
+
+  /** A server that all hosts check fails and returns. That is no cause for a move. */
+  private void failSharedServer() {
+    hosts.forEach(host -> host.setSharedServerDown(true));
+    pass(random.nextLong(200, 3_000));
+    hosts.forEach(host -> host.setSharedServerDown(false));
   }
 
   private void toggleDrain(MixedHost host) {

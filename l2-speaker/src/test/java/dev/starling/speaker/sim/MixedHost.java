@@ -61,6 +61,8 @@ final class MixedHost {
   private CommandScheduler<Hooks> commands;
   private CommandScheduler.Election election = CommandScheduler.Election.NONE;
   private boolean tested;
+  private boolean sharedServerIsDown;
+  private boolean sharedCheckFails;
   private OwnerCheck ownerCheck = newOwnerCheck();
 
   MixedHost(int index, Cluster cluster, MixedSettings settings, SplittableRandom random) {
@@ -145,6 +147,20 @@ final class MixedHost {
     cluster.whenAwake(node(), this::postHealth);
   }
 
+  /** The server that all hosts check fails or returns. The next regular run notices that. */
+  void setSharedServerDown(boolean down) {
+    sharedServerIsDown = down;
+    later(node(), random.nextLong(1_500) * MS, this::runSharedCheck);
+  }
+
+  private void runSharedCheck() {
+    if (sharedCheckFails != sharedServerIsDown) {
+      sharedCheckFails = sharedServerIsDown;
+      cluster.say(name + " sees the shared server " + (sharedCheckFails ? "fail" : "return"));
+      postHealth();
+    }
+  }
+
   private void postHealth() {
     if (!tested) {
       return;
@@ -157,6 +173,7 @@ final class MixedHost {
               String service = options.name();
               Penalty sum = settings.minorCheckFails() ? MINOR : Penalty.NONE;
               sum = sick ? sum.plus(options.checks().getFirst().penalty()) : sum;
+              sum = service.equals("db") && sharedCheckFails ? sum.plus(MINOR) : sum;
               if (service.equals("db") && isBackingOff()) {
                 sum = sum.plus(options.checks().getLast().penalty());
               }
@@ -166,6 +183,7 @@ final class MixedHost {
   }
 
   private void rerunChecks(Effect.RunChecks request) {
+    runSharedCheck();
     cluster.step(node(), new Event.ChecksRan(request.id(), false));
   }
 
