@@ -32,7 +32,9 @@ final class MixedHost {
   private static final Penalty MINOR = Penalty.of(ServiceHealth.DEMOTED, 15);
 
   /** How long a check may take to follow a change. */
-  private static final long LAG = 4_000 * MS;
+  private static final long LAG_NANOS = 4_000_000_000L;
+
+  private static final long RUN_NANOS = 1_000_000;
 
   final int index;
   final String name;
@@ -178,7 +180,8 @@ final class MixedHost {
                 sum = sum.plus(options.checks().getLast().penalty());
               }
               cluster.step(
-                  node(), new Event.HealthChanged(service, sum.health(), sum.weight(), -1, LAG));
+                  node(),
+                  new Event.HealthChanged(service, sum.health(), sum.weight(), -1, LAG_NANOS));
             });
   }
 
@@ -251,7 +254,7 @@ final class MixedHost {
         // The loop has stopped, so the process cannot merge back in its last moments.
         cluster.pause(index, 100);
       } else if (effect instanceof Effect.RunChecks request) {
-        later(node, MS, () -> rerunChecks(request));
+        later(node, RUN_NANOS, () -> rerunChecks(request));
       } else if (effect instanceof Effect.Leave) {
         commands.stop();
         runCommands();

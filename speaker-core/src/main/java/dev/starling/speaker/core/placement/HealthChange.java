@@ -178,8 +178,10 @@ final class HealthChange {
     if (moves && (!missing || isFailure())) {
       retrying = true;
       deadlineNanos = starting ? deadlineNanos : nowNanos + waitNanos();
-      // A slow retry would delay the failover, so it needs a sign that the fault was shared.
-      return new Effect.RunChecks(open.id(), name, open.failing(), open.passing(), !unsteady);
+      // The checks in question have the opposite state on this node. A slow retry would delay
+      // the failover, so it needs a sign that the fault was shared.
+      return new Effect.RunChecks(
+          open.id(), name, /* passing= */ open.failing(), /* failing= */ open.passing(), !unsteady);
     }
     if (missing) {
       deadlineNanos = Instants.earlier(deadlineNanos, nowNanos + waitNanos());
