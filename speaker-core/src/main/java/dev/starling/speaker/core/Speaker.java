@@ -100,6 +100,7 @@ public final class Speaker {
   private final MembershipChanges membership;
   private final Connectivity connectivity;
   private final Continuity continuity;
+  private final Handover handover;
   private final List<Part> parts = new ArrayList<>();
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
@@ -185,6 +186,7 @@ public final class Speaker {
     connectivity =
         new Connectivity(
             memberTable, quorums, links, linkChecks, isolation, bgp, restarts, listening);
+    handover = new Handover(memberTable, own, exchange, drainState, restarts, table);
     registerParts();
   }
 
@@ -222,7 +224,7 @@ public final class Speaker {
             .advances((now, _) -> spread.advance(() -> isCalm(now), now)),
         Part.due(this::electionDeadlineNanos).advances(this::elect),
         Part.due(own::deadlineNanos).advances(this::describeOutcome),
-        Part.due(drainState::deadlineNanos).advances(this::finishDrain),
+        Part.due(drainState::deadlineNanos).advances(handover::finish),
         Part.UNTIMED.advances(this::reportState));
     advertisers.forEach(advertiser -> parts.add(Part.of(advertiser)));
   }
@@ -238,7 +240,7 @@ public final class Speaker {
         part.stage().advance(nowNanos, out);
       }
     } else if (!drainState.hasLeft()) {
-      leaveIfAsked(nowNanos, out);
+      handover.leaveIfAsked(nowNanos, out);
     }
     List<Effect> effects = connections.finish(out.all(), nowNanos);
     effects = connections.delayRoutes(addresses.finish(effects, nowNanos));
@@ -404,14 +406,6 @@ public final class Speaker {
     }
   }
 
-  private void leaveIfAsked(long nowNanos, StepEffects out) {
-    if (drainState.isLeaving() && drainState.leaveAtOnce()) {
-      out.leave();
-    } else if (restarts.leaveAtOnce()) {
-      out.restart(restarts.state(nowNanos));
-    }
-  }
-
   private void followRestarts(long nowNanos, StepEffects out) {
     restarts.forEachHeard((name, heardNanos) -> ownership.held(name, heardNanos, nowNanos));
     restarts.update(own, stalls.isAnyPeerSilent(), nowNanos, out);
@@ -563,18 +557,6 @@ public final class Speaker {
       advertiser.reconcile(assignment, nowNanos, out);
     }
     owners = ownership.owners(owners, current, memberTable, own.effective().settled());
-  }
-
-  private void finishDrain(long nowNanos, StepEffects out) {
-    if (drainState.isDraining() && own.effective().draining()) {
-      int unowned = ownership.table().unowned();
-      drainState.handedOver(own.missing(), unowned, nowNanos).forEach(out::note);
-    }
-    if (drainState.leaveIfDue(memberTable.others().isEmpty(), nowNanos)) {
-      out.leave();
-    } else if (restarts.leaveIfDue(exchange, nowNanos)) {
-      out.restart(restarts.state(nowNanos));
-    }
   }
 
   private QuorumStatus quorum(long nowNanos) {
