@@ -107,6 +107,7 @@ class ParsersTest {
           Map.entry("dev.starling.netfilter.wake.Segments", "SegmentsFuzzTest"),
           Map.entry(SPEAKER + "core.bgp.RouteReport", "RouteReportFuzzTest"),
           Map.entry(SPEAKER + "core.restart.RestartField", "RestartFieldFuzzTest"),
+          Map.entry(SPEAKER + "core.damping.DampingField", "DampingFieldFuzzTest"),
           Map.entry(SPEAKER + "core.ExtensionFields", "PeerMessageFuzzTest"),
           Map.entry(SPEAKER + "core.PeerMessage", "PeerMessageFuzzTest"),
           Map.entry(SPEAKER + "core.FieldCodec", "LinkReportFuzzTest"),

@@ -72,6 +72,9 @@ public final class Samples {
           new Note.ConnectionDrainEnded("10.0.0.80", 1, 4, "expired"),
           new Note.StallBegan("n2", 3_000),
           new Note.StallEnded("n2", "resumed", 640),
+          new Note.DampingBegan("", 2, 5_000),
+          new Note.DampingBegan("web", 3, 10_000),
+          new Note.DampingEnded("web"),
           new Note.DrainFinished(0, 0, 180),
           new Note.DrainFinished(2, 3, 1000));
 

@@ -391,6 +391,7 @@ final class RunningSpeaker {
         new Event.RestartConfigured(
             config.restartGrace().toNanos(), config.detection().hostProbe()));
     queue.post(new Event.StallConfigured(config.detection().stallGrace().toNanos()));
+    queue.post(new Event.DampingConfigured(config.failbackDamping()));
     bgp.configureRestart(config.restartGrace(), this::isSettled);
   }
 

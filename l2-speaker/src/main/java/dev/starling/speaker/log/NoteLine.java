@@ -73,6 +73,8 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
       case Note.StallEnded ended -> stallEnded(ended);
       case Note.ConnectionDrainBegan began -> connectionDrainBegan(began);
       case Note.ConnectionDrainEnded ended -> connectionDrainEnded(ended);
+      case Note.DampingBegan began -> dampingBegan(began);
+      case Note.DampingEnded(String service) -> dampingEnded(service);
       case Note.GraceBegan began -> graceBegan(began);
       case Note.GraceEnded ended -> graceEnded(ended);
       case Note.GraceUnsupported(List<String> nodes) -> graceUnsupported(nodes);
@@ -270,6 +272,27 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
                 + after(ended.millis())
                 + ": "
                 + ended.outcome());
+  }
+
+  private static NoteLine dampingBegan(Note.DampingBegan began) {
+    return new Draft("damping-began", Level.WARN)
+        .with("service", began.service())
+        .with("failures", began.failures())
+        .with("delayMillis", began.delayMillis())
+        .says(
+            (began.service().isEmpty() ? "this node" : began.service() + " on this node")
+                + " has failed "
+                + began.failures()
+                + " times; it takes IPs back once it has been fit for "
+                + began.delayMillis()
+                + " ms");
+  }
+
+  private static NoteLine dampingEnded(String service) {
+    return new Draft("damping-ended", Level.INFO)
+        .with("service", service)
+        .says(
+            "the failback delay of " + (service.isEmpty() ? "this node" : service) + " has ended");
   }
 
   private static NoteLine graceBegan(Note.GraceBegan began) {

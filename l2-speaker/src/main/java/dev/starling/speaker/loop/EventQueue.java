@@ -164,6 +164,7 @@ public final class EventQueue {
       case Event.RestartRequested _ -> "RestartRequested";
       case Event.Restored _ -> "Restored";
       case Event.StallConfigured _ -> "StallConfigured";
+      case Event.DampingConfigured _ -> "DampingConfigured";
       case Event.StallChanged _ -> "StallChanged";
       case Event.PortClosed _ -> "PortClosed";
       case Event.SignOfLife _ -> "SignOfLife";

@@ -201,6 +201,7 @@ public final class Metrics {
               RestartMetrics.TABLE,
               ConnectionMetrics.TABLE,
               StallMetrics.TABLE,
+              DampingMetrics.TABLE,
               HostProbeMetrics.TABLE,
               BgpMetrics.TABLE,
               AssignMetrics.TABLE,

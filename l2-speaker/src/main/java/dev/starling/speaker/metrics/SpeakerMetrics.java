@@ -58,6 +58,7 @@ public final class SpeakerMetrics {
     counters.add(Metrics.RELEASES, 0);
     counters.add(Metrics.PERMIT_LOST, 0);
     counters.add(Metrics.BAD_MESSAGES, 0);
+    counters.add(DampingMetrics.IMPOSED, 0);
   }
 
   /** Counts a note. */
@@ -82,7 +83,8 @@ public final class SpeakerMetrics {
       case Note.ConnectionDrainEnded ended -> ConnectionMetrics.count(ended, counters);
       case Note.GraceEnded ended -> counters.add(RestartMetrics.ENDED, 1, word(ended.reason()));
       case Note.StallEnded ended -> StallMetrics.count(ended, counters);
-      case Note.GraceBegan _, Note.StallBegan _, Note.GraceUnsupported _ -> {}
+      case Note.DampingBegan _ -> counters.add(DampingMetrics.IMPOSED, 1);
+      case Note.GraceBegan _, Note.StallBegan _, Note.GraceUnsupported _, Note.DampingEnded _ -> {}
     }
   }
 
@@ -107,6 +109,7 @@ public final class SpeakerMetrics {
     links(sample, status, needed);
     edges(sample, scrape.edges());
     RestartMetrics.sample(status.restarts(), sample);
+    DampingMetrics.sample(status, sample);
     ConnectionMetrics.sample(status.connections(), sample);
     HostProbeMetrics.sample(status.membership().hostProbe(), sample);
     BgpMetrics.sample(status.bgp(), sample);

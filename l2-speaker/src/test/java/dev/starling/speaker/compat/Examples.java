@@ -43,6 +43,8 @@ final class Examples {
         new Note.ConnectionDrainEnded("10.0.0.80", 1, 4, "expired"),
         new Note.StallBegan("n2", 3_000),
         new Note.StallEnded("n2", "resumed", 640),
+        new Note.DampingBegan("web", 2, 5_000),
+        new Note.DampingEnded("web"),
         new Note.UnknownMember("n9"),
         new Note.Claimed(IP, "web", FlightRecord.Cause.DEATH, "n2"),
         new Note.Released(IP, "web", "moved", "n3"),

@@ -176,7 +176,13 @@ final class TroubledCluster implements AutoCloseable {
         .problems(problems)
         .diagnosis(
             new Diagnosis(
-                links, List.of(), List.of(), graces, StallStatus.NONE, ConnectionStatus.NONE))
+                links,
+                List.of(),
+                List.of(),
+                graces,
+                StallStatus.NONE,
+                ConnectionStatus.NONE,
+                List.of()))
         .warnings(List.of(new Problem("address", "", "It is odd.", "Look.")))
         .applications(kubernetes ? ApplicationStatus.NONE : ApplicationSamples.failing())
         .kubernetes(kubernetes ? KUBERNETES : null)

@@ -46,6 +46,9 @@ class NoteLineTest {
       INFO connection-drain-ended: the connection drain of 10.0.0.80 has ended with 4 open: expired
       INFO stall-began: the speaker of n2 is silent, but its host answers; the node keeps its IPs for up to 3000 ms
       WARN stall-ended: the stall of n2 has ended after 640 ms: resumed
+      WARN damping-began: this node has failed 2 times; it takes IPs back once it has been fit for 5000 ms
+      WARN damping-began: web on this node has failed 3 times; it takes IPs back once it has been fit for 10000 ms
+      INFO damping-ended: the failback delay of web has ended
       INFO drain-finished: drained after 180 ms: every IP has its owner
       WARN drain-finished: drained after 1000 ms: nobody owns 3 of the IPs; not confirmed by 2 of the other speakers
       """;

@@ -4,6 +4,7 @@ import dev.starling.membership.Problem;
 import dev.starling.speaker.core.bgp.BgpAdvertiser;
 import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.connections.Connections;
+import dev.starling.speaker.core.damping.FailbackDamping;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.placement.Placement;
@@ -27,6 +28,7 @@ record DescriptionFields(
     BgpAdvertiser bgp,
     RestartGrace restarts,
     StallGrace stalls,
+    FailbackDamping damping,
     StalePlans stale,
     Connections connections,
     HeadStart headStart) {
@@ -38,6 +40,7 @@ record DescriptionFields(
             + placement.challenges().bytesMax()
             + size(bgp.field())
             + size(stale.field())
+            + size(damping.field())
             + size(headStart.field())
             + placement.seniorityBytesMax()
             + size(stalls.field());
@@ -65,7 +68,8 @@ record DescriptionFields(
         serviceLists.problems(),
         restarts.graces(),
         stalls.stalls(),
-        connections.status());
+        connections.status(),
+        damping.delays());
   }
 
   SortedMap<Integer, List<Byte>> all() {
@@ -81,6 +85,7 @@ record DescriptionFields(
     fields.compute(FieldCodec.CONNECTIONS, (_, _) -> connections.field());
     fields.compute(FieldCodec.SENIORITY, (_, _) -> placement.seniority());
     fields.compute(FieldCodec.CUT_OFF, (_, _) -> headStart.field());
+    fields.compute(FieldCodec.DAMPING, (_, _) -> damping.field());
     return fields;
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.speaker.core;
 
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.connections.ConnectionStatus;
+import dev.starling.speaker.core.damping.FailbackDelay;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.stall.StallStatus;
@@ -19,6 +20,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param linkProblems the problems of this node's links
  * @param differences how the peers' files differ; one thread at a time may put them into words
  * @param graces the nodes that keep their IPs while their speakers restart
+ * @param failbackDelays of this node and the other members
  */
 @Internal
 public record Diagnosis(
@@ -27,7 +29,8 @@ public record Diagnosis(
     List<Supplier<Problem>> differences,
     List<Grace> graces,
     StallStatus stalls,
-    ConnectionStatus connections) {
+    ConnectionStatus connections,
+    List<FailbackDelay> failbackDelays) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
       new Diagnosis(
@@ -36,7 +39,8 @@ public record Diagnosis(
           List.of(),
           List.of(),
           StallStatus.NONE,
-          ConnectionStatus.NONE);
+          ConnectionStatus.NONE,
+          List.of());
 
   /** Returns all problems. The first call may take long. */
   public List<Problem> problems() {

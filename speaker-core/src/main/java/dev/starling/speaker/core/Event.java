@@ -308,6 +308,10 @@ public sealed interface Event {
   @Internal
   record StallConfigured(long graceNanos) implements Event {}
 
+  /** The setting {@code failbackDamping}. It is off until this event. */
+  @Internal
+  record DampingConfigured(boolean enabled) implements Event {}
+
   /** See {@link Membership.Listener#stallChanged}. */
   @Internal
   record StallChanged(Stall stall) implements Event {}

@@ -44,6 +44,9 @@ public final class FieldCodec {
   /** The field with a member's health challenges, and its answers to those of its peers. */
   public static final int HEALTH_CHALLENGES = 11;
 
+  /** The field with a member's failback delays, and the failures that it has counted for peers. */
+  public static final int DAMPING = 12;
+
   /** The field of a member that was just cut off, and so does not know which nodes have failed. */
   public static final int CUT_OFF = 13;
 

@@ -93,6 +93,18 @@ public sealed interface Note {
   @Internal
   record ConnectionDrainEnded(String ip, int ips, int connections, String reason) implements Note {}
 
+  /**
+   * After so many {@code failures} this node must be fit for a time before it takes IPs back.
+   *
+   * @param service empty for all services
+   */
+  @Internal
+  record DampingBegan(String service, int failures, long delayMillis) implements Note {}
+
+  /** The delay of {@link DampingBegan} has passed, or was lifted. */
+  @Internal
+  record DampingEnded(String service) implements Note {}
+
   /** This speaker drains instead of a restart, because older speakers run on {@code nodes}. */
   @Internal
   record GraceUnsupported(List<String> nodes) implements Note {}

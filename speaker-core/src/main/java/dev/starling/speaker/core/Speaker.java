@@ -21,6 +21,7 @@ import dev.starling.speaker.core.cluster.QuorumTracker;
 import dev.starling.speaker.core.cluster.Settling;
 import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.connections.Connections;
+import dev.starling.speaker.core.damping.FailbackDamping;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.l2.LinkTable;
@@ -93,6 +94,7 @@ public final class Speaker {
   private final HostAddresses addresses;
   private final RestartGrace restarts;
   private final StallGrace stalls;
+  private final FailbackDamping damping;
   private final StalePlans stale;
   private final Connections connections;
   private final StateClock clock;
@@ -104,6 +106,7 @@ public final class Speaker {
   private final List<Part> parts = new ArrayList<>();
   private final ListeningClock listening = new ListeningClock();
   private final LinkTable links = new LinkTable();
+  private final OwnerTable table = new OwnerTable();
 
   private @Nullable Plan plan;
   private @Nullable Owners owners;
@@ -142,7 +145,6 @@ public final class Speaker {
     settling = new Settling(patience.settleNanos());
     l2 = new L2Advertiser(node, memberTable, links, listening, seed);
     bgp = new BgpAdvertiser(memberTable, exchange, placement.health());
-    var table = new OwnerTable();
     linkChecks = new LinkChecks(node, memberTable, table);
     var shared = new RestartGrace.Parts(memberTable, drainState, linkChecks, placement, listening);
     restarts = new RestartGrace(node, lease, shared, table, bgp::keptRoutesOf);
@@ -154,6 +156,7 @@ public final class Speaker {
     continuity = new Continuity(node, memberTable, own, isolation, placement, probe, lease);
     ownership = new OwnershipReconciler(node, lease, table, advertisers);
     spread = new EvenSpread(node, memberTable, own, placement, ownership, restarts);
+    damping = new FailbackDamping(node, memberTable, own, table, placement, restarts::isRestarting);
     serviceLists = new ServiceLists(node, memberTable, ownership.table());
     stale = new StalePlans(node, memberTable, exchange, ownership);
     connections = new Connections(node, memberTable, table, placement.health());
@@ -167,6 +170,7 @@ public final class Speaker {
             bgp,
             restarts,
             stalls,
+            damping,
             stale,
             connections,
             continuity.headStart);
@@ -202,6 +206,7 @@ public final class Speaker {
             .handles((event, now, _) -> guard.handle(event, now))
             .advances((now, _) -> guard.update(now)),
         Part.due(stale::deadlineNanos).handles((event, now, _) -> stale.handle(event, now)),
+        Part.due(damping::deadlineNanos).handles((event, now, _) -> damping.handle(event, now)),
         // This installs views, so the parts above still see the previous members.
         Part.UNTIMED.handles(this::handle),
         Part.due(placement::deadlineNanos).handles((event, now, _) -> placement.handle(event, now)),
@@ -412,6 +417,7 @@ public final class Speaker {
   }
 
   private void describeOutcome(long nowNanos, StepEffects out) {
+    damping.elected(nowNanos, out);
     place(nowNanos);
     if (own.updateAttributes(
         ownership.isCutShort(), links.macs(), memberTable.others(), nowNanos)) {
@@ -477,7 +483,9 @@ public final class Speaker {
             drainState.isDraining(),
             links.advertisedNames(),
             links.lostSubnets());
-    placement.describe(wanted, quorum(nowNanos).silence(false) == null, nowNanos);
+    boolean mayClaim = quorum(nowNanos).silence(false) == null;
+    damping.describe(wanted, mayClaim, nowNanos, out);
+    placement.describe(wanted, mayClaim, nowNanos);
     place(nowNanos);
     boolean changed = own.describe(wanted, memberTable.others(), nowNanos);
     if (viewIsNew && !changed) {
@@ -503,7 +511,8 @@ public final class Speaker {
   }
 
   private boolean knowsAll(long nowNanos) {
-    return (memberTable.knowsAll() && placement.knowsPeers()) || isViewOld(nowNanos);
+    return (memberTable.knowsAll() && placement.knowsPeers() && damping.knowsPeers())
+        || isViewOld(nowNanos);
   }
 
   private boolean mayGain(long nowNanos) {

@@ -140,6 +140,7 @@ public final class StatusTable {
                 + " expected, "
                 + (status.majority() ? "a majority" : "no majority"));
     status.restarts().forEach(this::restart);
+    status.damping().forEach(this::damping);
     Long left = permit.remainingMillis();
     line(
         "permit",
@@ -174,6 +175,19 @@ public final class StatusTable {
             + "; this node answers for "
             + grace.answering()
             + " of them");
+  }
+
+  private void damping(NodeStatus.Damping delay) {
+    Long left = delay.remainingMillis();
+    line(
+        "damping",
+        (delay.service().isEmpty() ? "" : delay.service() + " on ")
+            + delay.node()
+            + " has failed "
+            + delay.failures()
+            + " times; failback waits "
+            + age(delay.delayMillis())
+            + (left == null ? " after the recovery" : ", " + age(left) + " left"));
   }
 
   private void refusal(NodeStatus.Config config) {

@@ -8,6 +8,7 @@ import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.MappedList;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.connections.ConnectionStatus;
+import dev.starling.speaker.core.damping.FailbackDelay;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.log.FlightStory;
@@ -129,6 +130,7 @@ public final class StatusAssembler {
         new NodeStatus.Permit(core.permit().held(), leaseMillis == -1 ? null : leaseMillis),
         core.view(),
         diagnosis.graces().stream().map(this::restart).toList(),
+        diagnosis.failbackDelays().stream().map(this::damping).toList(),
         core.links().stream().map(this::link).toList(),
         new MappedList<>(core.ips(), this::ip),
         new ConnectionsStatus(drains(), reset, diagnosis.connections().coverage()),
@@ -176,6 +178,15 @@ public final class StatusAssembler {
         grace.holders().size(),
         grace.answered().size(),
         grace);
+  }
+
+  private NodeStatus.Damping damping(FailbackDelay delay) {
+    return new NodeStatus.Damping(
+        delay.node(),
+        delay.service(),
+        delay.failures(),
+        delay.delayMillis(),
+        delay.leftMillis(core.atNanos()));
   }
 
   private NodeStatus.Link link(SpeakerStatus.LinkStatus link) {

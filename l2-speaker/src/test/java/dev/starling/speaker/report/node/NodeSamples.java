@@ -17,9 +17,11 @@ import dev.starling.speaker.apps.hooks.ApplicationSamples;
 import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Diagnosis;
 import dev.starling.speaker.core.connections.ConnectionStatus;
+import dev.starling.speaker.core.damping.FailbackDelay;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
 import dev.starling.speaker.core.stall.StallStatus;
+import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.kube.KindStatus;
 import dev.starling.speaker.kube.KubeStatus;
 import dev.starling.speaker.kube.deadnode.rules.Guard;
@@ -92,7 +94,10 @@ public final class NodeSamples {
               "",
               List.of(
                   new StallStatus.Entry("n2", Stall.Phase.RESUMED, -12_400_000_000L, 640_000_000))),
-          connections());
+          connections(),
+          List.of(
+              new FailbackDelay("n1", "web", 2, Instants.NEVER),
+              new FailbackDelay("n3", "", 3, 7_000_000_000L)));
   private static final List<Problem> PROBLEMS =
       List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
   private static final AddressReport ADDRESSES =

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -81,6 +82,11 @@ final class Holds {
     peersHaveSettled = allSettled;
     members.forEach(peer -> clock = Math.max(clock, peer.seniority.generation()));
     return changed;
+  }
+
+  /** Ends the holds on all other IPs. The next update holds those again that this node serves. */
+  void retain(Set<ServiceIp> ips) {
+    byIp.keySet().retainAll(ips);
   }
 
   /** Fixes the level of each hold as it was before this merge. */

@@ -3,6 +3,7 @@ package dev.starling.speaker.core.placement;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Derives this node's standing from its settings, its health and how long it has been fit. */
 final class LocalStanding {
@@ -21,6 +23,8 @@ final class LocalStanding {
   final Holds holds = new Holds();
   final HashKeys keys = new HashKeys();
   private PlacementRules rules = PlacementRules.NONE;
+  private @Nullable Plan plan;
+  private Damped damped = Damped.NONE;
   private List<ServicePlan> ownServices = List.of();
   private SortedSet<Duration> sharedTimes = new TreeSet<>();
   private Map<ServiceIp, ServiceIp> leaders = new HashMap<>();
@@ -42,7 +46,8 @@ final class LocalStanding {
     digest = RulesComparison.digest(changed);
     ownServices = new ArrayList<>();
     sharedTimes = new TreeSet<>();
-    leaders = new HashMap<>();
+    plan = changed.plan();
+    leaders = leadersOfHeldIps(damped);
     for (ServicePlan service : changed.plan().services()) {
       ServiceRule rule = ruleOf(service);
       if (changed.fromFile()
@@ -53,25 +58,49 @@ final class LocalStanding {
       if (failback.isZero()) {
         continue;
       }
-      for (ServiceIp ip : service.ips()) {
-        leaders.put(ip, Objects.requireNonNullElse(rule.leader(), service.keyOf(ip)));
-      }
       if (!changed.fromFile()
           && rule.preference().failback() != null
           && !failback.equals(Preference.NEVER)) {
         sharedTimes.add(failback);
       }
     }
+  }
+
+  /** Returns the leader of each IP that has a failback time, or is covered by {@code waiting}. */
+  private Map<ServiceIp, ServiceIp> leadersOfHeldIps(Damped waiting) {
+    Map<ServiceIp, ServiceIp> byIp = new HashMap<>();
+    if (plan == null) {
+      return byIp;
+    }
+    for (ServicePlan service : plan.services()) {
+      if (waiting.covers(service.name()) || !rules.failback(service.name()).isZero()) {
+        ServiceIp leader = ruleOf(service).leader();
+        service.ips().forEach(ip -> byIp.put(ip, leader == null ? service.keyOf(ip) : leader));
+      }
+    }
     // The key of a shared IP may be missing from the plan; the lowest IP of its group then leads.
-    changed
-        .plan()
-        .ipsByKey()
+    plan.ipsByKey()
         .forEach(
             (key, ips) -> {
               if (!ips.contains(key)) {
-                ips.forEach(ip -> leaders.replace(ip, ips.getFirst()));
+                ips.forEach(ip -> byIp.replace(ip, ips.getFirst()));
               }
             });
+    return byIp;
+  }
+
+  /** Sets the delays of {@code failbackDamping}, and returns whether that is a change. */
+  boolean damp(Damped next) {
+    if (next.equals(damped)) {
+      return false;
+    }
+    if (next.failures() > damped.failures()) {
+      // A hold that has outlasted this failure would return its IP without the delay.
+      holds.retain(leadersOfHeldIps(Damped.NONE).keySet());
+    }
+    damped = next;
+    leaders = leadersOfHeldIps(next);
+    return true;
   }
 
   private ServiceRule ruleOf(ServicePlan service) {
@@ -123,7 +152,7 @@ final class LocalStanding {
             keys.anyOfService(election.moved()),
             keys.anyOfService(election.inherited()));
     SortedSet<ServiceIp> held = holds.update(leaders, byService, nowNanos);
-    Bid fallback = bid(ServiceHealth.HEALTHY, rules.defaults(), fitNanos, nowNanos);
+    Bid fallback = bid(ServiceHealth.HEALTHY, rules.defaults(), damped.all(), fitNanos, nowNanos);
     Standing standing =
         Standing.of(fallback, stableMillis(nowNanos), digest, entries, held, bytesMax);
     int ips = entries.stream().mapToInt(entry -> entry.ips().size()).sum();
@@ -133,6 +162,7 @@ final class LocalStanding {
 
   private boolean needsEntry(ServicePlan service) {
     return !ruleOf(service).equals(ServiceRule.NONE)
+        || damped.services().contains(service.name())
         || health.ofAddresses(service.name()) != ServiceHealth.HEALTHY;
   }
 
@@ -146,7 +176,8 @@ final class LocalStanding {
     } else if (since != Instants.NEVER && recovered != Instants.NEVER && recovered - since > 0) {
       since = recovered;
     }
-    Bid bid = bid(state, rule.preference().orElse(rules.defaults()), since, nowNanos);
+    Preference preference = rule.preference().orElse(rules.defaults());
+    Bid bid = bid(state, preference, damped.covers(service.name()), since, nowNanos);
     bid = weighs ? bid.withWeight(health.weight(service.name())) : bid;
     ServiceIp leader = rule.leader();
     List<ServiceIp> ips = new ArrayList<>(service.ips());
@@ -157,13 +188,17 @@ final class LocalStanding {
     return new Standing.Entry(bid, leader != null, ips);
   }
 
-  private Bid bid(ServiceHealth state, Preference preference, long sinceNanos, long nowNanos) {
+  private Bid bid(
+      ServiceHealth state, Preference preference, boolean waits, long sinceNanos, long nowNanos) {
     Duration failback = Objects.requireNonNullElse(preference.failback(), Duration.ZERO);
-    boolean stable = failback.isZero() || hasPassed(failback, sinceNanos, nowNanos);
+    boolean stable = !waits && (failback.isZero() || hasPassed(failback, sinceNanos, nowNanos));
     return new Bid(state, stable, Bid.position(node, preference.nodes()));
   }
 
   private long stableMillis(long nowNanos) {
+    if (damped.all()) {
+      return Standing.DAMPED;
+    }
     long passed = 0;
     for (Duration time : sharedTimes) {
       if (!hasPassed(time, fitNanos, nowNanos)) {

@@ -158,6 +158,11 @@ public final class Placement {
     delays.update(members.members().size() == 1, nowNanos);
   }
 
+  /** Sets the delays of {@code failbackDamping} for the next {@link #update}. */
+  public void damp(Damped next) {
+    ownIsStale |= local.damp(next);
+  }
+
   /** Sets this node's share for the next {@link #update}; null without the even spread. */
   public void declare(@Nullable Share next) {
     share = next;

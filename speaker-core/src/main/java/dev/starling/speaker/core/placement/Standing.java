@@ -27,6 +27,9 @@ final class Standing {
   /** The value of {@link #stableMillis} once every failback time has passed. */
   static final long LONG_AGO = Long.MAX_VALUE;
 
+  /** The value of {@link #stableMillis} that is too short even for a failback time of zero. */
+  static final long DAMPED = -1;
+
   private static final int DEMOTED = 1;
   private static final int EXCLUDED = 2;
   private static final int STABLE = 4;

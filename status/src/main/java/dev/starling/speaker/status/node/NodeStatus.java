@@ -36,6 +36,7 @@ public record NodeStatus(
     Permit permit,
     @Nullable ViewStatus view,
     @Json.OmitEmpty List<Restart> restarts,
+    @Json.OmitEmpty List<Damping> damping,
     List<Link> links,
     List<Ip> ips,
     @Json.OmitEmpty ConnectionsStatus connections,
@@ -75,6 +76,19 @@ public record NodeStatus(
       int ips,
       int answering,
       @Json.Ignore @Nullable Grace grace) {}
+
+  /**
+   * A member that has failed repeatedly, and takes IPs back only after a delay.
+   *
+   * @param service empty if the delay applies to all services
+   * @param remainingMillis null until the node or the service is fit again
+   */
+  public record Damping(
+      String node,
+      @Json.OmitEmpty String service,
+      int failures,
+      long delayMillis,
+      @Nullable Long remainingMillis) {}
 
   /** A link. It {@code reaches} a witness, a peer or none; null if it is not checked. */
   public record Link(

@@ -1,0 +1,29 @@
+package dev.starling.speaker.metrics;
+
+import dev.starling.speaker.status.node.NodeStatus;
+
+/** The metrics of {@code failbackDamping}. */
+final class DampingMetrics {
+  static final MetricTable TABLE = new MetricTable();
+
+  static final Metric IMPOSED =
+      TABLE.counter(
+          "starling_failback_delays_total",
+          "Failback delays that repeated failures have imposed on this node or on one of its services.");
+  private static final Metric LONGEST =
+      TABLE.gauge(
+          "starling_failback_delay_seconds",
+          "The full length of the longest such delay that is in force, or 0.");
+
+  private DampingMetrics() {}
+
+  static void sample(NodeStatus status, Sample sample) {
+    long millis =
+        status.damping().stream()
+            .filter(each -> each.node().equals(status.node()))
+            .mapToLong(NodeStatus.Damping::delayMillis)
+            .max()
+            .orElse(0);
+    sample.set(LONGEST, millis / 1e3);
+  }
+}
