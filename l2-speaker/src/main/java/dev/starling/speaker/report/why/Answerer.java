@@ -126,7 +126,15 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         failedCheck(service).orElse(null),
         node.connections().drains().stream()
             .filter(it -> (whole || it.progress() != null) && it.ip().equals(text))
-            .toList());
+            .toList(),
+        status == null ? List.of() : damping(status.service(), whole));
+  }
+
+  private List<NodeStatus.Damping> damping(String service, boolean whole) {
+    return node.damping().stream()
+        .filter(it -> whole || it.node().equals(node.node()))
+        .filter(it -> it.service().isEmpty() || it.service().equals(service))
+        .toList();
   }
 
   /** A binary search ranks 15 of 20,000 IPs. */

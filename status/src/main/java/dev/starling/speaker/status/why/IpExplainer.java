@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.why;
 
 import dev.starling.speaker.status.node.ConnectionsStatus.Drain;
+import dev.starling.speaker.status.node.NodeStatus.Damping;
 import dev.starling.speaker.status.why.IpFacts.Election;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -184,17 +185,29 @@ final class IpExplainer {
     } else {
       facts.keySet().forEach(node -> excluded.compute(node, (_, _) -> of(node).reason()));
     }
+    SortedMap<String, Damping> delays = DampingReasons.longestByNode(facts);
     Map<Reason, List<String>> groups = new LinkedHashMap<>();
     if (view.grace() != null) {
       excluded.remove(owner);
     }
     excluded.forEach(
         (node, code) -> {
-          Reason reason = checked(node, code, ElectionReasons.exclusion(code));
+          Damping delay = code.equals("FAILBACK") ? delays.remove(node) : null;
+          Reason reason =
+              delay == null
+                  ? checked(node, code, ElectionReasons.exclusion(code))
+                  : DampingReasons.of(delay);
           node(node, null, code, reason.clause());
           groups.computeIfAbsent(reason, _ -> new ArrayList<>()).add(node);
         });
     groups.forEach((reason, names) -> group(names, "is passed over", "are passed over", reason));
+    delays.remove(owner);
+    delays.forEach(
+        (node, delay) -> {
+          if (!DampingReasons.isMoot(excluded.getOrDefault(node, ""))) {
+            details.add(DampingReasons.sentence(delay));
+          }
+        });
     if (!failedCheck(owner).isEmpty()) {
       details.add(owner + " owns it as a last resort" + Prose.aside(failedCheck(owner)) + ".");
       remedy(owner, ElectionReasons.exclusion("UNHEALTHY"));

@@ -2,6 +2,7 @@ package dev.starling.speaker.status.why;
 
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.ConnectionsStatus;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param election null for an IP that has none
  * @param check the service's first failing health check, with its error
  * @param drains the answer to a peer has only the node's own
+ * @param damping the failback delays that apply to the IP; likewise
  */
 public record IpFacts(
     String ip,
@@ -19,7 +21,8 @@ public record IpFacts(
     @Json.Inline @Nullable Election election,
     @Json.OmitNull @Nullable Route route,
     @Nullable String check,
-    @Json.OmitEmpty List<ConnectionsStatus.Drain> drains) {
+    @Json.OmitEmpty List<ConnectionsStatus.Drain> drains,
+    @Json.OmitEmpty List<NodeStatus.Damping> damping) {
 
   /**
    * The election as the node sees it. {@code candidates} and {@code excluded} are null in the

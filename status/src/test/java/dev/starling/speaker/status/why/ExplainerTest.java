@@ -26,6 +26,31 @@ class ExplainerTest {
   }
 
   @Test
+  void aDampedNodeIsNamedWithTheDelayThatEndsLast() throws IOException {
+    String n2 = "{'node':'n2','failures':3,'delayMillis':10000,'remainingMillis':6200}";
+    String shorter =
+        "{'node':'n2','service':'web','failures':2,'delayMillis':5000,'remainingMillis':900}";
+    String n3 = "{'node':'n3','service':'web','failures':2,'delayMillis':5000}";
+    String n4 = "{'node':'n4','failures':2,'delayMillis':5000}";
+    String json =
+        "{'elected':true,'owner':'n1','answering':true,'candidates':['n1'],'excluded':"
+            + "{'n2':'FAILBACK','n3':'UNHEALTHY','n4':'NODE_NOT_LISTED'},'damping':"
+            + List.of(shorter, n2, n3, n4)
+            + "}";
+    SortedMap<String, IpFacts> facts = new TreeMap<>();
+    facts.put("n1", read(json, IpFacts.class));
+    var explainer = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    assertThat(explainer.sentences())
+        .filteredOn(sentence -> sentence.contains("failback"))
+        .containsExactly(
+            "n2 is passed over because the node has failed 3 times, so failbackDamping delays the"
+                + " failback by 10 s (7 s left).",
+            "n3 takes no IP from a working owner yet: a health check has failed 2 times, so"
+                + " failbackDamping delays the failback by 5 s after the recovery.");
+    assertThat(explainer.remedies()).anyMatch(remedy -> remedy.contains("drain and undrain"));
+  }
+
+  @Test
   void aWithheldRouteIsUnconfirmedWhileAMemberIsMute() throws IOException {
     SortedMap<String, IpFacts> facts = new TreeMap<>();
     facts.put("n1", read("{\"route\":{\"withheld\":\"unhealthy\"}}", IpFacts.class));
