@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -67,6 +69,7 @@ public final class Network {
 
   private final String prefix;
   private final Plan plan;
+  private final List<Namespace> namespaces = new CopyOnWriteArrayList<>();
 
   private Network(String prefix, Plan plan) {
     this.prefix = prefix;
@@ -164,6 +167,12 @@ public final class Network {
     return add("deaf", quoted(node));
   }
 
+  /** For {@link #armRules}: undoes {@link #mute} and {@link #deafen} of one node that has both. */
+  public static String restore(String node) {
+    return "delete element bridge lab mute { %1$s }\ndelete element bridge lab deaf { %1$s }\n"
+        .formatted(quoted(node));
+  }
+
   /** For {@link #armRules}: a fifth of all frames that {@code nodes} send is lost, at random. */
   public static String lose(Collection<String> nodes) {
     return add("lossy", quoted(nodes));
@@ -259,6 +268,61 @@ public final class Network {
     }
   }
 
+  /**
+   * Drops the IP packets that arrive at {@code node} for {@code time}, as {@code ufw reload} does;
+   * ARP passes. Returns afterwards, with the moment before.
+   */
+  public long reloadFirewall(String node, Duration time) {
+    return dropFor(node(node), "inet", "input", time);
+  }
+
+  /**
+   * The switch passes no frame for {@code time}, and all ports keep their carrier. Returns
+   * afterwards, with the moment before.
+   */
+  public long pauseSwitch(Duration time) {
+    return dropFor(switchNamespace(), "bridge", "prerouting", time);
+  }
+
+  /** Ends every process in the namespaces of this network, and removes them. */
+  public void remove() {
+    for (Namespace namespace : namespaces) {
+      Command.run(List.of("ip", "netns", "pids", namespace.name()))
+          .lines()
+          .map(Long::parseLong)
+          .filter(pid -> pid != ProcessHandle.current().pid())
+          .forEach(pid -> Posix.signal(pid, Posix.SIGKILL));
+      Command.run(List.of("ip", "netns", "del", namespace.name()));
+    }
+    namespaces.clear();
+  }
+
+  /**
+   * The kernel ends the drop when the set's elements expire, so a busy machine cannot prolong it.
+   */
+  private static long dropFor(Namespace namespace, String family, String hook, Duration time) {
+    List<String> nft = namespace.command(List.of("nft", "-f", "-"));
+    String rules =
+        """
+        table %1$s brief {
+          set cards {
+            type iface_type; flags timeout;
+            elements = { ether timeout %3$sms, loopback timeout %3$sms }
+          }
+          chain in {
+            type filter hook %2$s priority 0;
+            meta iiftype @cards drop
+          }
+        }
+        """
+            .formatted(family, hook, time.toMillis());
+    long nanos = System.nanoTime();
+    Command.run(nft, rules);
+    Patience.pause(time.toMillis());
+    Command.run(nft, "delete table " + family + " brief\n");
+    return nanos;
+  }
+
   /** Puts every cable back and takes every rule away; returns the moment before. */
   public long heal() {
     try (Command ports = armPorts();
@@ -310,6 +374,7 @@ public final class Network {
   private Namespace addNamespace(String machine) {
     Namespace namespace = node(machine);
     Command.run(List.of("ip", "netns", "add", namespace.name()));
+    namespaces.add(namespace);
     namespace.call(Network::setKernel);
     namespace.ip("link set lo up\n");
     return namespace;
@@ -341,6 +406,7 @@ public final class Network {
 
   private void addSwitch() {
     Command.run(List.of("ip", "netns", "add", switchNamespace().name()));
+    namespaces.add(switchNamespace());
     onSwitch(
         """
         link add br0 type bridge forward_delay 0 stp_state 0 mcast_snooping 0

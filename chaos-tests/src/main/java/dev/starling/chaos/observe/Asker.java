@@ -2,6 +2,7 @@ package dev.starling.chaos.observe;
 
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Posix;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,11 +18,11 @@ public final class Asker implements AutoCloseable {
   /** The time between two questions for one service IP. */
   public static final int INTERVAL_MILLIS = 10;
 
-  private static final long INTERVAL_NANOS = INTERVAL_MILLIS * 1_000_000L;
   private static final String FILTER = "inbound and (arp or (icmp6 and ip6[40] == 136))";
 
   private record Asked(long nanos, String ip, List<Question.Answer> answers) {}
 
+  private final long intervalNanos;
   private final String mac;
   private final List<String> ips;
   private final Asked[] asked = new Asked[QuestionFrames.NUMBERS];
@@ -34,6 +35,12 @@ public final class Asker implements AutoCloseable {
    * Starts to ask for {@code ips} from the machine {@code namespace}, whose card is {@code mac}.
    */
   public Asker(Namespace namespace, String mac, List<String> ips) {
+    this(namespace, mac, ips, Duration.ofMillis(INTERVAL_MILLIS));
+  }
+
+  /** The same with another time between two questions for one IP. */
+  public Asker(Namespace namespace, String mac, List<String> ips, Duration interval) {
+    this.intervalNanos = interval.toNanos();
     this.mac = mac;
     this.ips = List.copyOf(ips);
     this.port = new RawPort(namespace, FILTER, this::take);
@@ -77,7 +84,7 @@ public final class Asker implements AutoCloseable {
         // A question that the card did not take is one without replies.
         port.send(QuestionFrames.ask(ip, mac, number));
       }
-      due = Math.max(due + INTERVAL_NANOS, System.nanoTime());
+      due = Math.max(due + intervalNanos, System.nanoTime());
       while (open && System.nanoTime() - due < 0) {
         LockSupport.parkNanos(due - System.nanoTime());
       }
