@@ -1,0 +1,150 @@
+package dev.starling.chaos.history;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.starling.chaos.history.judge.Finding;
+import dev.starling.chaos.history.script.History;
+import dev.starling.chaos.history.script.RandomHistory;
+import dev.starling.chaos.history.script.Scripted;
+import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.show.TextFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code bin/soak --histories} and {@code --script}; the script's help describes the options. */
+@Command(
+    name = "bin/soak",
+    sortOptions = false,
+    footer = {"", "Exit code: 0 all passed, 1 a history or the lab failed, 2 wrong options."})
+public final class HistoryCommand implements Callable<Integer> {
+  private static final String ALL = "all";
+  private static final int HISTORIES_LIMIT = 1_000;
+  private static final int JOBS_LIMIT = 16;
+  private static final int SECONDS_LIMIT = 600;
+  private static final int SEEDS = 1_000_000;
+
+  @Option(names = "--histories", paramLabel = "N")
+  private int count;
+
+  @Option(names = "--script", paramLabel = "NAME")
+  private List<String> scripts = new ArrayList<>();
+
+  @Option(names = "--seed", paramLabel = "N")
+  private long seed = ThreadLocalRandom.current().nextInt(SEEDS);
+
+  @Option(names = "--seconds", paramLabel = "N")
+  private int seconds = RandomHistory.SECONDS;
+
+  @Option(names = "--jobs", paramLabel = "N")
+  private int jobs = 1;
+
+  @Option(names = "--speaker", paramLabel = "PROGRAM")
+  private @Nullable Path speaker;
+
+  @Option(names = "--json", paramLabel = "FILE")
+  private @Nullable Path json;
+
+  @Option(names = "--evidence", paramLabel = "FOLDER")
+  private @Nullable Path evidence;
+
+  private final Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
+
+  /** Runs the command; the exit code is the process's. */
+  public static void main(String[] arguments) {
+    System.exit(new CommandLine(new HistoryCommand()).execute(arguments));
+  }
+
+  @Override
+  public Integer call() {
+    Path launcher = speaker == null ? home.resolve("bin/starling") : speaker.toAbsolutePath();
+    String mistake = mistake(launcher);
+    if (mistake != null) {
+      System.err.println(mistake + "; see bin/soak --help");
+      return 2;
+    }
+    if (count > 0) {
+      System.out.println(
+          "bin/soak --histories " + count + " --seed " + seed + " --seconds " + seconds);
+    }
+    Path folder = evidence == null ? home.resolve("target/soak") : evidence;
+    try (Series series = new Series(home, launcher, folder, HistoryCommand::say)) {
+      List<Outcome> outcomes = series.run(histories(), jobs);
+      long passed = outcomes.stream().filter(Outcome::passed).count();
+      System.out.println(passed + " of " + outcomes.size() + " histories passed.");
+      if (json != null) {
+        TextFile.write(json, TextFile.json(tree(outcomes)));
+      }
+      return passed == outcomes.size() ? 0 : 1;
+    } catch (LabException | CompletionException e) {
+      System.err.println("bin/soak: " + e.getMessage());
+      return 1;
+    }
+  }
+
+  /** The scripted histories that were named, and then the random ones. */
+  List<History> histories() {
+    List<History> histories = new ArrayList<>();
+    for (Scripted each : Scripted.values()) {
+      if (scripts.contains(ALL) || scripts.contains(each.word())) {
+        histories.add(each.history());
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      histories.add(RandomHistory.of(seed + i, seconds));
+    }
+    return histories;
+  }
+
+  private @Nullable String mistake(Path launcher) {
+    List<String> words = Stream.of(Scripted.values()).map(Scripted::word).toList();
+    if (!scripts.stream().allMatch(name -> name.equals(ALL) || words.contains(name))) {
+      return "--script is all or one of " + String.join(", ", words);
+    }
+    if (count < (scripts.isEmpty() ? 1 : 0) || count > HISTORIES_LIMIT) {
+      return "--histories is from 1 to " + HISTORIES_LIMIT;
+    }
+    if (jobs < 1 || jobs > JOBS_LIMIT || seconds < 1 || seconds > SECONDS_LIMIT) {
+      return "--jobs is from 1 to " + JOBS_LIMIT + ", and --seconds from 1 to " + SECONDS_LIMIT;
+    }
+    return Files.isExecutable(launcher) && Files.isRegularFile(launcher)
+        ? null
+        : launcher + " is no program";
+  }
+
+  private static void say(String text) {
+    System.out.println(text);
+  }
+
+  private static ObjectNode tree(List<Outcome> outcomes) {
+    ObjectNode root = JsonNodeFactory.instance.objectNode();
+    ArrayNode histories = root.putArray("histories");
+    for (Outcome outcome : outcomes) {
+      ArrayNode findings =
+          histories
+              .addObject()
+              .put("name", outcome.history().name())
+              .put("passed", outcome.passed())
+              .put("error", outcome.error().orElse(null))
+              .putArray("findings");
+      for (Finding each : outcome.findings()) {
+        findings
+            .addObject()
+            .put("rule", each.rule().words())
+            .put("seconds", each.at())
+            .put("text", each.text());
+      }
+    }
+    return root;
+  }
+}

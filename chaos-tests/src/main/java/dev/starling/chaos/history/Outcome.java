@@ -1,0 +1,47 @@
+package dev.starling.chaos.history;
+
+import dev.starling.chaos.history.judge.Finding;
+import dev.starling.chaos.history.script.History;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The result of one history.
+ *
+ * @param error why it could not be played to its end
+ * @param story its settings and events, for a person
+ */
+public record Outcome(
+    History history, List<Finding> findings, Optional<String> error, String story) {
+  /** Copies the list. */
+  public Outcome {
+    findings = List.copyOf(findings);
+  }
+
+  /** Whether it ran to its end without a finding that fails it. */
+  public boolean passed() {
+    return error.isEmpty() && findings.stream().noneMatch(finding -> finding.rule().fails());
+  }
+
+  /** One line with the number of findings of each rule. */
+  public String summary() {
+    String counts =
+        findings.stream()
+            .collect(Collectors.groupingBy(Finding::rule, Collectors.counting()))
+            .entrySet()
+            .stream()
+            .map(each -> each.getKey().words() + " (" + each.getValue() + ")")
+            .sorted()
+            .collect(Collectors.joining(", "));
+    return "%s %s: %s hosts, %s faults; %s"
+        .formatted(
+            passed() ? "passed" : "FAILED",
+            history.name(),
+            history.setup().hostCount(),
+            history.steps().size(),
+            error
+                .map(_ -> "not played to its end")
+                .orElse(counts.isEmpty() ? "no finding" : counts));
+  }
+}

@@ -1,0 +1,105 @@
+package dev.starling.chaos.history;
+
+import dev.starling.chaos.history.script.History;
+import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.chaos.history.stage.HostSettings;
+import dev.starling.chaos.history.stage.Stage;
+import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.Remains;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** Runs histories, each in a network of its own. One at a time in a JVM; leaves nothing behind. */
+public final class Series implements AutoCloseable {
+  private final String prefix = "stl" + ProcessHandle.current().pid();
+  private final AtomicInteger started = new AtomicInteger();
+  private final Path launcher;
+  private final Path evidence;
+  private final Consumer<String> say;
+  private final Remains remains;
+
+  /**
+   * Prepares a series.
+   *
+   * @param home the project's folder
+   * @param launcher the {@code bin/starling} of the build to judge
+   * @param evidence gets a folder with the story and the logs of each history that has a finding
+   * @param say is told each result, and the story of each failed history
+   */
+  public Series(Path home, Path launcher, Path evidence, Consumer<String> say) {
+    this.launcher = launcher;
+    this.evidence = evidence;
+    this.say = say;
+    this.remains = Remains.of(home, prefix);
+  }
+
+  /** Runs the histories, {@code jobs} at a time, and returns their outcomes in the same order. */
+  public List<Outcome> run(List<History> histories, int jobs) {
+    boolean knowsDamping =
+        histories.stream().noneMatch(each -> each.setup().has(Option.NO_DAMPING))
+            || HostSettings.knowsDamping(launcher, newFolder());
+    try (ExecutorService pool = Executors.newFixedThreadPool(jobs)) {
+      List<CompletableFuture<Outcome>> running =
+          histories.stream()
+              .map(each -> knowsDamping ? each : each.with(each.setup().without(Option.NO_DAMPING)))
+              .map(each -> CompletableFuture.supplyAsync(() -> run(each), pool))
+              .toList();
+      return running.stream().map(CompletableFuture::join).toList();
+    }
+  }
+
+  @Override
+  public void close() {
+    remains.close();
+  }
+
+  private Outcome run(History history) {
+    Path folder = newFolder();
+    try (Stage stage =
+        new Stage(history.setup(), prefix + "-" + folder.getFileName(), folder, launcher)) {
+      Outcome outcome = new Performance(history, stage).run();
+      String report = outcome.summary();
+      if (!outcome.passed() || !outcome.findings().isEmpty()) {
+        Path saved = save(outcome, stage);
+        report +=
+            (outcome.passed() ? "" : "\n" + outcome.story()) + "  (story and logs: " + saved + ")";
+      }
+      say.accept(report);
+      return outcome;
+    }
+  }
+
+  private Path newFolder() {
+    Path folder = remains.folder().resolve("h" + started.incrementAndGet());
+    try {
+      return Files.createDirectory(folder);
+    } catch (IOException e) {
+      throw new LabException("cannot make " + folder, e);
+    }
+  }
+
+  private Path save(Outcome outcome, Stage stage) {
+    Path folder = evidence.resolve("history-" + outcome.history().name());
+    try {
+      Files.createDirectories(folder);
+      Files.writeString(folder.resolve("story"), outcome.summary() + "\n" + outcome.story());
+      for (String host : outcome.history().setup().hosts()) {
+        Files.copy(
+            stage.files().log(host),
+            folder.resolve(host + ".log"),
+            StandardCopyOption.REPLACE_EXISTING);
+      }
+      return folder;
+    } catch (IOException e) {
+      throw new LabException("cannot save the logs in " + folder, e);
+    }
+  }
+}

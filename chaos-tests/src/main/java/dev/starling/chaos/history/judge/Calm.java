@@ -1,0 +1,57 @@
+package dev.starling.chaos.history.judge;
+
+import dev.starling.chaos.history.script.Service;
+import dev.starling.chaos.history.script.Setup;
+import dev.starling.chaos.history.script.Setup.Option;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** What holds before the first fault, and again some time after the last. */
+public final class Calm {
+  private Calm() {}
+
+  /** What is amiss in the newest observations; empty if the cluster is calm. */
+  public static Optional<String> flaw(Observations seen) {
+    for (String ip : Service.allIps()) {
+      Set<String> named = newest(seen.repliesFor(ip));
+      Set<String> reached = newest(seen.requestsTo(ip));
+      if (named.size() != 1 || !named.equals(reached)) {
+        return Optional.of(
+            "%s answer for %s, and a request reaches %s".formatted(named, ip, reached));
+      }
+    }
+    Set<String> web = newest(seen.requestsTo(Service.WEB.ips().getFirst()));
+    if (!web.equals(newest(seen.requestsTo(Service.WEB.ips().getLast())))) {
+      return Optional.of("the IPs of web are on different hosts");
+    }
+    Set<String> promoted = newest(PrimaryRules.promoted(seen));
+    Set<String> owner = newest(seen.requestsTo(Service.DB.ips().getFirst()));
+    if (!promoted.equals(owner)) {
+      return Optional.of("%s are promoted, and %s serves the database".formatted(promoted, owner));
+    }
+    if (mustBeOnPreferred(seen) && !web.contains(seen.setup().prefer().getFirst())) {
+      return Optional.of(
+          "web is on %s, and not on the preferred %s"
+              .formatted(web, seen.setup().prefer().getFirst()));
+    }
+    return seen.verdicts().entrySet().stream()
+        .map(verdict -> verdict.getKey() + " says " + verdict.getValue())
+        .sorted()
+        .findFirst();
+  }
+
+  /** Damping delays the return to a host that has failed more than once. */
+  private static boolean mustBeOnPreferred(Observations seen) {
+    Setup setup = seen.setup();
+    return !setup.prefer().isEmpty()
+        && setup.failsBack(Service.WEB)
+        && (setup.has(Option.NO_DAMPING)
+            || new Excuses(seen).failures(setup.prefer().getFirst()) <= 1);
+  }
+
+  private static Set<String> newest(List<Sample> samples) {
+    return samples.isEmpty() ? Set.of() : new TreeSet<>(samples.getLast().hosts());
+  }
+}

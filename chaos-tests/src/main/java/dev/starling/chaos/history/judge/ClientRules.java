@@ -1,0 +1,53 @@
+package dev.starling.chaos.history.judge;
+
+import dev.starling.chaos.history.judge.Finding.Rule;
+import dev.starling.chaos.history.script.Service;
+import dev.starling.chaos.history.script.Setup.Option;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** An IP is served while a host can serve it, by one host, and connections last. */
+final class ClientRules {
+  /** The limits are far above the manual's figures, so that a busy machine stays within them. */
+  private static final double OUTAGE_SECONDS = 6;
+
+  private static final double OVERLAP_SECONDS = 6;
+  private static final double UNIQUE_OVERLAP_SECONDS = 0.7;
+
+  private ClientRules() {}
+
+  static List<Finding> check(Observations seen, Excuses excuses) {
+    List<Finding> found = new ArrayList<>();
+    for (String ip : Service.allIps()) {
+      Service service = Service.of(ip);
+      for (Spell dead : Spell.of(seen.requestsTo(ip), Set::isEmpty)) {
+        if (dead.hasPart(OUTAGE_SECONDS, (from, to) -> excuses.couldServe(service, from, to))) {
+          String text = "%s was dead %s, although a host could serve".formatted(ip, dead.span());
+          found.add(new Finding(Rule.OUTAGE, dead.from(), text));
+        }
+      }
+      double limit = seen.setup().isUnique(service) ? UNIQUE_OVERLAP_SECONDS : OVERLAP_SECONDS;
+      for (Spell two : Spell.of(seen.repliesFor(ip), hosts -> hosts.size() > 1)) {
+        if (two.to() - two.from() > limit) {
+          String text =
+              "%s answered for %s %s".formatted(new TreeSet<>(two.hosts()), ip, two.span());
+          found.add(new Finding(Rule.TWO_ANSWER, two.from(), text));
+        }
+      }
+    }
+    if (seen.setup().has(Option.WEB_DRAINS)) {
+      seen.breaks().stream()
+          .filter(broken -> !excuses.explains(broken))
+          .map(ClientRules::finding)
+          .forEach(found::add);
+    }
+    return found;
+  }
+
+  private static Finding finding(Break broken) {
+    String text = "a connection to %s broke, although that host served on".formatted(broken.host());
+    return new Finding(Rule.BROKEN_CONNECTION, broken.at(), text);
+  }
+}

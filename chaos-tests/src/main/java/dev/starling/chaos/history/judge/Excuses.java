@@ -1,0 +1,140 @@
+package dev.starling.chaos.history.judge;
+
+import dev.starling.chaos.history.script.Kind;
+import dev.starling.chaos.history.script.Service;
+import dev.starling.chaos.history.script.Setup;
+import dev.starling.chaos.history.script.Step;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What the faults of a history explain: which host could serve, and which could lose an IP. */
+final class Excuses {
+  /** The time that the speakers may need to act on a fault, also after its end. */
+  static final double REACTION_SECONDS = 5;
+
+  /** The stall grace is 3 s; a speaker on a busy machine needs some time to resume. */
+  private static final double STALL_SECONDS = 2.3;
+
+  /** The restart grace is 30 s. */
+  private static final double RESTART_SECONDS = 25;
+
+  /** A connection survives a shorter cut by retransmission. */
+  private static final double CUT_SECONDS = 1.2;
+
+  private static final Set<Kind> CUT_OFF = EnumSet.of(Kind.POWER, Kind.CABLE, Kind.PORT);
+  private static final Set<Kind> FORGOT = EnumSet.of(Kind.POWER, Kind.STOP, Kind.CRASH);
+  private static final Set<Kind> ENDED =
+      EnumSet.of(Kind.POWER, Kind.STOP, Kind.CRASH, Kind.RESTART);
+  private static final Set<Kind> UNHEARD =
+      EnumSet.of(Kind.CABLE, Kind.PORT, Kind.STALL, Kind.DATAGRAMS);
+
+  private final Setup setup;
+  private final List<String> hosts;
+  private final List<Episode> episodes;
+
+  Excuses(Observations seen) {
+    this.setup = seen.setup();
+    this.hosts = setup.hosts();
+    this.episodes = seen.episodes();
+  }
+
+  /** Whether the host's speaker ran and was in touch with the others all that time. */
+  boolean isPresent(String host, double from, double to) {
+    return !had(host, ENDED, from, to) && !wasUnheard(host, from, to);
+  }
+
+  /** Whether the host's speaker lived, but was out of touch at some time. */
+  boolean wasUnheard(String host, double from, double to) {
+    return had(host, UNHEARD, from, to);
+  }
+
+  /** Whether one host was fit all that time, with a majority or a router where it needs one. */
+  boolean couldServe(Service service, double from, double to) {
+    List<String> present = hosts.stream().filter(host -> isPresent(host, from, to)).toList();
+    if (setup.isUnique(service) && 2 * present.size() <= hosts.size()) {
+      return false;
+    }
+    if (present.size() < 2 && had(Step.ALL, Set.of(Kind.ROUTER), from, to)) {
+      return false;
+    }
+    return present.stream()
+        .anyMatch(host -> of(host, from, to).noneMatch(each -> unfits(each.kind(), service)));
+  }
+
+  /** Whether a fault of the host itself, at some time in the span, may cost it the service. */
+  boolean mayLose(String host, Service service, double from, double to) {
+    return of(host, from, to).anyMatch(each -> costs(each, service));
+  }
+
+  /** Whether some host may have lost an IP until then, or the list of IPs has changed. */
+  boolean mayBeUneven(double until) {
+    return episodes.stream()
+        .filter(each -> each.from() <= until)
+        .anyMatch(
+            each ->
+                each.kind() == Kind.EDIT
+                    || Stream.of(Service.values()).anyMatch(service -> costs(each, service)));
+  }
+
+  /** Whether the host was no candidate for the service at some time until then. */
+  boolean wasAway(String host, Service service, double until) {
+    return !isPresent(host, 0, until) || mayLose(host, service, 0, until);
+  }
+
+  /** How often the host or one of its checks has failed, at most. */
+  long failures(String host) {
+    return episodes.stream()
+        .filter(
+            each ->
+                each.kind() == Kind.SHARED
+                    || (each.host().equals(host) && each.kind() != Kind.FIREWALL))
+        .count();
+  }
+
+  /** Whether the host of a connection lost it by a fault of its own. */
+  boolean explains(Break broken) {
+    return of(broken.host(), broken.opened(), broken.at())
+        .anyMatch(
+            each ->
+                each.kind() == Kind.POWER
+                    || each.kind() == Kind.WEB
+                    || (CUT_OFF.contains(each.kind()) && each.seconds() >= CUT_SECONDS));
+  }
+
+  private boolean costs(Episode episode, Service service) {
+    return switch (episode.kind()) {
+      case POWER, CABLE, PORT, STOP -> true;
+      case DRAIN, WEB, DB -> unfits(episode.kind(), service);
+      // In a pair neither side is a majority, and the owner still answers on the segment.
+      case DATAGRAMS -> hosts.size() > 2;
+      case STALL -> episode.seconds() >= STALL_SECONDS || allOthersHad(ENDED, episode);
+      case CRASH -> episode.seconds() >= RESTART_SECONDS || allOthersHad(ENDED, episode);
+      // Speakers that restart together store the owners in a file.
+      case RESTART -> episode.seconds() >= RESTART_SECONDS || allOthersHad(FORGOT, episode);
+      case FIREWALL, SWITCH, ROUTER, SHARED, EDIT, KEYS -> false;
+    };
+  }
+
+  /** A grace needs another speaker that lives through it; one that starts finds the IP unserved. */
+  private boolean allOthersHad(Set<Kind> kinds, Episode absence) {
+    return hosts.stream()
+        .filter(host -> !host.equals(absence.host()))
+        .allMatch(host -> had(host, kinds, absence.from(), absence.to()));
+  }
+
+  private static boolean unfits(Kind kind, Service service) {
+    return kind == Kind.DRAIN
+        || (kind == Kind.WEB && service == Service.WEB)
+        || (kind == Kind.DB && service == Service.DB);
+  }
+
+  private boolean had(String host, Set<Kind> kinds, double from, double to) {
+    return of(host, from, to).anyMatch(each -> kinds.contains(each.kind()));
+  }
+
+  private Stream<Episode> of(String host, double from, double to) {
+    return episodes.stream().filter(each -> each.host().equals(host) && each.touches(from, to));
+  }
+}

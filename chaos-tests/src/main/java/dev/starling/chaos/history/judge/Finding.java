@@ -1,0 +1,29 @@
+package dev.starling.chaos.history.judge;
+
+import java.util.Locale;
+
+/** A rule that a history broke, when, and how. */
+public record Finding(Rule rule, double at, String text) {
+  /** What must not happen. */
+  public enum Rule {
+    OUTAGE,
+    TWO_ANSWER,
+    TWO_PRIMARIES,
+    FLAPPING,
+    NEEDLESS_PROMOTION,
+    NEEDLESS_MOVE,
+    NOT_HEALED,
+    CRASH,
+    BROKEN_CONNECTION;
+
+    /** Whether it fails the history. A broken connection is only reported. */
+    public boolean fails() {
+      return this != BROKEN_CONNECTION;
+    }
+
+    /** Its name in a report. */
+    public String words() {
+      return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package dev.starling.chaos.history.script;
+
+import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.chaos.netns.Plan;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** Draws a history from a seed. A longer history begins with the steps of a shorter one. */
+public final class RandomHistory {
+  /** The usual time from the first fault to the start of the last. */
+  public static final int SECONDS = 40;
+
+  private static final List<Integer> HOST_COUNTS = List.of(2, 2, 3, 3, 3, 4);
+  private static final List<Double> PAUSES = List.of(0.1, 0.5, 2.0, 4.0, 7.0, 9.0);
+
+  private final SplittableRandom random;
+
+  private RandomHistory(long seed) {
+    random = new SplittableRandom(seed);
+  }
+
+  /** The history of {@code seed} whose pauses add up to at least {@code seconds}. */
+  public static History of(long seed, int seconds) {
+    RandomHistory draw = new RandomHistory(seed);
+    Setup setup = draw.setup();
+    String replay =
+        "--histories 1 --seed " + seed + (seconds == SECONDS ? "" : " --seconds " + seconds);
+    return new History("seed-" + seed, replay, setup, draw.steps(setup, seconds));
+  }
+
+  private Setup setup() {
+    int hostCount = pick(HOST_COUNTS);
+    Set<Option> options = EnumSet.noneOf(Option.class);
+    for (Option option : Option.values()) {
+      if (random.nextDouble() < share(option)) {
+        options.add(option);
+      }
+    }
+    if (hostCount == 2) {
+      // A pair has no majority after a failure.
+      options.remove(Option.DB_UNIQUE);
+    }
+    List<String> order = new ArrayList<>(Plan.of(hostCount).nodes());
+    Collections.shuffle(order, random);
+    return new Setup(
+        hostCount,
+        options,
+        random.nextBoolean() ? order : List.of(),
+        pick(List.of("0s", "0s", "3s", Setup.NEVER)),
+        pick(List.of("0s", "3s")));
+  }
+
+  private static double share(Option option) {
+    return switch (option) {
+      case HOST_PROBE, NO_DAMPING, WEB_ON_HEALTHY -> 0.3;
+      case EVEN_SPREAD, SHARED_CHECK, DB_UNIQUE, DB_EXCLUDES -> 0.5;
+      case WEB_DRAINS, WEB_RESETS -> 0.7;
+    };
+  }
+
+  private List<Step> steps(Setup setup, int seconds) {
+    List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
+    if (!setup.has(Option.SHARED_CHECK)) {
+      kinds.remove(Kind.SHARED);
+    }
+    List<Step> steps = new ArrayList<>();
+    double total = 0;
+    while (total < seconds) {
+      Kind kind = pick(kinds);
+      if (kind == Kind.KEYS) {
+        // A second rotation would have to wait until no host lags.
+        kinds.remove(kind);
+      }
+      String target = kind.strikesOneHost() ? pick(setup.hosts()) : Step.ALL;
+      Step step = Step.overlapping(kind, target, kind.seconds(random.nextDouble()), pick(PAUSES));
+      steps.add(step);
+      total += step.pauseSeconds();
+    }
+    return steps;
+  }
+
+  private <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}

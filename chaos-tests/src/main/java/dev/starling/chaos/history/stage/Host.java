@@ -1,0 +1,207 @@
+package dev.starling.chaos.history.stage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.starling.chaos.history.script.Service;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.nodes.Speaker;
+import dev.starling.chaos.nodes.SpeakerFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** One host: its applications, and its speaker with the environment of the packaged unit. */
+final class Host implements AutoCloseable {
+  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final int HTTP_PORT = 7473;
+  private static final int HTTP_LIMIT_MILLIS = 3_000;
+  private static final int PAGE_LIMIT_BYTES = 1 << 20;
+  private static final Duration EXIT_LIMIT = Duration.ofSeconds(20);
+  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(45);
+  private static final Duration UNDRAIN_LIMIT = Duration.ofSeconds(20);
+
+  private final String name;
+  private final Namespace namespace;
+  private final Path launcher;
+  private final Path state;
+  private final Path control;
+  private final Map<Service, Server> servers = new EnumMap<>(Service.class);
+  private final Speaker speaker;
+
+  /** Starts the applications and the speaker. */
+  Host(String name, Namespace namespace, Path launcher, SpeakerFiles files) {
+    this.name = name;
+    this.namespace = namespace;
+    this.launcher = launcher;
+    this.state = privateFolder(files.scratch(name).resolveSibling("state"));
+    this.control = privateFolder(files.scratch(name).resolveSibling("control"));
+    for (Service service : Service.values()) {
+      servers.put(service, new Server(namespace, name, service.port()));
+    }
+    startServers();
+    Map<String, String> environment =
+        Map.of(
+            "STARLING_RESTART_GRACE", "30s",
+            "STARLING_STATE_DIR", state.toString(),
+            "STARLING_CONTROL_DIR", control.toString());
+    this.speaker = new Speaker(name, namespace, launcher, files, environment);
+  }
+
+  Speaker speaker() {
+    return speaker;
+  }
+
+  Server server(Service service) {
+    return Objects.requireNonNull(servers.get(service));
+  }
+
+  void startServers() {
+    servers.values().forEach(Server::start);
+  }
+
+  /** Sends the signal, and waits for the speaker's end. */
+  void endSpeaker(int signal) {
+    speaker.end(signal);
+    speaker.awaitEnd(EXIT_LIMIT);
+  }
+
+  /** Starts the speaker again, and waits until it has settled. One that never does is not calm. */
+  void startSpeaker() {
+    speaker.startAgain();
+    Patience.within(
+        SETTLE_LIMIT,
+        () -> {
+          speaker.checkAlive();
+          return get("/readyz").startsWith("ok");
+        });
+  }
+
+  /** Ends the applications, and removes what a speaker leaves that does not outlast a reboot. */
+  void forgetAsInAReboot() {
+    servers.values().forEach(Server::stop);
+    nft("flush ruleset\n");
+    namespace.ip("addr flush dev lo scope global\nneigh flush all\n");
+    try (Stream<Path> sockets = Files.list(control)) {
+      for (Path file : sockets.toList()) {
+        Files.delete(file);
+      }
+      // The speaker ignores this file after a reboot, but a namespace keeps its boot id.
+      Files.deleteIfExists(state.resolve("restart-lab"));
+    } catch (IOException e) {
+      throw new LabException("cannot clear the folders of " + name, e);
+    }
+  }
+
+  void nft(String rules) {
+    Command.run(namespace.command(List.of("nft", "-f", "-")), rules);
+  }
+
+  /** Runs {@code starling drain}, which refuses if no other host can take over. */
+  void drain() {
+    operate("drain", "5s");
+  }
+
+  void undrain() {
+    Patience.await(
+        "the end of the drain of " + name,
+        UNDRAIN_LIMIT,
+        () -> {
+          operate("undrain", "1s");
+          return !Files.exists(state.resolve("drain-lab"));
+        },
+        () -> speaker.log().lastLines());
+  }
+
+  /** What this host says of the cluster, unless it says that it is healthy. */
+  Optional<String> complaint() {
+    JsonNode verdict;
+    try {
+      verdict = MAPPER.readTree(get("/api/cluster")).path("verdict");
+    } catch (IOException _) {
+      verdict = MissingNode.getInstance();
+    }
+    String level = verdict.path("level").asText("nothing");
+    return level.equals("healthy")
+        ? Optional.empty()
+        : Optional.of(
+            level + ": " + verdict.path("summary").asText("its HTTP port gives no verdict"));
+  }
+
+  /** How the speaker has failed by itself, if it has. */
+  Optional<String> crash() {
+    try {
+      speaker.checkAlive();
+    } catch (LabException ended) {
+      return Optional.ofNullable(ended.getMessage());
+    }
+    return speaker.log().strangeLines().stream().findFirst().map(line -> name + " printed " + line);
+  }
+
+  @Override
+  public void close() {
+    speaker.retire();
+    servers.values().forEach(Server::stop);
+  }
+
+  private void operate(String command, String timeout) {
+    List<String> words =
+        List.of(
+            launcher.toString(),
+            command,
+            "--timeout",
+            timeout,
+            "--control-dir",
+            control.toString());
+    try {
+      Command.run(namespace.command(words));
+    } catch (LabException _) {
+      // Both commands may refuse or time out during another fault. The judge sees the result.
+    }
+  }
+
+  /** The body of a page; empty if the speaker does not answer. */
+  private String get(String path) {
+    return namespace.call(
+        () -> {
+          try (Socket socket = new Socket()) {
+            socket.setSoTimeout(HTTP_LIMIT_MILLIS);
+            socket.connect(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), HTTP_PORT),
+                HTTP_LIMIT_MILLIS);
+            String request = "GET " + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            byte[] bytes = socket.getInputStream().readNBytes(PAGE_LIMIT_BYTES);
+            String answer = new String(bytes, StandardCharsets.UTF_8);
+            return answer.substring(Math.max(0, answer.indexOf("\r\n\r\n"))).strip();
+          } catch (IOException _) {
+            return "";
+          }
+        });
+  }
+
+  private static Path privateFolder(Path folder) {
+    try {
+      return Files.createDirectory(
+          folder,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    } catch (IOException e) {
+      throw new LabException("cannot make " + folder, e);
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package dev.starling.chaos.history.stage;
+
+import dev.starling.chaos.history.judge.Episode;
+import dev.starling.chaos.history.judge.Observations;
+import dev.starling.chaos.history.judge.Sample;
+import dev.starling.chaos.history.script.Service;
+import dev.starling.chaos.history.script.Setup;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.nodes.SpeakerFiles;
+import dev.starling.chaos.observe.Asker;
+import dev.starling.chaos.observe.Question;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** A switch, a router, hosts with speakers, a client and an observer of ARP and NDP. */
+public final class Stage implements AutoCloseable {
+  static final String ROUTER = "router";
+
+  private static final int ROUTER_NUMBER = 254;
+  private static final Duration QUESTION_PAUSE = Duration.ofMillis(200);
+
+  /** A speaker that resumes answers old questions, which no client waits for. */
+  private static final long REPLY_LIMIT_NANOS = 200_000_000L;
+
+  private final Setup setup;
+  private final Network network;
+  private final CommandLog commands;
+  private final SpeakerFiles files;
+  private final Server shared;
+  private final Asker asker;
+  private final Clients clients;
+  private final Map<String, Host> hosts = new TreeMap<>();
+  private final Map<String, String> hostOfMac = new TreeMap<>();
+  private final Deque<Runnable> closers = new ArrayDeque<>();
+
+  /**
+   * Builds the network and starts everything.
+   *
+   * @param prefix what the names of the namespaces begin with
+   * @param folder an empty folder for the speakers' files
+   * @param launcher the {@code bin/starling} of the build to run
+   */
+  public Stage(Setup setup, String prefix, Path folder, Path launcher) {
+    this.setup = setup;
+    Plan plan = Plan.of(setup.hostCount());
+    this.commands = new CommandLog(folder.resolve("commands"));
+    this.files =
+        new SpeakerFiles(
+            folder, plan, HostSettings.of(setup, commands.command(), /* extraIp= */ false));
+    this.network = Network.build(prefix, plan);
+    closers.push(network::remove);
+    try {
+      network.attach(ROUTER, ROUTER_NUMBER);
+      this.shared = new Server(network.client(), "shared", HostSettings.SHARED_PORT);
+      shared.start();
+      closers.push(shared::stop);
+      this.asker =
+          new Asker(
+              network.attach("observer", Plan.OBSERVER),
+              Plan.macOf(Plan.OBSERVER),
+              Service.allIps(),
+              QUESTION_PAUSE);
+      closers.push(asker::close);
+      plan.nodes().forEach(name -> startHost(name, launcher));
+      this.clients = new Clients(network.client());
+      closers.push(clients::close);
+    } catch (RuntimeException e) {
+      closers.forEach(Runnable::run);
+      throw e;
+    }
+  }
+
+  /**
+   * Whether every speaker has finished the work that follows its start. Throws if one has ended.
+   */
+  public boolean isWarm() {
+    hosts.values().forEach(host -> host.speaker().checkAlive());
+    return hosts.values().stream().allMatch(host -> host.speaker().hasWarmedUp());
+  }
+
+  /** Starts the long connections. */
+  public void keepConnecting() {
+    clients.keepConnecting();
+  }
+
+  /** Asks every host for its verdict; returns those that are not healthy. */
+  public Map<String, String> verdicts() {
+    Map<String, String> verdicts = new TreeMap<>();
+    hosts.forEach((name, host) -> host.complaint().ifPresent(text -> verdicts.put(name, text)));
+    return verdicts;
+  }
+
+  /** What has been seen since the moment 0 of {@code clock}, and all commands. */
+  public Observations observe(
+      Stopwatch clock, List<Episode> episodes, Map<String, String> verdicts) {
+    long complete = System.nanoTime() - REPLY_LIMIT_NANOS;
+    Map<String, List<Sample>> replies =
+        asker.since(clock.zeroNanos()).stream()
+            .filter(question -> question.nanos() - complete < 0)
+            .collect(
+                Collectors.groupingBy(
+                    Question::ip,
+                    Collectors.mapping(
+                        question -> new Sample(clock.at(question.nanos()), repliers(question)),
+                        Collectors.toList())));
+    return new Observations(
+        setup,
+        episodes,
+        clients.requests(clock),
+        replies,
+        commands.runs(clock),
+        clients.breaks(clock),
+        verdicts,
+        hosts.values().stream().flatMap(host -> host.crash().stream()).toList(),
+        clock.now());
+  }
+
+  /** The speakers' settings, keys and logs. */
+  public SpeakerFiles files() {
+    return files;
+  }
+
+  /** Ends all processes and removes the namespaces; the files stay. */
+  @Override
+  public void close() {
+    while (!closers.isEmpty()) {
+      closers.pop().run();
+    }
+  }
+
+  Setup setup() {
+    return setup;
+  }
+
+  Network network() {
+    return network;
+  }
+
+  CommandLog commands() {
+    return commands;
+  }
+
+  Server shared() {
+    return shared;
+  }
+
+  Host host(String name) {
+    return Objects.requireNonNull(hosts.get(name), name);
+  }
+
+  private void startHost(String name, Path launcher) {
+    network
+        .node(name)
+        .ip(
+            "addr flush dev lo scope global\nroute add default via "
+                + Plan.ipv4Of(ROUTER_NUMBER)
+                + "\n");
+    Host host = new Host(name, network.node(name), launcher, files);
+    hosts.put(name, host);
+    hostOfMac.put(Plan.macOf(name), name);
+    closers.push(host::close);
+  }
+
+  private Set<String> repliers(Question question) {
+    return question.answers().stream()
+        .filter(answer -> answer.nanos() - question.nanos() < REPLY_LIMIT_NANOS)
+        .map(answer -> hostOfMac.getOrDefault(answer.mac(), answer.mac()))
+        .collect(Collectors.toSet());
+  }
+}

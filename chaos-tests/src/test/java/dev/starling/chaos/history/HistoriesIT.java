@@ -1,0 +1,64 @@
+package dev.starling.chaos.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.RaisedPriority;
+import dev.starling.chaos.history.script.History;
+import dev.starling.chaos.history.script.RandomHistory;
+import dev.starling.chaos.history.script.Scripted;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The histories of {@code bin/soak}, two at a time. The output has the story of a failed one. */
+@ExtendWith(RaisedPriority.class)
+class HistoriesIT {
+  private static final int JOBS = 2;
+  private static final int SHORT_SECONDS = 12;
+  private static final int FRESH_HISTORIES = 10;
+
+  @Test
+  void theScriptedHistoriesAndTwoFixedSeedsPass() {
+    assertAllPass(
+        Stream.concat(
+                LongStream.of(10, 12).mapToObj(seed -> RandomHistory.of(seed, SHORT_SECONDS)),
+                Stream.of(Scripted.values()).map(Scripted::history))
+            .toList());
+  }
+
+  @Test
+  @Tag("long")
+  void freshSeedsPass() {
+    long first = ThreadLocalRandom.current().nextInt(1_000_000);
+    System.out.println("bin/soak --histories " + FRESH_HISTORIES + " --seed " + first);
+
+    assertAllPass(
+        LongStream.range(first, first + FRESH_HISTORIES)
+            .mapToObj(seed -> RandomHistory.of(seed, RandomHistory.SECONDS))
+            .toList());
+  }
+
+  private static void say(String text) {
+    System.out.println(text);
+  }
+
+  private static void assertAllPass(List<History> histories) {
+    Path home = Needs.lab();
+    Path evidence = home.resolve("chaos-tests/target/chaos");
+    try (Series series =
+        new Series(home, home.resolve("bin/starling"), evidence, HistoriesIT::say)) {
+      List<Outcome> outcomes = series.run(histories, JOBS);
+
+      assertThat(outcomes).hasSameSizeAs(histories);
+      assertThat(outcomes.stream().filter(each -> !each.passed()).map(Outcome::summary))
+          .as("failed histories; their stories and logs are in %s", evidence)
+          .isEmpty();
+    }
+  }
+}

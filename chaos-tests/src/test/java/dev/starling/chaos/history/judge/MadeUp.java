@@ -1,0 +1,119 @@
+package dev.starling.chaos.history.judge;
+
+import dev.starling.chaos.history.judge.Finding.Rule;
+import dev.starling.chaos.history.script.Kind;
+import dev.starling.chaos.history.script.Service;
+import dev.starling.chaos.history.script.Setup;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The observations of a minute in which n1 serves everything, until a test changes them. */
+final class MadeUp {
+  private static final int SECONDS = 60;
+  private static final int SAMPLES_A_SECOND = 10;
+
+  private final Setup setup;
+  private final List<Episode> episodes = new ArrayList<>();
+  private final Map<String, List<Sample>> requests = new TreeMap<>();
+  private final Map<String, List<Sample>> replies = new TreeMap<>();
+  private final List<CommandRun> commands = new ArrayList<>();
+  private final List<Break> breaks = new ArrayList<>();
+  private final Map<String, String> verdicts = new TreeMap<>();
+  private final List<String> crashes = new ArrayList<>();
+
+  MadeUp(Setup setup) {
+    this.setup = setup;
+    for (String ip : Service.allIps()) {
+      List<Sample> samples = new ArrayList<>();
+      for (int i = 0; i < SECONDS * SAMPLES_A_SECOND; i++) {
+        samples.add(new Sample((double) i / SAMPLES_A_SECOND, Set.of("n1")));
+      }
+      requests.put(ip, samples);
+      replies.put(ip, samples);
+    }
+    claim(-5, "n1");
+  }
+
+  MadeUp fault(Kind kind, String host, double from, double to) {
+    episodes.add(new Episode(kind, host, from, to));
+    return this;
+  }
+
+  /** From then on the host serves the service, and answers for it. */
+  MadeUp move(Service service, double at, String host) {
+    change(requests, service, at, SECONDS, host);
+    change(replies, service, at, SECONDS, host);
+    return this;
+  }
+
+  /** The database moves, with both commands. */
+  MadeUp promote(double at, String from, String to) {
+    return release(at - 0.01, from).claim(at, to).move(Service.DB, at, to);
+  }
+
+  MadeUp dead(Service service, double from, double to) {
+    change(requests, service, from, to);
+    return this;
+  }
+
+  MadeUp twoAnswer(Service service, double from, double to) {
+    change(replies, service, from, to, "n1", "n2");
+    return this;
+  }
+
+  MadeUp claim(double at, String host) {
+    commands.add(new CommandRun(at, host, true, "moved"));
+    return this;
+  }
+
+  MadeUp release(double at, String host) {
+    commands.add(new CommandRun(at, host, false, "moved"));
+    return this;
+  }
+
+  MadeUp broken(String host, double opened, double at) {
+    breaks.add(new Break(host, opened, at));
+    return this;
+  }
+
+  MadeUp verdict(String host, String text) {
+    verdicts.put(host, text);
+    return this;
+  }
+
+  MadeUp crash(String text) {
+    crashes.add(text);
+    return this;
+  }
+
+  Observations seen() {
+    commands.sort(Comparator.comparingDouble(CommandRun::at));
+    return new Observations(
+        setup, episodes, requests, replies, commands, breaks, verdicts, crashes, SECONDS);
+  }
+
+  /** The rules that the judge finds broken, each once. */
+  List<Rule> broken() {
+    return Judge.findings(seen()).stream().map(Finding::rule).distinct().sorted().toList();
+  }
+
+  private static void change(
+      Map<String, List<Sample>> samples, Service service, double from, double to, String... hosts) {
+    for (String ip : service.ips()) {
+      samples.computeIfPresent(
+          ip,
+          (_, old) ->
+              old.stream()
+                  .map(
+                      each ->
+                          each.at() >= from && each.at() < to
+                              ? new Sample(each.at(), Set.of(hosts))
+                              : each)
+                  .toList());
+    }
+  }
+}
