@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.starling.chaos.bench.Bed.Purpose;
 import dev.starling.chaos.netns.BusyLoops;
+import dev.starling.chaos.netns.Disturbance;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -75,6 +76,7 @@ public final class Bench implements AutoCloseable {
   private final List<Resets> rollouts = new CopyOnWriteArrayList<>();
   private final List<ColdStart> starts = new CopyOnWriteArrayList<>();
   private final List<ConnectionTrial.Count> counts = new CopyOnWriteArrayList<>();
+  private final List<NeedlessMoves> needlessMoves = new CopyOnWriteArrayList<>();
   private final SequencedMap<String, String> titles = new LinkedHashMap<>();
   private volatile Duration steadyLimit = Steady.LIMIT;
   private volatile @Nullable Path logs;
@@ -230,6 +232,29 @@ public final class Bench implements AutoCloseable {
             remove(bed);
           }
         });
+  }
+
+  /** Runs each disturbance {@code runs} times, in a new bed. A failure ends only this product's. */
+  void disturbances(Product product, int runs) {
+    attempt(
+        product.name() + ", disturbances",
+        () -> {
+          Bed bed = start(product, Purpose.PLAIN);
+          try {
+            for (Disturbance each : Disturbance.values()) {
+              NeedlessMoves count = NeedlessMoves.measure(bed, product.name(), each, runs);
+              needlessMoves.add(count);
+              say.accept(
+                  "  %-72s%3s of %s".formatted(NeedlessMoves.title(each), count.moved(), runs));
+            }
+          } finally {
+            remove(bed);
+          }
+        });
+  }
+
+  List<NeedlessMoves> needlessMoves() {
+    return List.copyOf(needlessMoves);
   }
 
   List<ConnectionTrial.Count> connectionCounts() {

@@ -113,6 +113,12 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean connections;
 
   @Option(
+      names = "--disturbances",
+      description =
+          "Measure only in how many of --runs a firewall reload and a switch pause move the IP.")
+  private boolean disturbances;
+
+  @Option(
       names = "--limit-minutes",
       defaultValue = "15",
       paramLabel = "M",
@@ -163,6 +169,12 @@ public final class BenchCommand implements Callable<Integer> {
       System.err.println("--connections takes no --headline and no --fault; see bin/bench --help");
       return 2;
     }
+    if (disturbances && (headline || connections || !faults.isEmpty() || runs < 1)) {
+      System.err.println(
+          "--disturbances takes no --headline, --connections or --fault, and needs a run; see"
+              + " bin/bench --help");
+      return 2;
+    }
     try {
       earlier = merge && json != null ? EarlierResults.read(json, nodes) : null;
       // A missing mark is to fail now, not after the measurements.
@@ -181,7 +193,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private List<Product> products() {
-    if (names.isEmpty() && !headline && !connections) {
+    if (names.isEmpty() && !headline && !connections && !disturbances) {
       return Product.usual(home);
     }
     return (names.isEmpty() ? Headline.PRODUCTS : names)
@@ -205,6 +217,12 @@ public final class BenchCommand implements Callable<Integer> {
             bench.connections(product, Bed.Purpose.CONNECTIONS);
             save(bench);
           }
+        } else if (disturbances) {
+          for (Product product : products) {
+            say(product.title(home));
+            bench.disturbances(product, runs);
+            save(bench);
+          }
         } else {
           rounds(bench);
         }
@@ -215,7 +233,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
       }
       boolean incomplete =
-          (headline || connections)
+          (headline || connections || disturbances)
               ? !bench.results().failures().isEmpty()
               : !merge && bench.results().costs().size() < products.size();
       return incomplete ? 1 : 0;
@@ -285,7 +303,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private void finish(Bench bench) {
-    if (!connections) {
+    if (!connections && !disturbances) {
       System.out.println();
       ResultsText.lines(bench.results()).forEach(System.out::println);
     }
@@ -298,6 +316,9 @@ public final class BenchCommand implements Callable<Integer> {
     bench.titles().forEach(latest.putObject("titles")::put);
     if (connections) {
       ResultsJson.put(latest, bench.connectionCounts());
+    }
+    if (disturbances) {
+      ResultsJson.putDisturbances(latest, bench.needlessMoves());
     }
     ObjectNode all = kept == null ? latest : kept.with(latest);
     if (json != null) {

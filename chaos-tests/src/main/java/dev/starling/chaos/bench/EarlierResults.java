@@ -8,6 +8,7 @@ import dev.starling.chaos.netns.LabException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The JSON file of an earlier bench, into which {@code --merge} puts new cells. */
@@ -39,8 +40,10 @@ final class EarlierResults {
   ObjectNode with(ObjectNode latest) {
     ObjectNode merged = root.deepCopy();
     merge("cells", latest, merged);
-    if (latest.has("connections")) {
-      merge("connections", latest, merged);
+    for (String list : List.of("connections", "disturbances")) {
+      if (latest.has(list)) {
+        merge(list, latest, merged);
+      }
     }
     ArrayNode failures = merged.withArrayProperty("failures");
     latest.path("failures").forEach(failures::add);

@@ -1,6 +1,7 @@
 package dev.starling.chaos.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.starling.chaos.netns.Disturbance;
 import dev.starling.chaos.netns.LabException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +58,7 @@ final class HeadlineTable {
     times("crash of the daemon: client's wait, ms", BenchFault.KILL, "waitMillis");
     resets("owner's daemon stalls for 1 s", "stalls");
     resets("restart of every daemon", "rollouts");
+    Stream.of(Disturbance.values()).forEach(this::needlessMoves);
     for (ConnectionTrial trial : ConnectionTrial.values()) {
       row(
           trial.title + " †",
@@ -115,6 +117,16 @@ final class HeadlineTable {
         event + ": TCP connections reset",
         name -> entries(list, name).findFirst(),
         each -> each.path("reset").asText() + " of " + each.path("connections").asText());
+  }
+
+  private void needlessMoves(Disturbance disturbance) {
+    row(
+        NeedlessMoves.title(disturbance),
+        name ->
+            entries("disturbances", name)
+                .filter(each -> each.path("trial").asText().equals(NeedlessMoves.word(disturbance)))
+                .findAny(),
+        each -> each.path("moved").asText() + " of " + each.path("runs").asText());
   }
 
   private static String medianAndWorst(JsonNode times) {

@@ -68,6 +68,17 @@ final class ResultsJson {
                 .put("connections", each.connections()));
   }
 
+  static void putDisturbances(ObjectNode root, List<NeedlessMoves> counts) {
+    ArrayNode all = root.putArray("disturbances");
+    counts.forEach(
+        each ->
+            all.addObject()
+                .put("product", each.product())
+                .put("trial", NeedlessMoves.word(each.disturbance()))
+                .put("moved", each.moved())
+                .put("runs", each.runs()));
+  }
+
   private static void put(ObjectNode object, Cell cell) {
     object
         .put("product", cell.product())

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.bench.ConnectionTrial.Count;
+import dev.starling.chaos.netns.Disturbance;
 import dev.starling.chaos.show.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,6 +71,27 @@ class EarlierResultsTest {
             "0.5 s: TCP connections reset † | 3 of 50 | not measured |",
             ConnectionTrial.SETTING);
     assertThat(Path.of("../bench/starling.sh")).content().contains(ConnectionTrial.SETTING);
+  }
+
+  @Test
+  void mergedDisturbancesBecomeRowsOfTheTable() throws IOException {
+    ObjectNode before = ResultsJson.tree(SampleResults.some());
+    before.putObject("titles").put("starling", "Starling").put("other", "Other");
+    ResultsJson.putDisturbances(
+        before,
+        List.of(
+            new NeedlessMoves("starling", Disturbance.FIREWALL, 3, 3),
+            new NeedlessMoves("other", Disturbance.SWITCH, 2, 3)));
+    Path file = Files.writeString(folder.resolve("b.json"), TextFile.json(before));
+    ObjectNode latest = ResultsJson.tree(SampleResults.none());
+    latest.putObject("versions").put("starling", "Starling 1");
+    ResultsJson.putDisturbances(
+        latest, List.of(new NeedlessMoves("starling", Disturbance.FIREWALL, 0, 5)));
+
+    assertThat(HeadlineTable.of(EarlierResults.read(file, 5).with(latest)))
+        .contains(
+            "then on the owner: runs that move the IP | 0 of 5 | not measured |",
+            "0.5 s: runs that move the IP | not measured | 2 of 3 |");
   }
 
   @ParameterizedTest
