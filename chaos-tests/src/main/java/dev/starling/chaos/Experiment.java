@@ -62,7 +62,7 @@ public final class Experiment {
   }
 
   private void awaitTakeover(long struck) {
-    if (fault == Fault.NONE || fault == Fault.STALL) {
+    if (fault == Fault.NONE || fault.isBrief()) {
       Patience.pause(fault == Fault.STALL ? STALL_MILLIS : CONTROL_MILLIS);
       return;
     }
@@ -83,9 +83,9 @@ public final class Experiment {
   private Failover result(Family family, String ip, Moments moments) {
     Observed observed = lab.observed(victim, ip, moments.fault());
     String newOwner = observed.newOwner(moments.fault());
-    // A restart or a stall is one act: what is lost while the speaker returns is lost by it.
-    long end = fault == Fault.RESTART || fault == Fault.STALL ? moments.steady() : moments.mended();
-    boolean stayed = fault == Fault.NONE || (fault == Fault.STALL && newOwner == null);
+    // A restart or a brief fault is one act: what is lost while the speaker returns is lost by it.
+    long end = fault == Fault.RESTART || fault.isBrief() ? moments.steady() : moments.mended();
+    boolean stayed = fault == Fault.NONE || (fault.isBrief() && newOwner == null);
     Double home = stayed ? null : observed.home(moments.mended());
     return new Failover(
         fault,

@@ -2,6 +2,7 @@ package dev.starling.chaos;
 
 import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Disturbance;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
@@ -35,7 +36,7 @@ final class Injector implements AutoCloseable {
         switch (fault) {
           case CUT, GRACE -> lab.network().armPorts();
           case ONEWAY, SPLIT -> lab.network().armRules();
-          case KILL, FREEZE, STALL, DRAIN, RESTART, APP, NONE -> null;
+          case KILL, FREEZE, STALL, DRAIN, RESTART, APP, FIREWALL, SWITCH, NONE -> null;
         };
   }
 
@@ -50,6 +51,8 @@ final class Injector implements AutoCloseable {
       case ONEWAY -> fire(Network.mute(victim));
       case SPLIT -> fire(Network.island(minority(lab.plan())));
       case APP -> lab.application(victim).kill();
+      case FIREWALL -> Disturbance.FIREWALL.strike(lab.network(), lab.plan());
+      case SWITCH -> Disturbance.SWITCH.strike(lab.network(), lab.plan());
       case NONE -> System.nanoTime();
     };
   }
@@ -74,7 +77,7 @@ final class Injector implements AutoCloseable {
           case DRAIN -> () -> drain(false);
           case CUT, ONEWAY, SPLIT -> lab.network()::heal;
           case APP -> lab.application(victim)::restart;
-          case NONE -> System::nanoTime;
+          case FIREWALL, SWITCH, NONE -> System::nanoTime;
         };
     return mending.getAsLong();
   }

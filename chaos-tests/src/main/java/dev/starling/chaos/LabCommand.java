@@ -66,7 +66,7 @@ public final class LabCommand implements Callable<Integer> {
       paramLabel = "FAULT",
       description =
           "What to do to the owner: kill, freeze, stall, cut, oneway, drain, split, restart, app,"
-              + " grace or none (the control). Repeatable (default: all but grace).")
+              + " grace, firewall, switch or none (the control). Repeatable (default: all but grace).")
   private List<Fault> faults = new ArrayList<>();
 
   @Option(
@@ -275,7 +275,7 @@ public final class LabCommand implements Callable<Integer> {
   private void experiment(Screen screen, Lab lab, Fault fault, int run) {
     String count = runs == 1 ? "" : String.format(Locale.ROOT, " (%d of %d)", run, runs);
     screen.say("%n%s%s: %s".formatted(screen.bold(fault.word()), count, fault.story()));
-    if (fault != Fault.STALL) {
+    if (!fault.isBrief()) {
       show(screen, new Experiment(lab, fault).run());
       return;
     }

@@ -137,6 +137,17 @@ class LabIT {
   }
 
   @ParameterizedTest
+  @EnumSource(names = {"FIREWALL", "SWITCH"})
+  void halfASecondWithoutPacketsMovesNothing(Fault fault) {
+    List<Failover> both = new Experiment(lab, fault).run();
+
+    for (Failover run : both) {
+      assertThat(run.newOwner()).as("%s", run).isNull();
+      assertThat(run.lostProbes()).as("the fault has struck: %s", run).isPositive();
+    }
+  }
+
+  @ParameterizedTest
   @EnumSource(names = {"NONE", "STALL"})
   void nothingMovesWithoutACause(Fault fault) {
     long start = System.nanoTime();

@@ -24,6 +24,10 @@ public enum Fault {
   APP("the owner's application is killed; a TCP health check at its defaults watches it"),
   /** The switch port goes down while the others hold the IPs of a restarting speaker. */
   GRACE("the owner's speaker ends for a restart (SIGUSR1), and then its cable is pulled"),
+  /** Incoming IP packets are dropped and ARP passes, as during {@code ufw reload}. */
+  FIREWALL("the next owner, and then the owner, reloads its firewall: IP packets drop for 0.5 s"),
+  /** No frame passes, and every port keeps its carrier. */
+  SWITCH("the switch passes nothing for 0.5 s"),
   /** Nothing at all. */
   NONE("nothing happens: the control");
 
@@ -36,6 +40,11 @@ public enum Fault {
   /** What happens, for a person. */
   public String story() {
     return story;
+  }
+
+  /** Whether it ends so soon that the owner is to keep its IPs. */
+  public boolean isBrief() {
+    return this == STALL || this == FIREWALL || this == SWITCH;
   }
 
   /** The word for the command line and the report. */

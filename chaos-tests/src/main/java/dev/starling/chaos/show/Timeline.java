@@ -35,7 +35,7 @@ public final class Timeline {
 
   /** The table's lines. */
   public List<String> lines() {
-    if (ipv4.fault() == Fault.NONE || (ipv4.fault() == Fault.STALL && ownerStayed())) {
+    if (ipv4.fault() == Fault.NONE || (ipv4.fault().isBrief() && ownerStayed())) {
       return control();
     }
     List<String> lines = new ArrayList<>();
