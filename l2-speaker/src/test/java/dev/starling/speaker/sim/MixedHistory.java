@@ -293,7 +293,11 @@ final class MixedHistory {
     while (!hosts.stream().allMatch(MixedHost::isChecking)) {
       pass(100);
     }
-    pass(settings.even() ? 10_000 : 4_500);
+    // A damped failback belongs to the operation that has caused it.
+    for (long left = settings.even() ? 10_000 : 4_500; left > 0; left -= 100) {
+      pass(100);
+      left += hosts.stream().anyMatch(MixedHost::awaitsFailback) ? 100 : 0;
+    }
     invariants.checkAtRest();
   }
 

@@ -116,6 +116,7 @@ final class MixedHost {
     configureCommands();
     cluster.start(index);
     SimNode node = node();
+    cluster.step(node, new Event.DampingConfigured(file.failbackDamping()));
     if (settings.connections()) {
       // The first survey of the kernel may end after the join.
       later(node, (index + promotions) % 3 * 400L * MS + 1, () -> cluster.connections.start(node));
@@ -188,6 +189,13 @@ final class MixedHost {
   private void rerunChecks(Effect.RunChecks request) {
     runSharedCheck();
     cluster.step(node(), new Event.ChecksRan(request.id(), false));
+  }
+
+  /** Whether a delay of {@code failbackDamping} runs on this host, and will end by itself. */
+  boolean awaitsFailback() {
+    return node().isAwake(cluster.nowNanos())
+        && node().speaker.diagnosis().failbackDelays().stream()
+            .anyMatch(it -> it.node().equals(name) && it.leftMillis(cluster.nowNanos()) != null);
   }
 
   /** Whether the check with {@code when: owner} counts as failing. */

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
  * @param connections whether the top of the file has that section
  * @param drains whether the database asks for a drain, which it does not inherit
  * @param even whether the file has {@code spread: even}, and more IPs to spread
+ * @param damping whether the file leaves {@code failbackDamping} at its default
  */
 record MixedSettings(
     int size,
@@ -30,7 +31,8 @@ record MixedSettings(
     String address,
     boolean connections,
     boolean drains,
-    boolean even) {
+    boolean even,
+    boolean damping) {
   static final List<ServiceIp> OTHERS =
       IntStream.range(231, 236).mapToObj(i -> ServiceIp.of("192.0.2." + i)).toList();
   static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
@@ -63,7 +65,8 @@ record MixedSettings(
         onCard ? "link" : "owner",
         connections,
         connections && seed % 16 > 0 && !unique && !onCard,
-        seed % 6 == 5);
+        seed % 6 == 5,
+        seed % 5 < 3);
   }
 
   boolean failsBack() {
@@ -121,6 +124,7 @@ record MixedSettings(
           "spread: even\n%s  - {name: others, ips: %s, interfaces: [eth0], address: owner}\n"
               .formatted(text, OTHERS);
     }
+    text = damping ? text : "failbackDamping: false\n" + text;
     return Configs.extended(routed ? text + routes : text);
   }
 }
