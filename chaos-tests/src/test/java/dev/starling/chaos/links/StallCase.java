@@ -110,15 +110,27 @@ abstract class StallCase extends ServedCase {
     cut.oneOwner().takenOverWithin(owner, powerCutMillis());
   }
 
+  @Test
+  void aFirewallReloadOrAPauseOfTheSwitchChangesNothing() {
+    Duration time = Duration.ofMillis(500);
+    assertHarmless(() -> lab.network().reloadFirewall(heir, time));
+    assertHarmless(() -> lab.network().reloadFirewall(owner, time));
+    assertHarmless(() -> lab.network().pauseSwitch(time));
+  }
+
   /** Stops some speakers for a while; no client, command or address may show it. */
   final Watch assertHarmless(List<String> stalled, long millis) {
+    return assertHarmless(() -> stall(stalled, millis));
+  }
+
+  private Watch assertHarmless(Runnable fault) {
     awaitCommands();
     List<String> commands = nodes.stream().map(StallCase::commands).toList();
     List<List<String>> changes = nodes.stream().map(this::addressChanges).toList();
     Watch watch = Watch.start(lab);
     try (OpenConnections ipv4 = lab.openConnections(lab.plan().ipv4(), CONNECTIONS);
         OpenConnections ipv6 = lab.openConnections(lab.plan().ipv6(), CONNECTIONS)) {
-      stall(stalled, millis);
+      fault.run();
       Steadiness.await(lab);
       assertThat(ipv4.broken() + ipv6.broken()).as("broken connections").isZero();
     }

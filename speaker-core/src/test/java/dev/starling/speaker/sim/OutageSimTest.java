@@ -98,10 +98,7 @@ class OutageSimTest {
         run -> {
           run.cutPower(run.owner);
           run.cluster.runMillis(run.hostProbe && run.placed.size > 2 ? 110 : 210);
-          assertThat(run.cluster.nodes)
-              .filteredOn(node -> node.alive)
-              .extracting(node -> Objects.requireNonNull(node.view).members().size())
-              .containsOnly(run.placed.size - 1);
+          run.expectOneMemberLess();
         });
   }
 
@@ -142,6 +139,8 @@ class OutageSimTest {
           run.cluster.faults.heal();
           run.cutPower(run.owner);
           run.cluster.runMillis(300);
+          run.expectOneMemberLess();
+          run.cluster.runMillis(2_000);
           assertThat(run.placed.answering(run.ip)).hasSize(1);
         });
   }
@@ -252,6 +251,13 @@ class OutageSimTest {
       cluster.runMillis(random.nextLong(1_200, 1_250));
       expectSameViews();
       assertThat(placed.agreedOwners()).isEqualTo(owners);
+    }
+
+    void expectOneMemberLess() {
+      assertThat(cluster.nodes)
+          .filteredOn(node -> node.alive)
+          .extracting(node -> Objects.requireNonNull(node.view).members().size())
+          .containsOnly(placed.size - 1);
     }
 
     void expectSameViews() {
