@@ -35,9 +35,6 @@ final class Cluster {
   /** The loop of a real speaker looks at its permit at least this often. */
   private static final long LOOK_NANOS = 25 * MS;
 
-  /** How long a drain may take: the speaker's limit, and the way of the last message. */
-  private static final long DRAIN_NANOS = 1_050 * MS;
-
   /** How often a message is looked at again whose view is not there yet. */
   private static final int LOOKS_MAX = 20;
 
@@ -98,6 +95,7 @@ final class Cluster {
   BiConsumer<SimNode, List<Effect>> afterStep = (_, _) -> {};
 
   final Configuration configuration = new Configuration(this);
+  final Handovers handovers = new Handovers(this);
   final SimApi api = new SimApi(this);
   final SimConnections connections = new SimConnections(this);
 
@@ -235,7 +233,7 @@ final class Cluster {
       whenAwake(
           node,
           () -> {
-            node.drainUntilNanos = nowNanos() + (draining ? DRAIN_NANOS : 0);
+            node.drainUntilNanos = nowNanos() + (draining ? Handovers.DRAIN_NANOS : 0);
             step(node, configuration.change(node, draining));
           });
     }
@@ -250,7 +248,7 @@ final class Cluster {
       whenAwake(
           node,
           () -> {
-            node.drainUntilNanos = nowNanos() + DRAIN_NANOS;
+            node.drainUntilNanos = nowNanos() + Handovers.DRAIN_NANOS;
             step(node, new Event.DrainRequested());
           });
       if (sabotage == Sabotage.BREAK_BEFORE_MAKE) {

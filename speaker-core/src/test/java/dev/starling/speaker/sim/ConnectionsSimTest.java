@@ -416,7 +416,7 @@ class ConnectionsSimTest {
         case 3 -> cluster.terminate(index);
         default -> {
           cluster.say("restart " + node.name);
-          node.drainUntilNanos = cluster.nowNanos() + 1_050_000_000L;
+          node.drainUntilNanos = cluster.nowNanos() + Handovers.DRAIN_NANOS;
           cluster.step(node, new Event.RestartRequested());
           talk(1_500);
           start(index);

@@ -7,7 +7,25 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The guarantees, as they can be checked at any moment, and those of a cluster left in peace. */
+/**
+ * The guarantees, as they can be checked at any moment, and those of a cluster left in peace.
+ *
+ * <p>The simulations let two nodes answer for an IP only in the cases below. Each stands in
+ * docs/explanation/failures.md, under "When two nodes answer" unless another section is named. Only
+ * the first applies to a unique IP.
+ *
+ * <ul>
+ *   <li>A drain, until the successor's announcement arrives ({@link Handovers}).
+ *   <li>The two do not share a segment ("The network fails"), or it has just healed ({@link
+ *       #grace}).
+ *   <li>The host probe has evicted a living owner, for one lease.
+ *   <li>Two claim at once, for a round trip ({@link #moment}). {@link Scenarios} extends that while
+ *       a majority forms, after a drain without a majority, in a view of more than five, while
+ *       datagrams are cut and probes get lost, and while a host reaches both sides of a partition.
+ *   <li>The settings move an IP, until both nodes have the change ("You move an IP"; {@link
+ *       PlannedMoveSimTest}).
+ * </ul>
+ */
 final class Invariants {
   /** How long a view counts in which some may not have spoken yet. */
   private static final long SPEAK_NANOS = 100_000_000L;
@@ -74,9 +92,10 @@ final class Invariants {
     }
     for (ServiceIp ip : cluster.ips) {
       List<SimNode> answering = answering(ip, now);
-      for (int i = 0; i < answering.size(); i++) {
-        for (int j = i + 1; j < answering.size(); j++) {
-          checkPair(ip, answering.get(i), answering.get(j), now);
+      List<SimNode> owners = cluster.handovers.withoutExcused(ip, answering);
+      for (int i = 0; i < owners.size(); i++) {
+        for (int j = i + 1; j < owners.size(); j++) {
+          checkPair(ip, owners.get(i), owners.get(j), now);
         }
       }
       if (planned && answering.isEmpty() && !ip.equals(cluster.uniqueIp)) {
@@ -129,10 +148,6 @@ final class Invariants {
   }
 
   private void checkPair(ServiceIp ip, SimNode one, SimNode other, long now) {
-    // Make before break: the one that drains answers until the other has said that it does.
-    if (now - one.drainUntilNanos < 0 || now - other.drainUntilNanos < 0) {
-      return;
-    }
     if (ip.equals(cluster.uniqueIp) && cluster.configuration.unique) {
       fail("two answer for the unique " + ip + ": " + one.name + ", " + other.name);
     }

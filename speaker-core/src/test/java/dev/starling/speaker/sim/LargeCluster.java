@@ -69,25 +69,24 @@ final class LargeCluster {
     unansweredNanos += answered ? 0 : now - checkedNanos;
     checkedNanos = now;
     answered = !answering.isEmpty();
-    // Make before break: a node that drains answers until its successor has said that it does.
-    if (answering.size() > 1
-        && answering.stream().filter(node -> now - node.drainUntilNanos >= 0).count() > 1) {
+    List<SimNode> owners = cluster.handovers.withoutExcused(cluster.uniqueIp, answering);
+    if (owners.size() > 1) {
       throw new AssertionError(
           "two answer for the unique IP: " + answering.stream().map(node -> node.name).toList());
     }
     if (cluster.graceNanos > 0) {
-      checkHolders(now);
+      checkHolders(owners, now);
     }
   }
 
   /* A holder answers with the absent node's MAC address, and so does that node's next speaker. */
-  private void checkHolders(long now) {
+  private void checkHolders(List<SimNode> owners, long now) {
     Set<String> macs = new TreeSet<>();
     for (SimNode node : cluster.nodes) {
       MacAddress held = node.proxied.get(cluster.uniqueIp);
       if (held != null && node.isAwake(now) && node.hasPermit(now)) {
         macs.add(held.toString());
-      } else if (node.answers(cluster.uniqueIp, now) && now - node.drainUntilNanos >= 0) {
+      } else if (owners.contains(node)) {
         macs.add(cluster.segment.macOf(node.index));
       }
     }

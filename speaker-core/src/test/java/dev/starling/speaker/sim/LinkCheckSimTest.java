@@ -392,7 +392,7 @@ class LinkCheckSimTest {
         if (frozen && !now.equals(before)) {
           throw new AssertionError(ip + " moves");
         }
-        if (inOneView && now.size() > 1 && now.stream().noneMatch(node -> node.draining)) {
+        if (cluster.handovers.withoutExcused(ip, now).size() > 1 && inOneView) {
           throw new AssertionError("two answer for " + ip);
         }
         if (served && !unique && (now.size() != 1 || !network.serves(now.getFirst().index))) {

@@ -179,13 +179,8 @@ final class PlacedCluster {
   }
 
   private void checkMoment() {
-    long now = cluster.nowNanos();
     for (ServiceIp ip : cluster.ips) {
-      int answering = 0;
-      for (SimNode node : cluster.nodes) {
-        answering += node.answers(ip, now) && now - node.drainUntilNanos >= 0 ? 1 : 0;
-      }
-      if (answering > 1
+      if (cluster.handovers.answering(ip).size() > 1
           && (strict || (ip.equals(cluster.uniqueIp) && cluster.configuration.unique))) {
         throw new AssertionError(answering(ip) + " answer for " + ip);
       }

@@ -11,11 +11,17 @@ final class Scenarios {
   /** A process takes this long to start, at least: longer than any permit that it gave lasts. */
   private static final long RESTART_NANOS = 200 * MS;
 
+  /** How long two may both answer after a partition has healed. */
+  private static final long HEAL_NANOS = 60 * MS;
+
+  /** How much longer where frames are lost. */
+  private static final long LOST_FRAME_NANOS = 100 * MS;
+
   /** How long two may both answer until each has heard of the other. */
   private static final long MOMENT_NANOS = 3 * MS;
 
   /** The same where a majority forms right after somebody without one has claimed. */
-  private static final long OVERRULING_NANOS = 250 * MS;
+  private static final long OVERRULING_NANOS = 200 * MS;
 
   /** For as long as a fault lasts. */
   private static final long LASTING_NANOS = 60_000 * MS;
@@ -27,7 +33,7 @@ final class Scenarios {
   private static final long LOSSY_NANOS = 700 * MS;
 
   /** The same where something was handed over that an outsider answers for. */
-  private static final long HANDOVER_NANOS = 1_250 * MS;
+  private static final long HANDOVER_NANOS = 1_000 * MS;
 
   /** How long the segment may be without an owner, when nobody tells of his death. */
   private static final long TAKE_OVER_MILLIS = 2000;
@@ -51,7 +57,7 @@ final class Scenarios {
     setUp.accept(cluster);
     invariants = new Invariants(cluster);
     holder[0] = invariants;
-    invariants.grace(60 * MS + 2 * cluster.delayMaxNanos);
+    invariants.grace(HEAL_NANOS + 2 * cluster.delayMaxNanos);
     // A majority may form beside a smaller group that it has not greeted yet, and claims.
     long momentNanos = MOMENT_NANOS + 2 * cluster.delayMaxNanos;
     invariants.moment(momentNanos, momentNanos);
@@ -131,8 +137,7 @@ final class Scenarios {
     cluster.loss = random.nextInt(4) == 0 ? 0.05 : 0;
     cluster.duplication = random.nextInt(4) == 0 ? 0.1 : 0;
     if (cluster.loss > 0) {
-      // A hello or its answer may be lost a few times in a row.
-      invariants.grace(1500 * MS);
+      invariants.grace(HEAL_NANOS + LOST_FRAME_NANOS + 2 * cluster.delayMaxNanos);
     }
     if (random.nextInt(4) == 0) {
       halve();
@@ -216,7 +221,8 @@ final class Scenarios {
 
   /** Whoever takes over cannot know whether it was answered for by somebody outside all along. */
   private void drainUnheard(int victim) {
-    invariants.moment(HANDOVER_NANOS, HANDOVER_NANOS);
+    long nanos = HANDOVER_NANOS + MOMENT_NANOS + 2 * cluster.delayMaxNanos;
+    invariants.moment(nanos, nanos);
     cluster.drain(victim, !cluster.nodes.get(victim).draining);
   }
 

@@ -75,17 +75,23 @@ final class Segment {
     }
     for (SimNode other : cluster.nodes) {
       for (ServiceIp ip : ips) {
-        frame(node, other, () -> radar(other, ip, node));
+        boolean arrives = frame(node, other, () -> radar(other, ip, node));
+        if (other != node) {
+          cluster.handovers.announced(other, ip, arrives && other.linkUp);
+        }
       }
     }
   }
 
-  private void frame(SimNode from, SimNode to, Runnable action) {
-    if (from != to
-        && from.linkUp
-        && cluster.faults.reaches(from.index, to.index)
-        && cluster.network.passes(from.index, to.index)
-        && random.nextDouble() >= cluster.loss) {
+  /** Returns whether the frame is on its way. */
+  private boolean frame(SimNode from, SimNode to, Runnable action) {
+    boolean passes =
+        from != to
+            && from.linkUp
+            && cluster.faults.reaches(from.index, to.index)
+            && cluster.network.passes(from.index, to.index)
+            && random.nextDouble() >= cluster.loss;
+    if (passes) {
       cluster.timeline.in(
           cluster.wires.delayNanos(),
           () -> {
@@ -94,6 +100,7 @@ final class Segment {
             }
           });
     }
+    return passes;
   }
 
   /** What the capture thread tells its speaker, no more often than the product does. */

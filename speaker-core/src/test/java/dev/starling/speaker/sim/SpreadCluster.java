@@ -129,14 +129,10 @@ final class SpreadCluster {
   }
 
   private void observe() {
-    long now = cluster.nowNanos();
     for (ServicePlan service : services) {
       for (ServiceIp ip : service.ips()) {
         List<String> names =
-            cluster.nodes.stream()
-                .filter(node -> node.answers(ip, now) && now - node.drainUntilNanos >= 0)
-                .map(node -> node.name)
-                .toList();
+            cluster.handovers.answering(ip).stream().map(node -> node.name).toList();
         if (names.size() > 1 && (strict || service.unique())) {
           throw new AssertionError(names + " answer for " + ip);
         }

@@ -51,6 +51,10 @@ final class Wires {
     cluster.timeline.at(arrival, () -> cluster.whenAwake(to, action));
   }
 
+  long delayMaxNanos() {
+    return MS / 20 + cluster.delayMaxNanos;
+  }
+
   long delayNanos() {
     return MS / 20 + random.nextLong(cluster.delayMaxNanos + 1);
   }

@@ -53,6 +53,7 @@ public final class L2Advertiser implements Advertiser {
   private final DuplicateAddressProbe probe;
   private final Announcer announcer;
   private final PlannedMoves moves = new PlannedMoves();
+  private final DrainHandover handover = new DrainHandover();
   private final Deference deference;
   private SortedSet<String> deadLinks = Collections.emptySortedSet();
 
@@ -210,6 +211,9 @@ public final class L2Advertiser implements Advertiser {
     }
     // During a drain the claim comes from the next owner.
     if (draining) {
+      if (byMember && assignment.owned().containsKey(claim.ip())) {
+        handover.claimed(claim.ip());
+      }
       return;
     }
     boolean keepsIp = !claim.states() || survivesClaim(claim, link, nowNanos);
@@ -365,10 +369,12 @@ public final class L2Advertiser implements Advertiser {
           nowNanos);
       answersAreStale = true;
     }
+    answersAreStale |= handover.update(draining, nowNanos);
     if (answersAreStale) {
       answersAreStale = false;
       SortedMap<ServiceIp, SortedSet<String>> ready = ownedLinks(configuration::linksOf);
       withheld.forEach(ip -> ready.remove(ip));
+      handover.taken().forEach(ip -> ready.remove(ip));
       announcer.answer(Announcer.byLink(input.usableLinks(), ready), nowNanos);
     }
     var answers = moves.publish(announcer.answers(), input.usableLinks(), nowNanos);
@@ -432,6 +438,7 @@ public final class L2Advertiser implements Advertiser {
   @Override
   public long deadlineNanos() {
     long next = Instants.earlier(listening.when(probe.deadlineNanos()), moves.deadlineNanos());
+    next = Instants.earlier(next, handover.deadlineNanos());
     return permitHeld ? Instants.earlier(next, announcer.deadlineNanos()) : next;
   }
 }
