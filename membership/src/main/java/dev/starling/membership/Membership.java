@@ -3,6 +3,7 @@ package dev.starling.membership;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /**
@@ -156,6 +157,10 @@ public interface Membership extends AutoCloseable {
     /** The silence of an observed member has entered another phase. */
     @Internal
     default void stallChanged(Stall stall) {}
+
+    /** These observed members answer no echo request. Replaces the last set. */
+    @Internal
+    default void echoUnanswered(Set<MemberId> members) {}
 
     /** A heartbeat has come from {@code member}, which is not in the view. Repeated. */
     @Internal

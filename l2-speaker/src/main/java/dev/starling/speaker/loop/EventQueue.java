@@ -166,6 +166,7 @@ public final class EventQueue {
       case Event.StallConfigured _ -> "StallConfigured";
       case Event.DampingConfigured _ -> "DampingConfigured";
       case Event.StallChanged _ -> "StallChanged";
+      case Event.EchoUnanswered _ -> "EchoUnanswered";
       case Event.PortClosed _ -> "PortClosed";
       case Event.SignOfLife _ -> "SignOfLife";
       case Event.TimePassed _ -> "TimePassed";

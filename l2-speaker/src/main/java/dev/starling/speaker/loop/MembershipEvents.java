@@ -7,6 +7,7 @@ import dev.starling.membership.View;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.PeerMessage;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -77,6 +78,11 @@ public final class MembershipEvents implements Membership.Listener {
   public void portClosed(MemberId member, long nanos) {
     observers.forEach(each -> each.portClosed(member, nanos));
     queue.offer(new Event.PortClosed(member));
+  }
+
+  @Override
+  public void echoUnanswered(Set<MemberId> members) {
+    queue.post(new Event.EchoUnanswered(members));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.starling.membership.detect;
 
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
+import java.util.Set;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** What a detector wants done. */
@@ -36,6 +37,10 @@ public sealed interface Effect {
   /** Tell the speaker how the silence of an observed member has changed. */
   @Internal
   record StallChanged(Stall stall) implements Effect {}
+
+  /** Tell the speaker which observed members have answered none of several echo requests. */
+  @Internal
+  record EchoUnanswered(Set<MemberId> members) implements Effect {}
 
   /** Tell the speaker of a {@link Signal.Dropped}, with the time on this member's clock. */
   @Internal

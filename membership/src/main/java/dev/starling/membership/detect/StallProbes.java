@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,9 @@ final class StallProbes {
   /** Between two echo requests to a kernel that has never replied to one. */
   private static final long TEST_NANOS = 1_000_000_000L;
 
+  /** After so many of them the speaker is told, for the status. */
+  private static final int TESTS_TOLD = 3;
+
   private record Sent(
       MemberId member, Subject subject, @Nullable KernelWatch watch, int index, long nanos) {}
 
@@ -35,6 +39,8 @@ final class StallProbes {
   private long lastSentNanos;
   private boolean awaitsReplies;
   private boolean linkReplies;
+  private boolean tested;
+  private Set<MemberId> withoutEcho = Set.of();
 
   StallProbes(DetectorSettings settings, Subjects subjects, Lease lease) {
     this.settings = settings;
@@ -65,6 +71,24 @@ final class StallProbes {
             probe(member, subject, nowNanos, effects);
           }
         });
+    if (tested || !withoutEcho.isEmpty()) {
+      tested = false;
+      reportEchoTests(effects);
+    }
+  }
+
+  private void reportEchoTests(List<Effect> effects) {
+    Set<MemberId> found = new TreeSet<>();
+    subjects.forEach(
+        (member, subject) -> {
+          if (!subject.echoes && !subject.borrowed && subject.echoTests > TESTS_TOLD) {
+            found.add(member);
+          }
+        });
+    if (!found.equals(withoutEcho)) {
+      withoutEcho = found;
+      effects.add(new Effect.EchoUnanswered(Set.copyOf(found)));
+    }
   }
 
   private void probe(MemberId member, Subject subject, long nowNanos, List<Effect> effects) {
@@ -74,6 +98,8 @@ final class StallProbes {
       send(new Sent(member, subject, watch, watch.probed(), nowNanos), effects);
     } else if (!subject.echoes && nowNanos - subject.echoTestNanos >= 0) {
       subject.echoTestNanos = nowNanos + TEST_NANOS;
+      subject.echoTests++;
+      tested = true;
       send(new Sent(member, subject, null, 0, nowNanos), effects);
     }
   }

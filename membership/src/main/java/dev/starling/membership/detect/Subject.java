@@ -29,6 +29,9 @@ final class Subject {
 
   long echoTestNanos;
 
+  /** How many such tests it has had. */
+  long echoTests;
+
   /** Whether it has announced that it leaves, so that its silence is no stall. */
   boolean leaving;
 

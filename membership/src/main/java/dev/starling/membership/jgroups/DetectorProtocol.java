@@ -194,6 +194,8 @@ final class DetectorProtocol extends Protocol {
         listener.unsuspected(member, now);
       } else if (effect instanceof Effect.StallChanged changed) {
         listener.stallChanged(changed.stall());
+      } else if (effect instanceof Effect.EchoUnanswered unanswered) {
+        listener.echoUnanswered(unanswered.members());
       }
     }
     long next = detector.nextDeadlineNanos();
@@ -211,7 +213,7 @@ final class DetectorProtocol extends Protocol {
         case Effect.Suspect suspect -> suspects.add(Addresses.address(suspect.member()));
         case Effect.Unsuspect(MemberId member) ->
             up_prot.up(new Event(Event.UNSUSPECT, Addresses.address(member)));
-        case Effect.StallChanged _ -> {}
+        case Effect.StallChanged _, Effect.EchoUnanswered _ -> {}
         case Effect.Knock(MemberId member) -> knock(member);
         case Effect.ProbeHost(MemberId member, long number) -> probeHost(member, number);
         case Effect.Dropped(MemberId subject, MemberId observer, long view, long heardNanos) ->

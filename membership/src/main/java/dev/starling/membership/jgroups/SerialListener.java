@@ -4,6 +4,7 @@ import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Stall;
 import dev.starling.membership.View;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +45,11 @@ final class SerialListener implements Membership.Listener {
   @Override
   public void portClosed(MemberId member, long nanos) {
     tell(() -> listener.portClosed(member, nanos));
+  }
+
+  @Override
+  public void echoUnanswered(Set<MemberId> members) {
+    tell(() -> listener.echoUnanswered(members));
   }
 
   @Override

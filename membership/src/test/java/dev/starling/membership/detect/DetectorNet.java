@@ -259,7 +259,7 @@ final class DetectorNet {
         case Effect.Suspect(MemberId of, _, boolean silent, _) ->
             suspicions.add(
                 new Suspicion(by, of, nowNanos, permitHeld(of), isFaultless(by), silent));
-        case Effect.Unsuspect _, Effect.Dropped _ -> {}
+        case Effect.Unsuspect _, Effect.Dropped _, Effect.EchoUnanswered _ -> {}
         case Effect.Knock knock -> knocks.add(knock.member());
         case Effect.StallChanged(Stall stall) -> {
           phases.put(List.of(by, stall.member()), stall.phase());

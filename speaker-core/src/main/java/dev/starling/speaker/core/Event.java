@@ -316,6 +316,10 @@ public sealed interface Event {
   @Internal
   record StallChanged(Stall stall) implements Event {}
 
+  /** See {@link Membership.Listener#echoUnanswered}. */
+  @Internal
+  record EchoUnanswered(Set<MemberId> members) implements Event {}
+
   /** See {@link Membership.Listener#portClosed}. */
   @Internal
   record PortClosed(MemberId member) implements Event {}

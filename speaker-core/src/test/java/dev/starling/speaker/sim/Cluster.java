@@ -493,6 +493,8 @@ final class Cluster {
           say(node.name + " sees " + stall);
           step(node, new Event.StallChanged(stall));
         }
+        case dev.starling.membership.detect.Effect.EchoUnanswered(var members) ->
+            step(node, new Event.EchoUnanswered(members));
         case dev.starling.membership.detect.Effect.ProbeHost probe -> kernels.probe(node, probe);
       }
     }

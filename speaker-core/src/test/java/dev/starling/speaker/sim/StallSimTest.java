@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** The setting {@code detection.stallGrace}, with placement, addresses and the restart grace. */
@@ -197,6 +198,40 @@ class StallSimTest {
                     nanos > 0 ? "" : "detection.stallGrace is off on " + SimNode.nameOf(run.peer));
           }
         });
+  }
+
+  @Test
+  void theStatusShowsNoGraceForAHostThatItsObserversCannotProbe() {
+    assertThat(
+            Histories.firstFailure(
+                4, seed -> PlacedCluster.run(seed, 2, StallSimTest::dropEchoRequestsToFirstNode)))
+        .isEmpty();
+  }
+
+  private static void dropEchoRequestsToFirstNode(PlacedCluster placed) {
+    Cluster cluster = placed.cluster;
+    cluster.stallNanos = GRACE_MILLIS * 1_000_000;
+    cluster.network.separate = true;
+    cluster.kernels.filtering.add(0);
+    placed.startAll();
+    Supplier<List<Long>> graces =
+        () ->
+            cluster.nodes.stream()
+                .map(node -> node.speaker.diagnosis().stalls().effectiveNanos() / 1_000_000)
+                .toList();
+    cluster.runMillis(2_000);
+    assertThat(graces.get()).as("ARP is enough").containsOnly(GRACE_MILLIS);
+
+    cluster.link(cluster.nodes.getFirst(), false);
+    cluster.runMillis(500);
+    assertThat(graces.get().getFirst()).isZero();
+    assertThat(graces.get().subList(1, placed.size)).containsOnly(GRACE_MILLIS);
+    assertThat(cluster.nodes.getFirst().speaker.diagnosis().stalls().obstacle())
+        .startsWith("neither ICMP echo nor ARP reaches this host from n2");
+
+    cluster.kernels.filtering.clear();
+    cluster.runMillis(1_200);
+    assertThat(graces.get()).containsOnly(GRACE_MILLIS);
   }
 
   @Test

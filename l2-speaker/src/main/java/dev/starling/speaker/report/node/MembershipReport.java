@@ -32,7 +32,7 @@ public final class MembershipReport {
         status.keys(),
         status.peers().stream().map(MembershipReport::peer).toList(),
         status.problem(),
-        stalls.graceNanos() / 1_000_000,
+        stalls.effectiveNanos() / 1_000_000,
         stalls.obstacle(),
         stalls.latest().stream().map(each -> stall(each, nowNanos)).toList(),
         status.strained());

@@ -49,6 +49,7 @@ public final class UniqueGuard {
 
   private final MemberTable members;
   private final long timeoutNanos;
+  private final Observers observers;
   private final int fewestObservers;
   private final ViewChain chain;
   private final List<Departure> departures = new ArrayList<>();
@@ -76,6 +77,7 @@ public final class UniqueGuard {
   public UniqueGuard(MemberId self, MemberTable members, long timeoutNanos, Observers observers) {
     this.members = members;
     this.timeoutNanos = timeoutNanos;
+    this.observers = observers;
     fewestObservers = Observers.relays(self) ? observers.limit(List.of(self)) : Integer.MAX_VALUE;
     chain = new ViewChain(self, observers);
   }
@@ -222,6 +224,11 @@ public final class UniqueGuard {
 
   public long deadlineNanos() {
     return deadlineNanos;
+  }
+
+  /** Returns how many members observe this speaker, at most. */
+  public int observerCount() {
+    return Math.min(members.others().size(), observers.limit(members.members()));
   }
 
   /** Whether some expected nodes do not observe one another in the current view. */

@@ -1,8 +1,10 @@
 package dev.starling.speaker.core.stall;
 
+import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.FieldCodec;
 import dev.starling.speaker.core.cluster.MemberTable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -10,15 +12,46 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A member's {@code detection.stallGrace} on the wire: milliseconds in two bytes; absent if off.
+ * Four bytes of a node's hash follow for each observed host that the member cannot probe. Older
+ * releases ignore those.
  */
 final class StallField {
   private static final long MILLI_NANOS = 1_000_000;
 
+  private static final int HOSTS_MAX = 8;
+
   private StallField() {}
 
-  static @Nullable List<Byte> encode(long graceNanos) {
+  static @Nullable List<Byte> encode(long graceNanos, List<MemberId> unprobed) {
     long millis = Math.min(graceNanos / MILLI_NANOS, 0xffff);
-    return millis == 0 ? null : List.of((byte) (millis >> 8), (byte) millis);
+    if (millis == 0) {
+      return null;
+    }
+    List<Byte> field = new ArrayList<>(List.of((byte) (millis >> 8), (byte) millis));
+    unprobed.stream().limit(HOSTS_MAX).forEach(member -> field.addAll(bytesOf(member.node())));
+    return List.copyOf(field);
+  }
+
+  /** Returns the members that cannot probe the host of {@code node}. */
+  static List<String> unableToProbe(String node, MemberTable members) {
+    List<Byte> wanted = bytesOf(MemberId.hash(node));
+    List<String> unable = new ArrayList<>();
+    members
+        .field(FieldCodec.STALL)
+        .forEach(
+            (peer, field) -> {
+              for (int at = 2; at + Integer.BYTES <= field.size(); at += Integer.BYTES) {
+                if (field.subList(at, at + Integer.BYTES).equals(wanted)) {
+                  unable.add(peer);
+                  return;
+                }
+              }
+            });
+    return unable;
+  }
+
+  private static List<Byte> bytesOf(long hash) {
+    return List.of((byte) (hash >> 24), (byte) (hash >> 16), (byte) (hash >> 8), (byte) hash);
   }
 
   /** Returns the shortest grace of all members, so that each one knows how long the others wait. */

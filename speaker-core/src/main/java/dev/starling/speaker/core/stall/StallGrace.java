@@ -77,6 +77,8 @@ public final class StallGrace implements Advertiser {
   private long membersRevision = -1;
   private StallPolicy policy = StallPolicy.OFF;
   private String policyObstacle = "";
+  private Set<MemberId> withoutEcho = Set.of();
+  private @Nullable List<Byte> field;
 
   /** Their one route needs the owner's lease, so the owner gets no grace. */
   private Set<ServiceIp> uniqueRoutes = Set.of();
@@ -117,7 +119,7 @@ public final class StallGrace implements Advertiser {
 
   /** Returns this speaker's field of a description, or null. */
   public @Nullable List<Byte> field() {
-    return StallField.encode(configuredNanos);
+    return field;
   }
 
   /** Whether a peer is stalled. A late heartbeat does not count. */
@@ -135,7 +137,14 @@ public final class StallGrace implements Advertiser {
       case Event.StallConfigured(long graceNanos) -> {
         configuredNanos = graceNanos > timeoutNanos ? graceNanos : 0;
         membersRevision = -1;
+        encodeField();
       }
+      case Event.EchoUnanswered unanswered -> {
+        withoutEcho = unanswered.members();
+        membersRevision = -1;
+      }
+      case Event.LinkSeen _, Event.LinkAddressed _ when !withoutEcho.isEmpty() ->
+          membersRevision = -1;
       case Event.PlanChanged changed -> plan(changed);
       case Event.PermitChanged(boolean held) -> permitHeld = held;
       case Event.StallChanged(Stall stall) -> changed(stall, nowNanos, out);
@@ -148,6 +157,22 @@ public final class StallGrace implements Advertiser {
       }
       default -> {}
     }
+  }
+
+  private void encodeField() {
+    List<MemberId> unprobed =
+        withoutEcho.stream()
+            .filter(member -> members.members().contains(member) && !isOnLink(member))
+            .sorted()
+            .toList();
+    field = StallField.encode(configuredNanos, unprobed);
+  }
+
+  /** Whether an ARP or NDP reply of the member's host would count. */
+  private boolean isOnLink(MemberId member) {
+    String peer = members.nameOf(member);
+    return linkChecks.addressesOf(peer).keySet().stream()
+        .anyMatch(link -> !linkChecks.heartbeatsUseOtherLink(peer, link));
   }
 
   private void plan(Event.PlanChanged changed) {
@@ -277,9 +302,11 @@ public final class StallGrace implements Advertiser {
 
   private void updatePolicy(Assignment assignment, StepEffects out) {
     if (membersRevision != members.revision()) {
+      encodeField();
       membersRevision = members.revision();
       long graceNanos = StallField.shortestNanos(configuredNanos, members);
-      policyObstacle = graceNanos > 0 ? "" : StallField.obstacle(configuredNanos, members);
+      policyObstacle =
+          graceNanos > 0 ? probeObstacle() : StallField.obstacle(configuredNanos, members);
       boolean linkReplies = members.nodesKnownToLack(Capability.FIREWALL_GRACE).isEmpty();
       StallPolicy next =
           graceNanos > 0 ? new StallPolicy(graceNanos, sealedLease, linkReplies) : StallPolicy.OFF;
@@ -297,6 +324,14 @@ public final class StallGrace implements Advertiser {
     if (grantedNanos != status.graceNanos() || !obstacle.equals(status.obstacle())) {
       status = new StallStatus(grantedNanos, obstacle, status.latest());
     }
+  }
+
+  /* More than half of the observers evict a member. */
+  private String probeObstacle() {
+    List<String> unable = StallField.unableToProbe(node, members);
+    return unable.isEmpty() || 2 * unable.size() <= guard.observerCount()
+        ? ""
+        : "neither ICMP echo nor ARP reaches this host from " + String.join(" ", unable);
   }
 
   private boolean isOwn(ServiceIp ip) {

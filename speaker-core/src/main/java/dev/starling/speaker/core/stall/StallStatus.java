@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 /**
  * The stalls that this speaker has observed. Immutable.
  *
- * @param graceNanos how long the peers wait for this speaker; 0 for no longer than the timeout
- * @param obstacle why there is no grace; empty if there is one
+ * @param graceNanos the grace that the members have agreed on for this speaker; 0 for none
+ * @param obstacle why it is 0 or would not apply; empty if it applies
  * @param latest the running and the latest stalls, newest first
  */
 public record StallStatus(long graceNanos, String obstacle, List<Entry> latest) {
@@ -38,6 +38,11 @@ public record StallStatus(long graceNanos, String obstacle, List<Entry> latest) 
         case REVOKED -> "revoked";
       };
     }
+  }
+
+  /** Returns how long the peers would wait for this speaker; 0 for no longer than the timeout. */
+  public long effectiveNanos() {
+    return obstacle.isEmpty() ? graceNanos : 0;
   }
 
   /** Returns this status with {@code entry} in place of its node's running stall. */
