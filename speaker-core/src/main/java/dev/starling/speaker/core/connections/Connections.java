@@ -216,6 +216,7 @@ public final class Connections {
       joining.addAll(drains.all().keySet());
     }
     drains.review(ips, ip -> obstacle(ip, nowNanos), nowNanos, out);
+    drains.lingerWhile(ip -> isVacant(ip) && peers.isHeld(ip), nowNanos);
     Set<ServiceIp> woken = drains.expire(nowNanos);
     woken.removeAll(serving);
     if (!woken.isEmpty() && support.resets()) {
@@ -253,6 +254,10 @@ public final class Connections {
     report = next;
     updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
     afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
+  }
+
+  private boolean isVacant(ServiceIp ip) {
+    return assignment.services().apply(ip) != null && !assignment.owners().containsKey(ip);
   }
 
   private boolean isSettled(String peer) {

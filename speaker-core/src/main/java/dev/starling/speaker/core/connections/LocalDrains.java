@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ final class LocalDrains {
   private final Set<ServiceIp> unlogged = new HashSet<>();
   private final Set<ServiceIp> empty = new HashSet<>();
 
+  private final Set<ServiceIp> prolonged = new HashSet<>();
   private long broken;
 
   /** Returns how many connections were still open when their drains ended. */
@@ -86,6 +88,23 @@ final class LocalDrains {
   /** Keeps passing packets on for a moment, without a drain. */
   void linger(ServiceIp ip, long nowNanos) {
     lingering.put(ip, new Ended(nowNanos + LINGER_NANOS, false));
+  }
+
+  /**
+   * Goes on passing packets on for the IPs that are {@code vacant}, and for a moment after that.
+   * Clients send to this node until another announces the IP.
+   */
+  void lingerWhile(Predicate<ServiceIp> vacant, long nowNanos) {
+    Set<ServiceIp> before = Set.copyOf(prolonged);
+    prolonged.clear();
+    lingering.replaceAll(
+        (ip, ended) -> {
+          if (!ended.wakes && vacant.test(ip)) {
+            prolonged.add(ip);
+          }
+          boolean goesOn = prolonged.contains(ip) || before.contains(ip);
+          return goesOn ? new Ended(nowNanos + LINGER_NANOS, ended.wakes) : ended;
+        });
   }
 
   void counted(Map<ServiceIp, Integer> connections, long nowNanos) {
