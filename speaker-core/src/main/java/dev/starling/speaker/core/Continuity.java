@@ -50,13 +50,13 @@ final class Continuity {
   }
 
   /** Runs before the speaker describes itself, and again before its election. */
-  void update(QuorumStatus quorum, long nowNanos, StepEffects out) {
+  void update(QuorumStatus quorum, Set<String> restarting, long nowNanos, StepEffects out) {
     probeOwners(quorum, nowNanos, out);
     boolean settled = own.effective().settled();
     hasSettled |= settled;
     settlesAfterMerge &= !settled;
     boolean cutOff = hasSettled && isolation.isCutOff();
-    headStart.update(cutOff, nowNanos);
+    headStart.update(cutOff, restarting, nowNanos);
     carryOver.update(isolation.permitHeld(), nowNanos);
     placement.follow(
         new ServingState(

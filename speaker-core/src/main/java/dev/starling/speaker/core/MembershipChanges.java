@@ -72,6 +72,7 @@ record MembershipChanges(
     boolean probed = mustSettle && quorum.yields();
     continuity.carryOver.begin(probed ? ownership.owned() : Set.of(), nowNanos);
     boolean complete = plan != null && memberTable.covers(plan.expected());
+    stalls.evictedEarly(view, nowNanos).forEach(continuity.headStart::grant);
     continuity.headStart.viewInstalled(view, quorums.isMajority(view), complete, nowNanos);
     ownership.viewInstalled(view, leavers, complete, memberTable.names(view.members()), nowNanos);
     memberTable.notesOf(view, before, leavers.keySet()).forEach(out::note);
@@ -91,7 +92,8 @@ record MembershipChanges(
   private void suspected(Event.Suspected suspected, long nowNanos, StepEffects out) {
     String name = memberTable.nameOf(suspected.member());
     long lastHeardNanos = suspected.lastHeardNanos();
-    isolation.suspected(listening.at(nowNanos));
+    long silentNanos = lastHeardNanos == 0 ? 0 : nowNanos - lastHeardNanos;
+    isolation.suspected(suspected.silent() ? silentNanos : 0, listening.at(nowNanos));
     ownership.suspected(name, suspected, nowNanos);
     long silent = lastHeardNanos == 0 ? -1 : Instants.millisBetween(lastHeardNanos, nowNanos);
     out.note(new Note.Suspected(name, silent));

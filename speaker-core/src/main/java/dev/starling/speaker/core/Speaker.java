@@ -221,7 +221,7 @@ public final class Speaker {
             .advances(connectivity::checkIsolation),
         Part.due(continuity::deadlineNanos)
             .handles((event, now, _) -> continuity.handle(event, now))
-            .advances((now, out) -> continuity.update(quorum(now), now, out)),
+            .advances(this::followOwners),
         Part.due(serviceLists::deadlineNanos).advances((now, _) -> compareServices(now)),
         Part.due(settling::deadlineNanos).advances(this::describe),
         Part.due(spread::deadlineNanos)
@@ -413,7 +413,11 @@ public final class Speaker {
 
   private void followRestarts(long nowNanos, StepEffects out) {
     restarts.forEachHeard((name, heardNanos) -> ownership.held(name, heardNanos, nowNanos));
-    restarts.update(own, stalls.isAnyPeerSilent(), nowNanos, out);
+    restarts.update(own, stalls.isAnyPeerSilent(), isolation.isCutOff(), nowNanos, out);
+  }
+
+  private void followOwners(long nowNanos, StepEffects out) {
+    continuity.update(quorum(nowNanos), restarts.awaitedWithoutGrace(), nowNanos, out);
   }
 
   private void describeOutcome(long nowNanos, StepEffects out) {
@@ -542,7 +546,7 @@ public final class Speaker {
     for (Advertiser advertiser : advertisers) {
       advertiser.prepare(conditions, nowNanos);
     }
-    continuity.update(quorum, nowNanos, out);
+    followOwners(nowNanos, out);
     var group =
         new OwnershipReconciler.GroupState(
             facts,

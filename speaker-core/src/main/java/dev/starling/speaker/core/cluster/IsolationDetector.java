@@ -58,7 +58,13 @@ public final class IsolationDetector {
     return permitHeld;
   }
 
-  public void suspected(long nowNanos) {
+  /**
+   * A witness's reply from before the peer fell silent does not show which of the two is cut off.
+   */
+  public void suspected(long silentNanos, long nowNanos) {
+    if (silentNanos > 0) {
+      witness.forgetBefore(nowNanos - silentNanos * 2 / 3, nowNanos);
+    }
     suspicionUntilNanos = nowNanos + FORESIGHT_NANOS;
   }
 

@@ -65,6 +65,15 @@ final class WitnessMonitor {
     excusedNanos = 0;
   }
 
+  /** Discards a reply that is older than {@code nanos}, and asks again at once. */
+  void forgetBefore(long nanos, long nowNanos) {
+    if (heard && heardNanos - nanos < 0) {
+      heard = false;
+      wasFresh = false;
+      nextAskNanos = nowNanos;
+    }
+  }
+
   /** The silence up to the next update proves nothing. That revives no expired answer. */
   void fellBehind() {
     behind = true;

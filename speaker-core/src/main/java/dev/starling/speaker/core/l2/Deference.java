@@ -55,6 +55,13 @@ final class Deference {
     return allIps;
   }
 
+  /** Whether an expected node had this MAC address when it was last a member. */
+  boolean isPeer(String mac) {
+    return MacAddress.parse(mac)
+        .filter(address -> macsByNode.values().stream().anyMatch(macs -> macs.contains(address)))
+        .isPresent();
+  }
+
   boolean defers(ServiceIp ip) {
     return current.ips().contains(ip);
   }

@@ -158,6 +158,12 @@ public final class DuplicateAddressProbe {
     return check.phase == Phase.HELD ? Silence.ANSWERED_ELSEWHERE : Silence.ASKING;
   }
 
+  /** Returns the MAC address of the host whose answers keep this speaker from an IP, or null. */
+  @Nullable String answeredElsewhereBy(ServiceIp ip) {
+    Check check = checks.get(ip);
+    return check != null && check.phase == Phase.HELD ? check.answeredBy : null;
+  }
+
   /** {@link #silenceOf} each IP that has one. */
   public SortedMap<ServiceIp, Silence> silences() {
     SortedMap<ServiceIp, Silence> silences = new TreeMap<>();

@@ -20,6 +20,7 @@ import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ClaimRequest;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -63,6 +64,13 @@ public final class L2Advertiser implements Advertiser {
   private Assignment assignment = Assignment.NONE;
   private SortedMap<ServiceIp, Silence> reserved = Collections.emptySortedMap();
   private Set<ServiceIp> withheld = Set.of();
+
+  /**
+   * The IPs of the running election, and of the last, whose service a peer outside the view has.
+   */
+  private List<ServiceIp> splitting = new ArrayList<>();
+
+  private List<ServiceIp> servedElsewhere = List.of();
   private long revision;
   private boolean permitHeld = true;
   private boolean draining;
@@ -335,9 +343,22 @@ public final class L2Advertiser implements Advertiser {
       probeAwaitsLinks = true;
       return false;
     }
-    return input.mayProbe()
-        && probe.admits(
-            request.ip(), request.previous(), request.claimable(), listening.at(nowNanos));
+    if (!input.mayProbe()) {
+      return false;
+    }
+    // The file of a peer outside the view may lack this IP, while that peer owns the service.
+    boolean splits = request.together().stream().anyMatch(this::isServedByAPeer);
+    if (splits) {
+      splitting.add(request.ip());
+    }
+    boolean claimable = request.claimable() && !splits;
+    return probe.admits(request.ip(), request.previous(), claimable, listening.at(nowNanos))
+        && !splits;
+  }
+
+  private boolean isServedByAPeer(ServiceIp ip) {
+    String mac = probe.answeredElsewhereBy(ip);
+    return mac != null && deference.isPeer(mac);
   }
 
   @Override
@@ -357,6 +378,8 @@ public final class L2Advertiser implements Advertiser {
     deference.update(input.mustProbe() ? deferred : Collections.emptySortedSet(), out);
     if (next.election() != assignment.election()) {
       assignment = next;
+      servedElsewhere = splitting;
+      splitting = new ArrayList<>();
       if (missesMajority) {
         probe.majorityIsMissing(listening.at(nowNanos));
       }
@@ -430,6 +453,7 @@ public final class L2Advertiser implements Advertiser {
   public Status status() {
     SortedMap<String, SortedSet<ServiceIp>> answers = announcer.answers();
     SortedMap<ServiceIp, Silence> silences = probe.silences();
+    servedElsewhere.forEach(ip -> silences.put(ip, Silence.ANSWERED_ELSEWHERE));
     silences.putAll(reserved);
     input.yielded().forEach(ips -> ips.forEach(ip -> silences.put(ip, Silence.CARD_LOST)));
     return new Status(ip -> answers.values().stream().anyMatch(ips -> ips.contains(ip)), silences);

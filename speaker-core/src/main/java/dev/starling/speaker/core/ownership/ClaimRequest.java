@@ -2,15 +2,21 @@ package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.ServicePlan;
+import java.util.List;
 
 /**
  * An IP that the election gives to this node.
  *
  * @param previous who served the IP until now
  * @param claimable whether the quorum rules allow the claim at this moment
+ * @param together the IPs that must have the same owner; empty if there are none
  */
 public record ClaimRequest(
-    ServiceIp ip, ServicePlan service, Previous previous, boolean claimable) {
+    ServiceIp ip,
+    ServicePlan service,
+    Previous previous,
+    boolean claimable,
+    List<ServiceIp> together) {
   /** Who served an IP before the election. */
   public enum Previous {
     /** No member that is known to serve it still. */

@@ -1,5 +1,6 @@
 package dev.starling.speaker.core.ownership;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import dev.starling.membership.View;
@@ -29,6 +30,9 @@ public final class HeadStart {
   /** For an owner whose speaker runs: time to merge, or to settle again. */
   static final long REJOIN_NANOS = 2_000_000_000L;
 
+  /** For an owner whose new speaker waits for its first checks. */
+  static final long START_NANOS = 20_000_000_000L;
+
   private static final List<Byte> CUT_OFF = List.of((byte) 1);
 
   /**
@@ -36,14 +40,38 @@ public final class HeadStart {
    *
    * @param allAbsent whether every node outside the view has one, because this speaker was cut off
    * @param absent the nodes outside the view that have shown a sign of life
+   * @param stalled the stalled nodes that were evicted before the end of their grace
    * @param settling the members that settle again
    * @param arriving those of them that have only just begun to
+   * @param starting the members that have never settled; they may have inherited holds
+   * @param restarting the nodes that restart without a grace
    */
   public record Awaited(
-      boolean allAbsent, Set<String> absent, Set<String> settling, Set<String> arriving) {
-    static final Awaited NONE = new Awaited(false, Set.of(), Set.of(), Set.of());
+      boolean allAbsent,
+      Set<String> absent,
+      Set<Reprieve> stalled,
+      Set<String> settling,
+      Set<String> arriving,
+      Set<String> starting,
+      Set<String> restarting) {
+    static final Awaited NONE =
+        new Awaited(false, Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
   }
 
+  /** The IPs that a stalled node was serving when it was evicted, and the end of its grace. */
+  public static final class Reprieve {
+    final String node;
+    final Set<ServiceIp> ips;
+    final long endNanos;
+
+    public Reprieve(String node, Set<ServiceIp> ips, long endNanos) {
+      this.node = node;
+      this.ips = ips;
+      this.endNanos = endNanos;
+    }
+  }
+
+  private final Set<Reprieve> reprieves = new HashSet<>();
   private final MemberTable members;
 
   /** The silent members whose hosts answer, each with the start of its silence. */
@@ -65,6 +93,9 @@ public final class HeadStart {
   private final Set<MemberId> known = new HashSet<>();
 
   private final Map<MemberId, Long> settlingSinceNanos = new HashMap<>();
+
+  /** When each member joined that has not settled since. */
+  private final Map<MemberId, Long> joinedNanos = new HashMap<>();
 
   /** The members that a merge has brought since this speaker was cut off. */
   private final Set<MemberId> met = new HashSet<>();
@@ -143,10 +174,14 @@ public final class HeadStart {
     unconfirmed.removeAll(present);
     absentEndNanos.keySet().removeAll(present);
     heardNanos.keySet().removeAll(present);
+    reprieves.removeIf(each -> present.contains(each.node));
     if (view.isMerge()) {
       known.addAll(members.others());
       members.others().stream().filter(it -> !previousMembers.contains(it)).forEach(met::add);
     }
+    members.others().stream()
+        .filter(member -> !previousMembers.contains(member))
+        .forEach(member -> joinedNanos.put(member, nowNanos));
     previousMembers = view.members();
     reconnectEndNanos = complete ? Instants.NEVER : reconnectEndNanos;
   }
@@ -172,17 +207,26 @@ public final class HeadStart {
         members.names(stalled.keySet().stream().filter(it -> !answering.contains(it)).toList()));
   }
 
+  /** Keeps IPs free for an evicted node. Call it before {@link #viewInstalled}. */
+  public void grant(Reprieve reprieve) {
+    reprieves.add(reprieve);
+  }
+
   /** The speaker of an expected node was heard outside the view, so a merge will follow. */
   public void outsiderHeard(String node, boolean majority, long nowNanos) {
     Long last = heardNanos.put(node, nowNanos);
     boolean first = last == null || nowNanos - last > REJOIN_NANOS;
-    if (first && (!majority || awaited.allAbsent || absentEndNanos.containsKey(node))) {
+    boolean isAwaited =
+        awaited.allAbsent
+            || absentEndNanos.containsKey(node)
+            || reprieves.stream().anyMatch(each -> each.node.equals(node));
+    if (first && (!majority || isAwaited)) {
       absentEndNanos.put(node, nowNanos + REJOIN_NANOS);
     }
   }
 
   /** Derives who has a head start, before the speaker describes itself. */
-  public void update(boolean isCutOff, long nowNanos) {
+  public void update(boolean isCutOff, Set<String> restarting, long nowNanos) {
     if (isCutOff) {
       reconnectEndNanos = nowNanos + RECONNECT_NANOS;
       met.clear();
@@ -194,9 +238,11 @@ public final class HeadStart {
     deadlineNanos = Instants.NEVER;
     reconnectEndNanos = runs(reconnectEndNanos, nowNanos) ? reconnectEndNanos : Instants.NEVER;
     absentEndNanos.values().removeIf(end -> !runs(end, nowNanos));
+    reprieves.removeIf(each -> !runs(each.endNanos, nowNanos));
     settlingSinceNanos.values().removeIf(since -> !runs(since + REJOIN_NANOS, nowNanos));
+    joinedNanos.values().removeIf(since -> !runs(since + START_NANOS, nowNanos));
     boolean allAbsent = reconnectEndNanos != Instants.NEVER;
-    if (deadlineNanos == Instants.NEVER) {
+    if (deadlineNanos == Instants.NEVER && restarting.isEmpty()) {
       awaited = Awaited.NONE;
       return;
     }
@@ -209,7 +255,15 @@ public final class HeadStart {
             arriving.add(members.nameOf(member));
           }
         });
-    awaited = new Awaited(allAbsent, Set.copyOf(absentEndNanos.keySet()), settling, arriving);
+    awaited =
+        new Awaited(
+            allAbsent,
+            Set.copyOf(absentEndNanos.keySet()),
+            Set.copyOf(reprieves),
+            settling,
+            arriving,
+            Set.copyOf(members.names(joinedNanos.keySet())),
+            restarting);
   }
 
   /** Whether a wait goes on; its end then becomes a deadline. */
@@ -223,11 +277,13 @@ public final class HeadStart {
     Set<MemberId> others = new HashSet<>(members.others());
     known.retainAll(others);
     met.retainAll(others);
+    joinedNanos.keySet().retainAll(others);
     settlingSinceNanos.keySet().retainAll(others);
     heardNanos.keySet().retainAll(members.knownNodes());
     for (MemberId member : others) {
       if (members.descriptionOf(member).settled()) {
         known.add(member);
+        joinedNanos.remove(member);
         settlingSinceNanos.remove(member);
       } else if (known.remove(member)) {
         settlingSinceNanos.put(member, nowNanos);

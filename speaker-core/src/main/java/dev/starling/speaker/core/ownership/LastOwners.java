@@ -2,6 +2,7 @@ package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.ServiceIp;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,10 @@ final class LastOwners {
   private final String node;
   private final OwnerTable table;
   private final Set<ServiceIp> own = new HashSet<>();
+
+  /** The owners before the disturbance. A view without a lease names owners that serve nothing. */
+  private Map<ServiceIp, String> undisturbed = Map.of();
+
   private long election;
   private boolean trusted;
 
@@ -22,8 +27,10 @@ final class LastOwners {
    * Follows the elections.
    *
    * @param settled false while this speaker's election gives its IPs to nodes that wait for it
+   * @param connected whether this speaker may claim, and gives no head start to all absent nodes
    */
-  void update(Assignment assignment, boolean leased, boolean settled) {
+  void update(Assignment assignment, boolean leased, boolean settled, boolean connected) {
+    undisturbed = leased && settled && connected ? assignment.owners() : undisturbed;
     if (!leased) {
       trusted = false;
     } else if (assignment.election() != election || trusted != settled) {
@@ -49,13 +56,18 @@ final class LastOwners {
       return false;
     }
     String last = lastOwner(want.ip(), previous);
+    if (awaited.allAbsent() && previous == null && !node.equals(last)) {
+      String before = undisturbed.get(want.ip());
+      last = before == null || members.contains(before) ? last : before;
+    }
     if (last == null || !members.contains(last)) {
       if (awaited.allAbsent()
+          || awaited.stalled().stream().anyMatch(each -> each.ips.contains(want.ip()))
           || (last == null ? !awaited.absent().isEmpty() : awaited.absent().contains(last))) {
         return true;
       }
     }
-    if (isForASettlingPeer(want, last, awaited)) {
+    if (isForASettlingPeer(want, last, awaited) || isForARestartingPeer(want, last, awaited)) {
       return true;
     }
     // The peer's file may lack this IP of a together service, and have the others.
@@ -73,6 +85,21 @@ final class LastOwners {
       return node;
     }
     return previous == null ? table.lastOwnerBefore(ip) : previous;
+  }
+
+  /* If this speaker knew the holder as the owner, a grace has run and ended. */
+  private boolean isForARestartingPeer(
+      OwnerTable.Wanted want, @Nullable String last, HeadStart.Awaited awaited) {
+    if (last != null && awaited.restarting().contains(last)) {
+      return want.demand().eligibility().of(last) != null;
+    }
+    return awaited.starting().stream()
+        .anyMatch(
+            peer ->
+                !peer.equals(last)
+                    && !node.equals(last)
+                    && want.demand().eligibility().of(peer) != null
+                    && table.standings().isHeldBy(peer, want.ip()));
   }
 
   /* The last owner resumes at once, unless the peer has served the IP meanwhile. */

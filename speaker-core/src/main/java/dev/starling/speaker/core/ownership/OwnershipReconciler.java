@@ -286,7 +286,11 @@ public final class OwnershipReconciler {
       elect(input, group, nowNanos, out);
     }
     NodeFacts self = group.facts().get(node);
-    lastOwners.update(assignment, group.leased(), self != null && self.settled());
+    lastOwners.update(
+        assignment,
+        group.leased(),
+        self != null && self.settled(),
+        input.available() == null && !group.awaited().allAbsent());
     trigger = Claims.Trigger.OTHER;
     return assignment;
   }
@@ -362,7 +366,12 @@ public final class OwnershipReconciler {
       return false;
     }
     var request =
-        new ClaimRequest(want.ip(), want.service(), classify(previous, input.facts()), claimable);
+        new ClaimRequest(
+            want.ip(),
+            want.service(),
+            classify(previous, input.facts()),
+            claimable,
+            table.standings().together(want.ip()));
     boolean admitted = true;
     // No short circuit: an advertiser may start a check, and those should run side by side.
     for (Advertiser advertiser : advertisers) {

@@ -201,7 +201,8 @@ public final class Placement {
       owners = elected;
       bytesMax = room;
       healthRevision = health.revision();
-      var election = new Holds.Election(owned::contains, owners::containsKey, inherited::contains);
+      var election =
+          new Holds.Election(owned::contains, ip -> elected.get(ip) != null, inherited::contains);
       derived = local.derive(election, room, nowNanos);
       shareIsNew = true;
       comparisonIsStale = true;

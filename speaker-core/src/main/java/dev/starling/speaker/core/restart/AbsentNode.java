@@ -4,8 +4,10 @@ import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.time.Instants;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,7 +28,11 @@ final class AbsentNode {
       int graceMillis,
       Set<MacAddress> macs,
       SortedMap<String, ServiceIp> addresses,
-      List<ServiceIp> sticky) {}
+      List<ServiceIp> sticky) {
+    boolean hasMac(String mac) {
+      return MacAddress.parse(mac).filter(macs::contains).isPresent();
+    }
+  }
 
   final Departure departure;
   final long endNanos;
@@ -42,6 +48,9 @@ final class AbsentNode {
 
   /** By link; only where this speaker answers for the node. */
   final SortedMap<String, HostMonitor> monitors = new TreeMap<>();
+
+  /** By link, for each of the monitors. */
+  final Map<String, HolderCheck> checks = new HashMap<>();
 
   /** When the peers must have declared that they honour the grace too; then never. */
   long declaredByNanos;
@@ -68,6 +77,7 @@ final class AbsentNode {
   /** Probes on exactly these links from now on. */
   void monitor(Set<String> links, long listeningNanos) {
     monitors.keySet().retainAll(links);
+    checks.keySet().retainAll(links);
     departure.addresses.forEach(
         (link, target) -> {
           if (links.contains(link)) {
@@ -75,9 +85,5 @@ final class AbsentNode {
                 link, _ -> new HostMonitor(link, target, departure.macs, listeningNanos));
           }
         });
-  }
-
-  boolean hasMac(String mac) {
-    return MacAddress.parse(mac).filter(departure.macs::contains).isPresent();
   }
 }

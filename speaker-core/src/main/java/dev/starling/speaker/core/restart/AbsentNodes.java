@@ -33,11 +33,13 @@ final class AbsentNodes {
 
   private final MemberTable members;
   private final PeerDeclarations peers;
+  private final MissedRestarts missed;
   private final SortedMap<String, AbsentNode> byNode = new TreeMap<>();
   private final Map<MemberId, Long> portClosedNanos = new HashMap<>();
   private long revision;
 
-  AbsentNodes(MemberTable members, PeerDeclarations peers) {
+  AbsentNodes(MemberTable members, PeerDeclarations peers, MissedRestarts missed) {
+    this.missed = missed;
     this.members = members;
     this.peers = peers;
   }
@@ -82,17 +84,28 @@ final class AbsentNodes {
       Function<String, List<ServiceIp>> sticky,
       long nowNanos,
       StepEffects out) {
-    if (next.isMerge() && !merge(next, nowNanos, out)) {
-      return;
-    }
+    boolean known = !next.isMerge() || merge(next, nowNanos, out);
     Set<MemberId> witnesses = Set.copyOf(next.members());
     for (MemberId member : members.others()) {
       String node = members.nodeOf(member);
-      if (node == null || !hasRestarted(member, node, next, nowNanos) || !isGranted(member, node)) {
+      if (node == null) {
+        continue;
+      }
+      boolean restarted = hasRestarted(member, node, next, nowNanos);
+      if ((!restarted && witnesses.contains(member)) || !isGranted(member, node)) {
         continue;
       }
       RestartField field = peers.of(node);
       var departure = departure(member, addresses.apply(node), sticky.apply(node));
+      if (!restarted) {
+        missed.left(departure, nowNanos);
+        continue;
+      }
+      if (!known) {
+        missed.interrupted(
+            new AbsentNode(departure, witnesses, Instants.NEVER, nowNanos), nowNanos);
+        continue;
+      }
       byNode.put(node, new AbsentNode(departure, witnesses, nowNanos + DECLARE_NANOS, nowNanos));
       revision++;
       out.note(new Note.GraceBegan(node, field.restarting(), field.graceMillis()));
@@ -179,7 +192,7 @@ final class AbsentNodes {
         merged.members().stream()
             .filter(member -> !members.members().contains(member) && !isNewSpeaker(member))
             .toList();
-    end(each -> !each.restored && !each.witnesses.containsAll(arrivals), Grace.End.MERGED, out);
+    interrupt(each -> !each.restored && !each.witnesses.containsAll(arrivals), nowNanos, out);
     for (AbsentNode each : all()) {
       each.rejoined.addAll(each.restored ? List.of() : arrivals);
       each.declaredByNanos = nowNanos + DECLARE_NANOS;
@@ -237,9 +250,9 @@ final class AbsentNodes {
   /**
    * Ends each grace that is over.
    *
-   * @param probes how many unanswered probes in a row mean a dead host
+   * @param isDead tests whether the host of a node has stopped answering
    */
-  void update(int probes, long listeningNanos, long nowNanos, StepEffects out) {
+  void update(Predicate<AbsentNode> isDead, long nowNanos, StepEffects out) {
     if (byNode.isEmpty()) {
       return;
     }
@@ -255,11 +268,8 @@ final class AbsentNodes {
         Grace.End.RETURNED,
         out);
     end(each -> Instants.hasCome(each.endNanos, nowNanos), Grace.End.EXPIRED, out);
-    end(
-        each -> each.monitors.values().stream().anyMatch(on -> on.isSilent(probes, listeningNanos)),
-        Grace.End.HOST_SILENT,
-        out);
-    end(each -> isDeniedAfterMerge(each, nowNanos), Grace.End.MERGED, out);
+    end(isDead, Grace.End.HOST_SILENT, out);
+    interrupt(each -> isDeniedAfterMerge(each, nowNanos), nowNanos, out);
     for (AbsentNode each : all()) {
       if (Instants.hasCome(each.declaredByNanos, nowNanos)) {
         each.rejoined.clear();
@@ -267,6 +277,13 @@ final class AbsentNodes {
         revision++;
       }
     }
+  }
+
+  private void interrupt(Predicate<AbsentNode> over, long nowNanos, StepEffects out) {
+    all().stream()
+        .filter(each -> over.test(each) && each.moved.isEmpty())
+        .forEach(each -> missed.interrupted(each, nowNanos));
+    end(over, Grace.End.MERGED, out);
   }
 
   private void end(Predicate<AbsentNode> over, Grace.End why, StepEffects out) {

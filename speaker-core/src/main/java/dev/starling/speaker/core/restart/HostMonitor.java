@@ -72,6 +72,11 @@ public final class HostMonitor {
     return unanswered;
   }
 
+  /** Forgets the unanswered probes, which this speaker's own outage may have caused. */
+  void forgive() {
+    unanswered = 0;
+  }
+
   public void probe(long nowNanos, StepEffects out) {
     if (Instants.hasCome(dueNanos, nowNanos)) {
       unanswered++;

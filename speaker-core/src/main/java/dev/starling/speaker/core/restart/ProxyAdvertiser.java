@@ -82,6 +82,9 @@ public final class ProxyAdvertiser implements Advertiser {
     }
     for (AbsentNode each : grace.absent.all()) {
       if (event instanceof Event.ProbeAnswered reply) {
+        if (each.checks.get(reply.link()) instanceof HolderCheck check) {
+          check.answered(reply);
+        }
         HostMonitor monitor = each.monitors.get(reply.link());
         boolean first = monitor != null && monitor.mac() == null;
         if (monitor != null && monitor.answered(reply, listening.at(nowNanos))) {
@@ -91,7 +94,7 @@ public final class ProxyAdvertiser implements Advertiser {
       } else if (event instanceof Event.ForeignClaim claim
           && claim.states()
           && each.holders.containsKey(claim.ip())
-          && !each.hasMac(claim.mac())
+          && !each.departure.hasMac(claim.mac())
           && each.moved.add(claim.ip())) {
         // The clients have followed that announcement.
         revision++;

@@ -51,6 +51,7 @@ public final class RestartGrace {
   private final int patientProbes;
   private final OwnRestart own;
   private final PeerDeclarations peers;
+  private final MissedRestarts missed;
   final AbsentNodes absent;
 
   private int probes;
@@ -97,13 +98,15 @@ public final class RestartGrace {
     listening = parts.listening;
     own = new OwnRestart(members, drain);
     peers = new PeerDeclarations(members);
-    absent = new AbsentNodes(members, peers);
+    missed = new MissedRestarts(members, peers, table);
+    absent = new AbsentNodes(members, peers, missed);
     patientProbes = HostMonitor.missesWithin(leaseNanos);
     probes = patientProbes;
   }
 
   /** Handles an event before the speaker does, which forgets the members that a view lacks. */
   public void handle(Event event, long nowNanos, StepEffects out) {
+    missed.handle(event, nowNanos);
     switch (event) {
       case Event.RestartConfigured(long graceNanos, boolean hostProbe) -> {
         own.configure(graceNanos);
@@ -133,7 +136,8 @@ public final class RestartGrace {
   }
 
   /** Brings the graces up to date, before the speaker describes itself. */
-  public void update(LocalMemberState local, boolean peerStalled, long nowNanos, StepEffects out) {
+  public void update(
+      LocalMemberState local, boolean peerStalled, boolean cutOff, long nowNanos, StepEffects out) {
     if (peerStalled) {
       absent.awaitDeclarations(nowNanos);
     }
@@ -153,11 +157,15 @@ public final class RestartGrace {
     absent.endUnconfirmed(local.effective().settled(), out);
     // The peers end the grace when they learn that this speaker has settled, before it claims.
     resuming = local.wanted().settled() ? resuming && !local.effective().settled() : heldForUs;
-    absent.update(probes, listening.at(nowNanos), nowNanos, out);
+    absent.update(each -> isDead(each, cutOff, listening.at(nowNanos), out), nowNanos, out);
     SortedMap<Long, List<ServiceIp>> honoured = new TreeMap<>();
     absent
         .all()
         .forEach(each -> honoured.put(each.departure.member().node(), each.departure.sticky()));
+    missed.update(name -> absent.get(name) != null, nowNanos);
+    missed.declared().entrySet().stream()
+        .limit(RestartField.ABSENT_MAX - honoured.size())
+        .forEach(each -> honoured.put(each.getKey(), each.getValue()));
     wanted = new RestartField(own.graceMillis(), own.isRestarting(), honoured);
     mayAwait &= !local.wanted().settled() && !Instants.hasCome(awaitEndNanos, nowNanos);
     boolean awaits =
@@ -171,6 +179,25 @@ public final class RestartGrace {
         mayListen && mayInherit()
             ? Instants.earlier(hearEndNanos, nowNanos + HEAR_NANOS)
             : Instants.NEVER;
+  }
+
+  private boolean isDead(AbsentNode each, boolean cutOff, long listeningNanos, StepEffects out) {
+    boolean dead = false;
+    for (var on : each.monitors.entrySet()) {
+      String link = on.getKey();
+      dead |=
+          each.checks
+              .computeIfAbsent(link, _ -> new HolderCheck())
+              .isHostDead(
+                  link,
+                  on.getValue(),
+                  linkChecks.evidence().get(link),
+                  cutOff,
+                  probes,
+                  listeningNanos,
+                  out);
+    }
+    return dead;
   }
 
   /** Whether a running group has yet to tell which IPs this node must declare to keep them. */
@@ -253,6 +280,13 @@ public final class RestartGrace {
     return own.graceMillis() == 0 || members.hasAllFields();
   }
 
+  /**
+   * Returns the restarting nodes whose IPs stay free, although this speaker holds none for them.
+   */
+  public Set<String> awaitedWithoutGrace() {
+    return missed.awaited();
+  }
+
   /** Whether any member knows of a restart that is under way. */
   public boolean isAnyUnderWay() {
     return own.isRestarting()
@@ -318,6 +352,7 @@ public final class RestartGrace {
   long deadlineNanos() {
     long next =
         Instants.earlier(own.deadlineNanos(), Instants.earlier(awaitEndNanos, hearEndNanos));
+    next = Instants.earlier(next, missed.deadlineNanos());
     for (AbsentNode each : absent.all()) {
       next = Instants.earlier(next, Instants.earlier(each.endNanos, each.declaredByNanos));
       for (HostMonitor monitor : each.monitors.values()) {

@@ -28,6 +28,9 @@ final class SilentPeer {
 
   boolean revoked;
 
+  /** When its grace expires. */
+  long endNanos = Instants.NEVER;
+
   /** One timeout before its grace expires; never once that time has come. */
   long lastTimeoutNanos = Instants.NEVER;
 

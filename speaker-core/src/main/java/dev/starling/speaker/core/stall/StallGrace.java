@@ -7,6 +7,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
+import dev.starling.membership.View;
 import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Effect;
@@ -22,13 +23,16 @@ import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.Advertiser;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.ClaimRequest;
+import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.Standings;
 import dev.starling.speaker.core.restart.HostMonitor;
 import dev.starling.speaker.core.restart.RestartGrace;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.time.ListeningClock;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,6 +70,9 @@ public final class StallGrace implements Advertiser {
   private final UniqueGuard guard;
   private final OwnerHistory history;
   private final SortedMap<MemberId, SilentPeer> silent = new TreeMap<>();
+
+  /** The stalled peers whose hosts serve on, also after the detector has given them up. */
+  private final Map<MemberId, SilentPeer> serving = new TreeMap<>();
 
   /** The last takeover of an IP of this node, and the last of any other. */
   private final Map<Boolean, Takeover> takeovers = new TreeMap<>();
@@ -127,6 +134,25 @@ public final class StallGrace implements Advertiser {
     return !silent.isEmpty() && silent.values().stream().anyMatch(peer -> peer.stalled);
   }
 
+  /**
+   * Returns the rest of the grace of each stalled peer that a view evicts early, because another
+   * node's IPs needed a running speaker.
+   */
+  public List<HeadStart.Reprieve> evictedEarly(View view, long nowNanos) {
+    serving.values().removeIf(peer -> Instants.hasCome(peer.endNanos, nowNanos));
+    List<HeadStart.Reprieve> reprieves = new ArrayList<>();
+    for (SilentPeer peer : serving.values()) {
+      if (!view.members().contains(peer.member)) {
+        Set<ServiceIp> ips = new HashSet<>(peer.knownOwners.keySet());
+        ips.removeIf(
+            ip -> !peer.node.equals(peer.knownOwners.get(ip)) || uniqueRoutes.contains(ip));
+        reprieves.add(new HeadStart.Reprieve(peer.node, ips, peer.endNanos));
+      }
+    }
+    serving.keySet().retainAll(view.members());
+    return reprieves;
+  }
+
   public StallStatus stalls() {
     return status;
   }
@@ -146,6 +172,7 @@ public final class StallGrace implements Advertiser {
       case Event.LinkSeen _, Event.LinkAddressed _ when !withoutEcho.isEmpty() ->
           membersRevision = -1;
       case Event.PlanChanged changed -> plan(changed);
+      case Event.PortClosed(MemberId member) -> serving.remove(member);
       case Event.PermitChanged(boolean held) -> permitHeld = held;
       case Event.StallChanged(Stall stall) -> changed(stall, nowNanos, out);
       case Event.ProbeAnswered reply -> answered(reply, nowNanos, out);
@@ -195,9 +222,13 @@ public final class StallGrace implements Advertiser {
     if (stall.phase() == Stall.Phase.LATE || stall.phase() == Stall.Phase.STALLED) {
       peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos, nowNanos));
       peer.stalled = stall.phase() == Stall.Phase.STALLED;
-      peer.lastTimeoutNanos = sinceNanos + policy.graceNanos() - timeoutNanos;
+      peer.endNanos = sinceNanos + policy.graceNanos();
+      peer.lastTimeoutNanos = peer.endNanos - timeoutNanos;
     } else {
       peer = silent.remove(stall.member());
+    }
+    if (stall.phase() != Stall.Phase.REVOKED) {
+      serving.compute(stall.member(), (_, _) -> stall.phase() == Stall.Phase.STALLED ? peer : null);
     }
     if (peer != null && peer.stalled && !peer.inOtherView) {
       var entry = new StallStatus.Entry(peer.node, stall.phase(), sinceNanos, stall.silentNanos());
@@ -356,6 +387,9 @@ public final class StallGrace implements Advertiser {
     int misses = HostMonitor.missesWithin(timeoutNanos);
     long listeningNanos = listening.at(nowNanos);
     for (SilentPeer peer : silent.values()) {
+      if (evicted || peer.hasSilentLink(misses, listeningNanos)) {
+        serving.remove(peer.member);
+      }
       if (!peer.revoked
           && (evicted
               || Instants.hasCome(peer.neededNanos, nowNanos)

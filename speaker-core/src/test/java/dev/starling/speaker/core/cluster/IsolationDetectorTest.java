@@ -36,7 +36,7 @@ class IsolationDetectorTest {
   void witnessIsAskedWhenItsWordMayBeNeeded(
       boolean alone, boolean pair, boolean suspected, boolean drains, boolean held, boolean asks) {
     if (suspected) {
-      isolation.suspected(0);
+      isolation.suspected(0, 0);
     }
     isolation.permitChanged(held);
     var group = new IsolationDetector.GroupState(alone, pair, drains);
@@ -67,7 +67,7 @@ class IsolationDetectorTest {
   @Test
   void foresightEndsASecondAfterTheSuspicion() {
     var pair = new IsolationDetector.GroupState(false, true, false);
-    isolation.suspected(0);
+    isolation.suspected(0, 0);
     assertThat(isolation.update(pair, WITNESSED, _ -> false, 999 * MILLI_NANOS))
         .containsExactly(ASK);
     assertThat(isolation.update(pair, WITNESSED, _ -> false, 1100 * MILLI_NANOS)).isEmpty();

@@ -1,0 +1,57 @@
+package dev.starling.speaker.core.restart;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.linkcheck.Reach;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the death of a restarting host from an outage of its holder, on one link. Missed probes
+ * count only if the witness has answered among them.
+ */
+final class HolderCheck {
+  /** One lost probe does not cost the gateway a request. */
+  private static final int MISSES = 2;
+
+  private List<ServiceIp> asked = List.of();
+  private boolean answered;
+
+  void answered(Event.ProbeAnswered reply) {
+    answered |= asked.contains(reply.target());
+  }
+
+  /**
+   * Returns whether the host is dead, and otherwise probes the witness when that is due.
+   *
+   * @param cutOff whether this speaker reaches no neighbour at all
+   */
+  boolean isHostDead(
+      String link,
+      HostMonitor monitor,
+      @Nullable LinkEvidence evidence,
+      boolean cutOff,
+      int limit,
+      long nowNanos,
+      StepEffects out) {
+    boolean witnessed = evidence != null && evidence.reach() == Reach.WITNESS;
+    if (monitor.unanswered() < MISSES) {
+      asked = List.of();
+      answered = false;
+    } else if (asked.isEmpty() && evidence != null && (witnessed || cutOff)) {
+      asked = evidence.witnesses();
+      asked.forEach(ip -> out.frame(new Effect.ProbeLink(link, ip, null)));
+    }
+    if (!monitor.isSilent(limit, nowNanos)) {
+      return false;
+    }
+    boolean dead = answered || !(witnessed || cutOff);
+    if (!dead) {
+      monitor.forgive();
+    }
+    return dead;
+  }
+}

@@ -1,0 +1,171 @@
+package dev.starling.speaker.core.restart;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.View;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The owners that restart without a grace, because this speaker or a peer was cut off when they
+ * left. While no other node has served their IPs, those stay free for the next speaker, which
+ * learns from this one what to hold.
+ */
+final class MissedRestarts {
+  /** No node probes such a host, so the wait for its next speaker is short. */
+  static final long ARRIVAL_NANOS = 5_000_000_000L;
+
+  private static final class Departed {
+    final AbsentNode.Departure departure;
+    final long endNanos;
+
+    /** Until when its IPs wait, even if no new speaker has joined. */
+    final long arrivalNanos;
+
+    Set<ServiceIp> ips = Set.of();
+
+    Departed(AbsentNode.Departure departure, long endNanos, long arrivalNanos) {
+      this.departure = departure;
+      this.endNanos = endNanos;
+      this.arrivalNanos = arrivalNanos;
+    }
+  }
+
+  private final MemberTable members;
+  private final PeerDeclarations peers;
+  private final OwnerTable table;
+  private final SortedMap<String, Departed> byNode = new TreeMap<>();
+  private final SortedMap<Long, List<ServiceIp>> declared = new TreeMap<>();
+  private Map<ServiceIp, String> owners = Map.of();
+  private Set<String> awaited = Set.of();
+  private long mergeEndNanos = Instants.NEVER;
+  private boolean merged;
+  private long deadlineNanos = Instants.NEVER;
+
+  MissedRestarts(MemberTable members, PeerDeclarations peers, OwnerTable table) {
+    this.members = members;
+    this.peers = peers;
+    this.table = table;
+  }
+
+  /** A member has left without a sign of a restart. */
+  void left(AbsentNode.Departure departure, long nowNanos) {
+    long endNanos = Instants.after(nowNanos, departure.graceMillis());
+    add(new Departed(departure, endNanos, Instants.NEVER));
+  }
+
+  /** A merge has ended a grace, because the other side did not know of it. */
+  void interrupted(AbsentNode absent, long nowNanos) {
+    add(new Departed(absent.departure, absent.endNanos, nowNanos + ARRIVAL_NANOS));
+  }
+
+  private void add(Departed departed) {
+    if (byNode.size() < RestartField.ABSENT_MAX) {
+      byNode.put(departed.departure.node(), departed);
+      owners = new HashMap<>();
+    }
+  }
+
+  void handle(Event event, long nowNanos) {
+    if (event instanceof Event.ViewInstalled(View view) && view.isMerge()) {
+      merged = true;
+      mergeEndNanos = nowNanos + ARRIVAL_NANOS;
+    } else if (event instanceof Event.ForeignClaim claim && claim.states()) {
+      byNode
+          .values()
+          .removeIf(each -> each.ips.contains(claim.ip()) && !each.departure.hasMac(claim.mac()));
+    }
+  }
+
+  /**
+   * Derives the awaited nodes.
+   *
+   * @param hasGrace tests whether this speaker holds the IPs of a node in an ordinary grace
+   */
+  void update(Predicate<String> hasGrace, long nowNanos) {
+    deadlineNanos = Instants.NEVER;
+    declared.clear();
+    awaited = Set.of();
+    boolean joining = merged && peers.all().anyMatch(each -> !each.absent().isEmpty());
+    merged = joining || (merged && !members.hasAllFields());
+    if (byNode.isEmpty() && !joining) {
+      return;
+    }
+    Map<String, MemberId> present = new HashMap<>();
+    members.others().forEach(member -> present.put(members.nameOf(member), member));
+    byNode.values().removeIf(each -> isOver(each, present, hasGrace, nowNanos));
+    Set<String> next = new HashSet<>();
+    for (Departed each : byNode.values()) {
+      if (present.containsKey(each.departure.node()) || runs(each.arrivalNanos, nowNanos)) {
+        followOwners();
+        if (!each.ips.isEmpty() && runs(each.endNanos, nowNanos)) {
+          next.add(each.departure.node());
+          List<ServiceIp> sticky =
+              each.departure.sticky().stream().filter(each.ips::contains).toList();
+          declared.put(each.departure.member().node(), sticky);
+        }
+      }
+    }
+    for (String node : joining ? members.knownNodes() : List.<String>of()) {
+      MemberId member = present.get(node);
+      if (!hasGrace.test(node)
+          && peers.all().anyMatch(each -> each.absent().containsKey(MemberId.hash(node)))
+          && (member == null ? runs(mergeEndNanos, nowNanos) : isStarting(member))) {
+        next.add(node);
+      }
+    }
+    awaited = next;
+  }
+
+  private boolean isOver(
+      Departed each, Map<String, MemberId> present, Predicate<String> hasGrace, long nowNanos) {
+    MemberId member = present.get(each.departure.node());
+    return Instants.hasCome(each.endNanos, nowNanos)
+        || hasGrace.test(each.departure.node())
+        || (member != null && (member.equals(each.departure.member()) || !isStarting(member)));
+  }
+
+  private boolean isStarting(MemberId member) {
+    return !members.descriptionOf(member).settled() && !members.descriptionOf(member).draining();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // called in each step, and there may be thousands of IPs
+  private void followOwners() {
+    if (owners != table.owners()) {
+      owners = table.owners();
+      Map<String, List<ServiceIp>> last = table.lastOwned();
+      byNode.forEach((node, each) -> each.ips = new HashSet<>(last.getOrDefault(node, List.of())));
+    }
+  }
+
+  /** Whether a wait goes on; its end then becomes a deadline. */
+  private boolean runs(long endNanos, long nowNanos) {
+    boolean runs = endNanos != Instants.NEVER && !Instants.hasCome(endNanos, nowNanos);
+    deadlineNanos = runs ? Instants.earlier(deadlineNanos, endNanos) : deadlineNanos;
+    return runs;
+  }
+
+  /** Returns the nodes whose IPs this speaker leaves free. */
+  Set<String> awaited() {
+    return awaited;
+  }
+
+  /** Returns, by the hash of each node that this speaker saw leave, the IPs for it to hold. */
+  SortedMap<Long, List<ServiceIp>> declared() {
+    return declared;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+}
