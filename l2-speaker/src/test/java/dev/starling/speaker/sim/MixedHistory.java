@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * One random history of operations and failures. Sick hosts, drains and files that differ outlast
@@ -15,6 +16,7 @@ import java.util.function.Predicate;
  */
 final class MixedHistory {
   private static final int OPERATIONS = 8;
+  private static final int DISTURBANCES = 2;
   private static final long MS = 1_000_000;
 
   private final SplittableRandom random;
@@ -29,7 +31,7 @@ final class MixedHistory {
   private MixedHistory(long seed) {
     random = new SplittableRandom(seed);
     settings = MixedSettings.draw(random, seed);
-    cluster = new Cluster(settings.size(), random.nextLong(), () -> {});
+    cluster = new Cluster(settings.size(), random.nextLong(), this::checkEvent);
     cluster.delayMaxNanos = random.nextLong(MS / 2, 4 * MS);
     cluster.graceNanos = MixedSettings.GRACE_MILLIS * MS;
     cluster.stallNanos = MixedSettings.STALL_MILLIS * MS;
@@ -44,24 +46,43 @@ final class MixedHistory {
     clients = new MixedClients(cluster, settings, hosts);
   }
 
-  /** Runs a history, and adds its story to a failure. */
+  private void checkEvent() {
+    invariants.checkUnique();
+  }
+
+  /** Runs a history of all operations. */
   static void run(long seed) {
+    run(seed, MixedHistory::mix);
+  }
+
+  /** Runs a history of overlapping faults alone. */
+  static void runDisturbances(long seed) {
+    run(seed, history -> IntStream.range(0, DISTURBANCES).forEach(_ -> history.disturb()));
+  }
+
+  private void mix() {
+    for (int i = 0; i < OPERATIONS; i++) {
+      operate();
+      rest();
+      invariants.checkSpread();
+    }
+    begin("shared check", hosts.getFirst(), _ -> failSharedServer());
+    rest();
+    disturb();
+    if (settings.drains()) {
+      clients.close();
+      pass(7_000);
+      clients.checkReleased();
+    }
+  }
+
+  /** Runs a history, and adds its story to a failure. */
+  private static void run(long seed, Consumer<MixedHistory> operations) {
     var history = new MixedHistory(seed);
     try {
       history.hosts.forEach(MixedHost::start);
       history.rest();
-      for (int i = 0; i < OPERATIONS; i++) {
-        history.operate();
-        history.rest();
-        history.invariants.checkSpread();
-      }
-      history.begin("shared check", history.hosts.getFirst(), _ -> history.failSharedServer());
-      history.rest();
-      if (history.settings.drains()) {
-        history.clients.close();
-        history.pass(7_000);
-        history.clients.checkReleased();
-      }
+      operations.accept(history);
     } catch (AssertionError e) {
       throw new AssertionError(
           "%s: %s\n%s\n%s"
@@ -225,9 +246,37 @@ final class MixedHistory {
     invariants.primary = null;
     hosts.forEach(clients::excuse);
     cluster.faults.part(host.index, 1);
-    cluster.runMillis(random.nextLong(200, 7_000));
+    pass(random.nextLong(200, 7_000));
     cluster.faults.heal();
-    cluster.runMillis(1_000);
+    pass(1_000);
+  }
+
+  /** A fit primary stays. Without a quorum or a witness it may pause, but no host replaces it. */
+  private void disturb() {
+    MixedHost primary = invariants.primary;
+    if (primary == null
+        || primary.sick
+        || !hosts.stream().allMatch(it -> it.ips.equals(primary.ips))) {
+      return;
+    }
+    hosts.forEach(clients::excuse);
+    invariants.primary = null;
+    invariants.keep(primary);
+    begin(
+        "disturb",
+        primary,
+        _ -> new MixedDisturbance(cluster, hosts, primary, random, this::passDisturbed).run());
+    passDisturbed(3_000);
+    invariants.keep(null);
+    invariants.primary = primary;
+    rest();
+  }
+
+  private void passDisturbed(long millis) {
+    for (long left = millis; left > 0; left -= 20) {
+      cluster.runMillis(20);
+      invariants.checkKept();
+    }
   }
 
   /** Takes a host out for longer than any grace, and brings it back. */

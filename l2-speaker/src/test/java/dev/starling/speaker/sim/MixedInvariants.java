@@ -23,6 +23,9 @@ final class MixedInvariants {
   /** A gain waits 1.25 s for a peer that does not acknowledge it, after a second of settling. */
   private static final long MOVE_MILLIS = 2_500;
 
+  /** A draining owner answers until the acknowledgements of its successor arrive. */
+  private static final long HANDOVER_MILLIS = 20;
+
   private static final long ROUTE_MILLIS = 700;
 
   private final Cluster cluster;
@@ -36,10 +39,52 @@ final class MixedInvariants {
   /** The host that must stay the primary; null while the database has a cause to move. */
   @Nullable MixedHost primary;
 
+  /** The only host that may be promoted during a disturbance. */
+  private @Nullable MixedHost kept;
+
+  private final Map<MixedHost, Integer> promotionsBefore = new HashMap<>();
+
   MixedInvariants(Cluster cluster, MixedSettings settings, List<MixedHost> hosts) {
     this.cluster = cluster;
     this.settings = settings;
     this.hosts = hosts;
+  }
+
+  /** Checks after each event that only a drain lets two speakers answer for a unique IP. */
+  void checkUnique() {
+    if (!settings.unique()) {
+      return;
+    }
+    long now = cluster.nowNanos();
+    int most = 0;
+    for (ServiceIp ip : cluster.ips) {
+      int answering = 0;
+      for (SimNode node : cluster.nodes) {
+        answering += node.answers(ip, now) ? 1 : 0;
+      }
+      most = Math.max(most, answering);
+    }
+    boolean twice = most > 1 && hosts.stream().allMatch(it -> it.ips.equals(hosts.getFirst().ips));
+    boolean drains = twice && hosts.stream().anyMatch(it -> it.drained || it.node().draining);
+    tolerate("two answer for the unique IP", twice, drains ? HANDOVER_MILLIS : -1);
+  }
+
+  /** Begins a disturbance that must not replace {@code host}, or ends it. */
+  void keep(@Nullable MixedHost host) {
+    kept = host;
+    hosts.forEach(each -> promotionsBefore.put(each, each.promotions));
+    brokenSinceNanos.clear();
+  }
+
+  /** Checks one moment of a disturbance. */
+  void checkKept() {
+    List<MixedHost> serving = serving(cluster.ips);
+    for (MixedHost host : hosts) {
+      int promotions = host.promotions - promotionsBefore.getOrDefault(host, 0);
+      if (host != kept && (promotions > 0 || serving.contains(host))) {
+        throw new AssertionError("%s has replaced the fit primary %s".formatted(host, kept));
+      }
+    }
   }
 
   /** Checks one moment. */

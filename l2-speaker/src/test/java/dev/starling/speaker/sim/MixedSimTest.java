@@ -17,12 +17,21 @@ class MixedSimTest {
         .isEmpty();
   }
 
+  @Test
+  void aFitPrimaryStaysThroughOverlappingFaults() {
+    assertThat(
+            Histories.firstFailure(
+                Math.max(4, Histories.COUNT / 20), MixedHistory::runDisturbances))
+        .isEmpty();
+  }
+
   /**
    * A merge of files that differ, the restart of a holder, a late return during a grace, and a
-   * share with an IP that the owner lacks. The last restarts all hosts, of which one owns nothing.
+   * share with an IP that the owner lacks; a restart of all hosts, of which one owns nothing; a
+   * sick owner beside a draining host; a partition between files that differ.
    */
   @ParameterizedTest
-  @ValueSource(longs = {382, 598, 631, 47, 305})
+  @ValueSource(longs = {382, 598, 631, 47, 305, 741, 53})
   void rareHistoriesKeepTheInvariants(long seed) {
     MixedHistory.run(seed);
   }
