@@ -42,6 +42,7 @@ final class DampedCluster {
   final SplittableRandom random;
   final Cluster cluster;
   final int size;
+  private final boolean together;
   Order order;
   boolean checked;
   int victim;
@@ -52,7 +53,8 @@ final class DampedCluster {
     cluster = new Cluster(size, random.nextLong(), this::checkMoment);
     cluster.configuration.unique = size > 2 && random.nextBoolean();
     cluster.configuration.placement = _ -> rules();
-    order = Order.values()[random.nextInt(Order.values().length)];
+    order = List.of(Order.values()).get(random.nextInt(Order.values().length));
+    together = random.nextBoolean();
   }
 
   /** Runs a history, and adds its story to a failure. */
@@ -69,10 +71,13 @@ final class DampedCluster {
   private PlacementRules rules() {
     var preference =
         order == Order.PREFER ? new Preference(List.of("n1"), Duration.ZERO) : Preference.NONE;
-    var rule =
-        new ServiceRule(preference, null, checked ? ServiceHealth.DEMOTED : ServiceHealth.HEALTHY);
+    ServiceHealth untested = checked ? ServiceHealth.DEMOTED : ServiceHealth.HEALTHY;
+    // With two units to spread, a node that returns need not get one.
+    boolean grouped = together && cluster.fromFiles && order != Order.SPREAD;
     SortedMap<String, ServiceRule> rules = new TreeMap<>();
-    SERVICES.forEach(service -> rules.put(service, rule));
+    rules.put(
+        "web", new ServiceRule(preference, grouped ? cluster.ips.getFirst() : null, untested));
+    rules.put("lock", new ServiceRule(preference, null, untested));
     rules.values().removeIf(ServiceRule.NONE::equals);
     return new PlacementRules(Preference.NONE, rules, order == Order.SPREAD);
   }

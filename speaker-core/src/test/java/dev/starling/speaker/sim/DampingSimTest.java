@@ -224,7 +224,7 @@ class DampingSimTest {
   }
 
   private static Fault anyFault(DampedCluster run) {
-    return Fault.values()[run.random.nextInt(Fault.values().length)];
+    return List.of(Fault.values()).get(run.random.nextInt(Fault.values().length));
   }
 
   private static List<Integer> others(DampedCluster run) {
