@@ -12,6 +12,7 @@ final class Faults {
   private final boolean[] firewalled;
   private final boolean[][] broken;
   private final boolean[][] strange;
+  private boolean anyBroken;
 
   /** The side of the switch that the client and the witness are on. */
   static final int CLIENT_SIDE = 0;
@@ -69,6 +70,7 @@ final class Faults {
 
   /** Nothing passes between two nodes; others may reach both. */
   void breakPath(int one, int other) {
+    anyBroken = true;
     broken[one][other] = true;
     broken[other][one] = true;
   }
@@ -85,6 +87,7 @@ final class Faults {
   }
 
   void heal() {
+    anyBroken = false;
     for (boolean[] row : broken) {
       Arrays.fill(row, false);
     }
@@ -106,6 +109,11 @@ final class Faults {
   /** Whether a frame arrives. */
   boolean reaches(int from, int to) {
     return !mute[from] && !deaf[to] && side[from] == side[to] && !broken[from][to];
+  }
+
+  /** Whether the path between any two nodes is broken, while others may reach both. */
+  boolean hasBrokenPath() {
+    return anyBroken;
   }
 
   /** Whether an IP packet arrives. */

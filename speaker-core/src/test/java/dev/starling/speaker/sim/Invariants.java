@@ -16,12 +16,12 @@ import java.util.TreeMap;
  *
  * <ul>
  *   <li>A drain, until the successor's announcement arrives ({@link Handovers}).
- *   <li>The two do not share a segment ("The network fails"), or it has just healed ({@link
- *       #grace}).
+ *   <li>The two do not share a segment ("The network fails"), a host reaches both sides of a
+ *       partition, or that has just healed ({@link #grace}).
  *   <li>The host probe has evicted a living owner, for one lease.
  *   <li>Two claim at once, for a round trip ({@link #moment}). {@link Scenarios} extends that while
- *       a majority forms, after a drain without a majority, in a view of more than five, while
- *       datagrams are cut and probes get lost, and while a host reaches both sides of a partition.
+ *       a majority forms, after a drain without a majority, in a view of more than five, and while
+ *       datagrams are cut and probes get lost.
  *   <li>The settings move an IP, until both nodes have the change ("You move an IP"; {@link
  *       PlannedMoveSimTest}).
  * </ul>
@@ -200,9 +200,9 @@ final class Invariants {
   /* Only for i < j, the order in which pairs are checked. */
   private void noteConnections(long now) {
     for (int i = 0; i < connectedSinceNanos.length; i++) {
-      boolean awake = cluster.nodes.get(i).isAwake(now);
+      boolean whole = cluster.nodes.get(i).isAwake(now) && !cluster.faults.hasBrokenPath();
       for (int j = i + 1; j < connectedSinceNanos.length; j++) {
-        if (!awake || !cluster.nodes.get(j).isAwake(now) || !cluster.faults.shareSegment(i, j)) {
+        if (!whole || !cluster.nodes.get(j).isAwake(now) || !cluster.faults.shareSegment(i, j)) {
           connectedSinceNanos[i][j] = now;
         }
       }

@@ -23,9 +23,6 @@ final class Scenarios {
   /** The same where a majority forms right after somebody without one has claimed. */
   private static final long OVERRULING_NANOS = 200 * MS;
 
-  /** For as long as a fault lasts. */
-  private static final long LASTING_NANOS = 60_000 * MS;
-
   /** The same where not everybody watches everybody: a view may name who is out of reach. */
   private static final long UNWATCHED_NANOS = 800 * MS;
 
@@ -262,8 +259,8 @@ final class Scenarios {
 
   /** Two sides with no path between them but for one node, which reaches both. */
   private void bridge() {
-    // It hears both sides, and each serves its own clients: a split.
-    invariants.moment(LASTING_NANOS, LASTING_NANOS);
+    // The sides' views overlap, and may not have settled when the partition heals.
+    invariants.grace(UNWATCHED_NANOS);
     int both = random.nextInt(size);
     cluster.say("bridge by " + SimNode.nameOf(both));
     int sides = random.nextInt(1 << size);
