@@ -88,6 +88,10 @@ public final class RelayingGms extends GMS {
           readViewId(message.getArray(), message.getOffset(), message.getLength()));
       return true;
     }
+    if (header.getType() == GmsHeader.MERGE_REQ && view == null) {
+      // JGroups would fail on the missing view. The merge leader goes on without this speaker.
+      return true;
+    }
     boolean isReply =
         header.getType() == GmsHeader.VIEW
             && message.getDest() != null
