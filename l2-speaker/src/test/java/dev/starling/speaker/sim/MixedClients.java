@@ -76,7 +76,7 @@ final class MixedClients {
 
   /** A host with a failing check is not drained to, whatever the check's weight. */
   private boolean isFailing(MixedHost host) {
-    return host.sick || settings.minorCheckFails();
+    return host.sick || host.sharedCheckFails || settings.minorCheckFails();
   }
 
   private Collection<Integer> firstHops(Connection connection) {

@@ -64,7 +64,7 @@ final class MixedHost {
   private CommandScheduler.Election election = CommandScheduler.Election.NONE;
   private boolean tested;
   private boolean sharedServerIsDown;
-  private boolean sharedCheckFails;
+  boolean sharedCheckFails;
   private OwnerCheck ownerCheck = newOwnerCheck();
 
   MixedHost(int index, Cluster cluster, MixedSettings settings, SplittableRandom random) {

@@ -58,6 +58,10 @@ final class Continuity {
     boolean cutOff = hasSettled && isolation.isCutOff();
     headStart.update(cutOff, restarting, nowNanos);
     carryOver.update(isolation.permitHeld(), nowNanos);
+    // A speaker that is alone has no peer to compare its checks with.
+    int peers = Math.min(members.others().size(), 2);
+    boolean deaf = peers > 0 && (!isolation.permitHeld() || headStart.stalledPeers() >= peers);
+    placement.challenges().followNetwork(deaf, nowNanos, out);
     placement.follow(
         new ServingState(
             isolation.permitHeld(),

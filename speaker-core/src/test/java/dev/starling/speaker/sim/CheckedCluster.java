@@ -132,7 +132,11 @@ final class CheckedCluster {
             SERVICES,
             List.of(
                 new SimChecks.Check("app", full, Thresholds.DEFAULT, () -> applications[index]),
-                new SimChecks.Check("shared", sharedPenalty, sharedThresholds, () -> shared)));
+                new SimChecks.Check(
+                    "shared",
+                    sharedPenalty,
+                    sharedThresholds,
+                    () -> cluster.faults.carriesIp(index, index) ? shared : Server.HANGING)));
     checks.put(node, started);
     started.start(random.nextLong(SimChecks.INTERVAL.toNanos()));
   }

@@ -59,6 +59,25 @@ class SharedCheckSimTest {
   }
 
   @Test
+  void aFirewallReloadAroundTheRecoveryMovesNothing() {
+    CheckedCluster.simulate(
+        80,
+        hosts -> {
+          startAndPin(hosts);
+          for (int outage = 0; outage < 4; outage++) {
+            hosts.setShared(Server.REFUSING);
+            hosts.cluster.runMillis(hosts.random.nextLong(6_000, 7_000));
+            hosts.setShared(Server.UP);
+            hosts.cluster.runMillis(hosts.random.nextLong(2_000));
+            hosts.cluster.faults.firewall(hosts.random.nextInt(hosts.size));
+            hosts.cluster.runMillis(hosts.random.nextLong(400, 900));
+            hosts.cluster.faults.heal();
+            hosts.cluster.runMillis(REST_MILLIS);
+          }
+        });
+  }
+
+  @Test
   void withExcludeNoHostServesAndTheLastOwnerResumes() {
     CheckedCluster.simulate(
         80,

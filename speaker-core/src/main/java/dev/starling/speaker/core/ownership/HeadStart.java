@@ -198,6 +198,11 @@ public final class HeadStart {
     return answering.contains(member) || (lostLease && nowNanos - leaseLostNanos > timeoutNanos);
   }
 
+  /** Returns how many members are silent while their hosts answer. */
+  public int stalledPeers() {
+    return stalled.size();
+  }
+
   /** Returns the silent members whose speakers may be running. */
   public Set<String> unproven() {
     if (stalled.size() == answering.size()) {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HealthChallenges {
   private final ChallengeAnswers answers = new ChallengeAnswers();
+  private final RerunGuard guard = new RerunGuard();
   private SortedMap<String, HealthChange> changes = new TreeMap<>();
   private Map<ServiceIp, String> owners = Map.of();
   private List<Challenge> sent = List.of();
@@ -66,7 +67,7 @@ public final class HealthChallenges {
           stale = true;
         }
       }
-      case Event.ChecksRan result -> {
+      case Event.ChecksRan result when guard.accepts(result.id()) -> {
         answers.ran(result);
         for (HealthChange change : changes.values()) {
           change.ran(result.id());
@@ -88,12 +89,18 @@ public final class HealthChallenges {
       if (rule != null && rule.untested() != ServiceHealth.HEALTHY) {
         HealthChange change = changes.get(service.name());
         change = change == null ? new HealthChange(service) : change;
-        change.plan(service);
+        change.plan(service, rule.leader() != null);
         kept.put(service.name(), change);
       }
     }
     stale |= !changes.isEmpty() || !kept.isEmpty();
     changes = kept;
+  }
+
+  /** Sets whether this speaker hears none of its peers, so that its checks may fail for that. */
+  public void followNetwork(boolean deaf, long nowNanos, StepEffects out) {
+    guard.follow(deaf, nowNanos);
+    guard.repeatDue(out);
   }
 
   /** Answers the peers' challenges and advances this node's, before its standing is derived. */
@@ -118,7 +125,7 @@ public final class HealthChallenges {
     if (news) {
       List<Challenge> theirs = new ArrayList<>();
       fields.values().forEach(field -> theirs.addAll(field.challenges()));
-      answers.follow(theirs, this::serviceOf).forEach(out::send);
+      answers.follow(theirs, this::serviceOf).forEach(run -> guard.send(run, nowNanos, out));
     }
     boolean supported = !open || members.nodesKnownToLack(Capability.HEALTH_CHALLENGES).isEmpty();
     advanceOwn(open && supported ? peers(members, fields) : List.of(), supported, nowNanos, out);
@@ -135,7 +142,7 @@ public final class HealthChallenges {
       }
       Effect.RunChecks retry = change.advance(peers, owners, starting, nowNanos);
       if (retry != null) {
-        out.send(retry);
+        guard.send(retry, nowNanos, out);
       }
       Challenge challenge = change.sent();
       // The other challenges follow as these end.

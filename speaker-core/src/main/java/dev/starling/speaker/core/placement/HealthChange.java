@@ -46,6 +46,7 @@ final class HealthChange {
   private final String name;
   private final Set<ServiceIp> own = new HashSet<>();
   private ServicePlan service;
+  private boolean together;
   private int level;
   private int failing;
   private long lagNanos;
@@ -66,7 +67,8 @@ final class HealthChange {
     this.service = service;
   }
 
-  void plan(ServicePlan next) {
+  void plan(ServicePlan next, boolean hasOneOwner) {
+    together = hasOneOwner;
     service = next;
     own.retainAll(next.ips());
   }
@@ -136,13 +138,19 @@ final class HealthChange {
    */
   void elected(
       String node, Map<ServiceIp, String> owners, Set<ServiceIp> inherited, Set<ServiceIp> held) {
+    boolean ownedByAPeer = false;
     for (ServiceIp ip : service.ips()) {
       String owner = owners.get(ip);
       if (node.equals(owner) || inherited.contains(ip) || (owner == null && held.contains(ip))) {
         own.add(ip);
       } else if (owner != null) {
         own.remove(ip);
+        ownedByAPeer = true;
       }
+    }
+    if (together && ownedByAPeer) {
+      // An IP that the owner's file lacks has no owner, and must not pass for this node's.
+      own.removeIf(ip -> !owners.containsKey(ip) && !inherited.contains(ip));
     }
   }
 
