@@ -55,7 +55,11 @@ final class PlacedCluster {
 
   /** Runs a history, and adds its story to a failure. */
   static void run(long seed, int sizeMin, Consumer<PlacedCluster> history) {
-    var placed = new PlacedCluster(seed, sizeMin, 5);
+    run(seed, sizeMin, 5, history);
+  }
+
+  static void run(long seed, int sizeMin, int sizeMax, Consumer<PlacedCluster> history) {
+    var placed = new PlacedCluster(seed, sizeMin, sizeMax);
     try {
       history.accept(placed);
     } catch (AssertionError e) {

@@ -199,7 +199,7 @@ class PlacementSimTest {
       assertThat(standby.published()).isEmpty();
       silentMillis += placed.answering(placed.cluster.ips.getFirst()).isEmpty() ? 1 : 0;
     }
-    assertThat(silentMillis).isLessThan(300);
+    assertThat(silentMillis).isZero();
     assertBestOwns(placed);
   }
 

@@ -216,12 +216,7 @@ public final class Connections {
       joining.addAll(drains.all().keySet());
     }
     drains.review(ips, ip -> obstacle(ip, nowNanos), nowNanos, out);
-    drains.lingerWhile(ip -> isVacant(ip) && peers.isHeld(ip), nowNanos);
-    Set<ServiceIp> woken = drains.expire(nowNanos);
-    woken.removeAll(serving);
-    if (!woken.isEmpty() && support.resets()) {
-      out.send(new Effect.AskKernel(new KernelRequest.Wake(woken)));
-    }
+    endLingering(nowNanos, out);
     if (!drains.all().equals(status.draining())) {
       status =
           new ConnectionStatus(
@@ -254,6 +249,15 @@ public final class Connections {
     report = next;
     updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
     afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
+  }
+
+  private void endLingering(long nowNanos, StepEffects out) {
+    drains.lingerWhile(ip -> isVacant(ip) && peers.isHeld(ip), nowNanos);
+    Set<ServiceIp> woken = drains.expire(nowNanos);
+    woken.removeAll(serving);
+    if (!woken.isEmpty() && support.resets()) {
+      out.send(new Effect.AskKernel(new KernelRequest.Wake(woken)));
+    }
   }
 
   private boolean isVacant(ServiceIp ip) {

@@ -26,6 +26,8 @@ record Seniority(int generation, Level usual, Map<ServiceIp, Level> exceptions) 
   /** What a node declares by sending nothing. An older release holds only what it serves. */
   static final Seniority UNDECLARED = new Seniority(0, Level.CONFIRMED, Map.of());
 
+  private static final List<Level> LEVELS = List.of(Level.values());
+
   static final int BYTES_MAX = 512;
 
   /** From the weakest hold to the strongest. The order is part of the wire format. */
@@ -69,8 +71,8 @@ record Seniority(int generation, Level usual, Map<ServiceIp, Level> exceptions) 
 
   List<Byte> encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
-    out.putInt(generation).put((byte) usual.ordinal());
-    int left = Level.values().length;
+    out.putInt(generation).put((byte) LEVELS.indexOf(usual));
+    int left = LEVELS.size();
     for (Level level : Level.values()) {
       List<ServiceIp> ips = new ArrayList<>(exceptions.keySet());
       ips.removeIf(ip -> exceptions.get(ip) != level);
@@ -91,13 +93,13 @@ record Seniority(int generation, Level usual, Map<ServiceIp, Level> exceptions) 
   private static Seniority read(ByteBuffer in) {
     int generation = in.getInt();
     int usual = in.get();
-    if (generation < 0 || usual < 0 || usual >= Level.values().length) {
+    if (generation < 0 || usual < 0 || usual >= LEVELS.size()) {
       throw new IllegalArgumentException("generation " + generation + ", level " + usual);
     }
     Map<ServiceIp, Level> exceptions = new HashMap<>();
     for (Level level : Level.values()) {
       IpListCodec.read(in).forEach(ip -> exceptions.put(ip, level));
     }
-    return new Seniority(generation, Level.values()[usual], exceptions);
+    return new Seniority(generation, LEVELS.get(usual), exceptions);
   }
 }

@@ -36,6 +36,22 @@ class OwnerCheckTest {
   }
 
   @Test
+  void aNodeWithoutItsLeaseStartsNoOnClaim() {
+    configure(true);
+    elect("b");
+    run(1_000, DOWN);
+    running.forEach(scheduler::ended);
+    running.clear();
+    permit = false;
+    elect("a");
+    run(500, DOWN);
+    assertThat(running).isEmpty();
+    permit = true;
+    run(200, DOWN);
+    assertThat(running).singleElement().matches(start -> start.run().change().owned());
+  }
+
+  @Test
   void theStartupTimeBeginsWhenOnClaimEnds() {
     configure(true);
     elect("b");

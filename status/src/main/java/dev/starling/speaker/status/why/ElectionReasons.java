@@ -12,6 +12,11 @@ public final class ElectionReasons {
           "its service keeps its IPs together, and the owner's file lacks this one",
           "Give the service the same IPs on all hosts.");
 
+  private static final Reason AWAITING_OWNER =
+      new Reason(
+          "the speakers have lost contact, and the last owner may resume first",
+          "Ask again; another node claims the IP if the last owner does not.");
+
   private static final Reason CARD_LOST =
       new Reason(
           "the group has no quorum, and a card of the service fails",
@@ -53,10 +58,7 @@ public final class ElectionReasons {
               "the previous owner might still hold its lease",
               "Ask again; the lease ends within the detection timeout, or within eight timeouts"
                   + " where there are more peers than observers.");
-      case "AWAITING_OWNER" ->
-          new Reason(
-              "the speakers have lost contact, and the last owner may resume first",
-              "Ask again; another node claims the IP after a few seconds.");
+      case "AWAITING_OWNER" -> AWAITING_OWNER;
       case "CARD_LOST" -> CARD_LOST;
       case "UNIQUE_NEEDS_OBSERVERS" ->
           new Reason(

@@ -1,0 +1,158 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.placement.Preference;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** The owner is a remembered fact: it lasts through each disturbance that is not its own fault. */
+class LastOwnerSimTest {
+  @Test
+  void afterAnOutageOfTheSwitchEachIpReturnsToItsOwner() {
+    simulate(
+        2,
+        5,
+        placed -> {
+          SortedMap<ServiceIp, String> owners = start(placed);
+          allowOnly(placed, owners);
+          placed.cluster.nodes.forEach(node -> placed.cluster.faults.cut(node.index));
+          placed.cluster.runMillis(placed.random.nextLong(700, 6_000));
+          placed.cluster.faults.heal();
+          placed.cluster.runMillis(3_000);
+          assertThat(placed.agreedOwners()).isEqualTo(owners);
+        });
+  }
+
+  @Test
+  void theOwnerOfAPairKeepsItsIpsWhenTheDatagramsAreCut() {
+    simulate(
+        2,
+        2,
+        placed -> {
+          SortedMap<ServiceIp, String> owners = start(placed);
+          allowOnly(placed, owners);
+          placed.cluster.faults.part(0, 1);
+          placed.cluster.runMillis(7_000);
+          placed.cluster.faults.heal();
+          placed.cluster.runMillis(3_000);
+          assertThat(placed.agreedOwners()).isEqualTo(owners);
+        });
+  }
+
+  @Test
+  void standbysThatWereAwayTogetherLeaveTheIpsToThePrimary() {
+    simulate(
+        3,
+        3,
+        placed -> {
+          SortedMap<ServiceIp, String> owners = startOnN1(placed);
+          allowOnly(placed, owners);
+          long millis = placed.random.nextLong(3_500, 7_000);
+          for (int standby = 1; standby < placed.size; standby++) {
+            if (placed.random.nextBoolean()) {
+              placed.cluster.pause(standby, millis);
+            } else {
+              placed.cluster.faults.cut(standby);
+            }
+          }
+          placed.cluster.runMillis(millis);
+          placed.cluster.faults.heal();
+          placed.cluster.runMillis(7_000);
+          assertThat(placed.agreedOwners()).isEqualTo(owners);
+        });
+  }
+
+  @Test
+  void aNodeThatHasTakenOverAnswersThroughoutTheReturnOfTheOldOwner() {
+    simulate(
+        2,
+        2,
+        placed -> {
+          startOnN1(placed);
+          ServiceIp ip = placed.cluster.ips.getFirst();
+          placed.cluster.faults.cut(0);
+          placed.cluster.runMillis(placed.random.nextLong(900, 5_000));
+          placed.cluster.faults.heal();
+          for (int millis = 0; millis < 3_000; millis++) {
+            placed.cluster.runMillis(1);
+            assertThat(placed.answering(ip)).containsExactly("n2");
+          }
+        });
+  }
+
+  @Test
+  void ofTwoNodesThatBothServedTheLaterOneResumes() {
+    simulate(
+        2,
+        2,
+        placed -> {
+          startOnN1(placed);
+          Cluster cluster = placed.cluster;
+          cluster.faults.cut(0);
+          cluster.runMillis(2_000);
+          cluster.faults.cut(1);
+          cluster.runMillis(2_000);
+          // Without a witness neither can resume before they have compared their holds.
+          cluster.network.routerIsOn = false;
+          cluster.faults.heal();
+          cluster.runMillis(3_000);
+          assertThat(placed.agreedOwners()).containsEntry(cluster.ips.getFirst(), "n2");
+        });
+  }
+
+  @Test
+  void aPowerCutAfterAnOutageIsStillNoticed() {
+    simulate(
+        2,
+        5,
+        placed -> {
+          startOnN1(placed);
+          Cluster cluster = placed.cluster;
+          cluster.nodes.forEach(node -> cluster.faults.cut(node.index));
+          cluster.runMillis(3_000);
+          cluster.kill(0);
+          cluster.faults.heal();
+          cluster.faults.cut(0);
+          cluster.runMillis(2_000);
+          assertThat(placed.answering(cluster.ips.getFirst())).hasSize(1);
+        });
+  }
+
+  private static SortedMap<ServiceIp, String> startOnN1(PlacedCluster placed) {
+    placed.failback = Preference.NEVER;
+    Collections.fill(placed.prefer, List.of("n1"));
+    return start(placed);
+  }
+
+  private static SortedMap<ServiceIp, String> start(PlacedCluster placed) {
+    placed.cluster.stallNanos = 3_000_000_000L;
+    placed.startAll();
+    placed.cluster.runMillis(placed.failback.equals(PlacedCluster.DELAY) ? 8_000 : 0);
+    return placed.agreedOwners();
+  }
+
+  /** Fails the history as soon as a node publishes an IP of another. */
+  private static void allowOnly(PlacedCluster placed, SortedMap<ServiceIp, String> owners) {
+    placed.cluster.afterStep =
+        (node, _) -> {
+          for (ServiceIp ip : node.published()) {
+            if (!node.name.equals(owners.get(ip))) {
+              throw new AssertionError(node.name + " has taken " + ip + " from " + owners.get(ip));
+            }
+          }
+        };
+  }
+
+  private static void simulate(int sizeMin, int sizeMax, Consumer<PlacedCluster> history) {
+    assertThat(
+            Histories.firstFailure(
+                Math.max(4, Histories.COUNT / 25),
+                seed -> PlacedCluster.run(seed, sizeMin, sizeMax, history)))
+        .isEmpty();
+  }
+}
