@@ -45,7 +45,10 @@ final class HostOffers {
     }
   }
 
-  /** Sends the offers that are due. The pause doubles after each pass over all missing members. */
+  /**
+   * Sends the offers that are due. The pause grows by half after each pass over all missing
+   * members.
+   */
   void step(long nowNanos, List<Effect> effects) {
     if (isComplete() || nowNanos - dueNanos < 0) {
       return;
@@ -60,7 +63,7 @@ final class HostOffers {
     askedInPass += count;
     if (askedInPass >= missing.size()) {
       askedInPass = 0;
-      pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+      pauseNanos = Math.min(pauseNanos * 3 / 2, PAUSE_NANOS_MAX);
     }
   }
 
