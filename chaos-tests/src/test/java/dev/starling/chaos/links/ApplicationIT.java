@@ -118,8 +118,9 @@ class ApplicationIT extends ServedCase {
   @Test
   void aCheckThatFailsAndRecoversOnBothHostsMovesNothing() throws IOException {
     Path shared = Files.createFile(folder.resolve("shared"));
-    String check = ", {exec: [test, -e, '%s'], name: shared, weight: 15, interval: 1s}]";
-    reconfigure(CHECK.replace("]", check.formatted(shared)));
+    String check =
+        ", {exec: [test, -e, '%s'], name: shared, weight: 15, interval: 1s}]".formatted(shared);
+    reconfigure(CHECK.replace("]", check));
     nodes.forEach(node -> awaitStatus(node, "\"shared\",\"state\":\"passing\""));
     Watch outages = Watch.start(lab);
     for (int outage = 0; outage < 3; outage++) {

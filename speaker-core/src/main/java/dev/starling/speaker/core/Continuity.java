@@ -80,7 +80,8 @@ final class Continuity {
 
   /** After a merge a peer may answer for its IPs until it has acknowledged this speaker. */
   boolean awaitsAcknowledgements() {
-    return members.view() instanceof View view
+    View view = members.view();
+    return view != null
         && view.isMerge()
         && !members.hasOlderMember()
         && (!members.hasAllFields() || own.unconfirmed() > 0);

@@ -30,7 +30,7 @@ final class Scenarios {
   private static final long LOSSY_NANOS = 700 * MS;
 
   /** The same where something was handed over that an outsider answers for. */
-  private static final long HANDOVER_NANOS = 1_000 * MS;
+  private static final long HANDOVER_NANOS = 1_000_000_000L;
 
   /** How long the segment may be without an owner, when nobody tells of his death. */
   private static final long TAKE_OVER_MILLIS = 2000;

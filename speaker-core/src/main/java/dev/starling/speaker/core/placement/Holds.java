@@ -138,8 +138,13 @@ final class Holds {
           }
           deadlineNanos = Instants.earlier(deadlineNanos, hold.endNanos);
         });
-    SortedSet<ServiceIp> held = new TreeSet<>(byIp.keySet());
-    held.removeIf(ip -> byIp.get(ip) instanceof Hold hold && hold.outranked);
+    SortedSet<ServiceIp> held = new TreeSet<>();
+    byIp.forEach(
+        (ip, hold) -> {
+          if (!hold.outranked) {
+            held.add(ip);
+          }
+        });
     field = held.isEmpty() ? null : seniority.encode();
     return held;
   }
@@ -245,7 +250,8 @@ final class Holds {
 
   /** Whether {@code peer} holds the IP too, and is about to give that hold up. */
   boolean outranks(Peer peer, ServiceIp ip) {
-    return byIp.get(ip) instanceof Hold hold
+    Hold hold = byIp.get(ip);
+    return hold != null
         && !hold.outranked
         && peer.held.contains(ip)
         && seniority.outranks(peer.seniority, ip);

@@ -82,7 +82,8 @@ public final class ProxyAdvertiser implements Advertiser {
     }
     for (AbsentNode each : grace.absent.all()) {
       if (event instanceof Event.ProbeAnswered reply) {
-        if (each.checks.get(reply.link()) instanceof HolderCheck check) {
+        HolderCheck check = each.checks.get(reply.link());
+        if (check != null) {
           check.answered(reply);
         }
         HostMonitor monitor = each.monitors.get(reply.link());

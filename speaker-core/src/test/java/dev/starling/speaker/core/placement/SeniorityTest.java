@@ -50,7 +50,7 @@ class SeniorityTest {
     SortedMap<ServiceIp, Level> levels = new TreeMap<>();
     for (int i = 0; i < 3_000; i++) {
       levels.put(
-          ServiceIp.of("10.0.%d.%d".formatted(i / 250, i % 250 + 1)),
+          ServiceIp.of("10.0." + i / 250 + "." + (i % 250 + 1)),
           i % 3 == 0 ? Level.UNBROKEN : Level.DORMANT);
     }
     Seniority declared = Seniority.of(1, levels);
