@@ -48,6 +48,24 @@ class RestartSimTest {
   }
 
   @Test
+  void aNodeThatCrashesBetweenWinningAnIpAndClaimingItGetsNoGraceForIt() {
+    simulate(
+        2,
+        run -> {
+          run.cluster.drain(run.victim, true);
+          run.cluster.runMillis(7_000);
+          // It misses the acknowledgements, for which its claim waits.
+          run.cluster.nodes.get(run.victim).deafUntilNanos =
+              run.cluster.nowNanos() + 1_000_000_000L;
+          run.cluster.drain(run.victim, false);
+          run.cluster.runMillis(300);
+          run.crash(run.victim);
+          run.cluster.runMillis(500);
+          run.expectMoved();
+        });
+  }
+
+  @Test
   void anOwnerWhoseLeaseLapsesWhileAPeerLeavesKeepsItsIps() {
     simulate(
         4,

@@ -43,7 +43,7 @@ final class AbsentNode {
   /** Those of them that a merge has brought back, until they have declared the grace. */
   final Set<MemberId> rejoined = new HashSet<>();
 
-  /** The IPs that another host has announced since, or that this node resumes. */
+  /** The IPs that another host has announced, or that this node resumes. */
   final Set<ServiceIp> moved = new HashSet<>();
 
   /** By link; only where this speaker answers for the node. */

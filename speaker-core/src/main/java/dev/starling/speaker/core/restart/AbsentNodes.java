@@ -34,11 +34,17 @@ final class AbsentNodes {
   private final MemberTable members;
   private final PeerDeclarations peers;
   private final MissedRestarts missed;
+  private final LastAnnouncers announcers;
   private final SortedMap<String, AbsentNode> byNode = new TreeMap<>();
   private final Map<MemberId, Long> portClosedNanos = new HashMap<>();
   private long revision;
 
-  AbsentNodes(MemberTable members, PeerDeclarations peers, MissedRestarts missed) {
+  AbsentNodes(
+      MemberTable members,
+      PeerDeclarations peers,
+      MissedRestarts missed,
+      LastAnnouncers announcers) {
+    this.announcers = announcers;
     this.missed = missed;
     this.members = members;
     this.peers = peers;
@@ -106,7 +112,9 @@ final class AbsentNodes {
             new AbsentNode(departure, witnesses, Instants.NEVER, nowNanos), nowNanos);
         continue;
       }
-      byNode.put(node, new AbsentNode(departure, witnesses, nowNanos + DECLARE_NANOS, nowNanos));
+      var absent = new AbsentNode(departure, witnesses, nowNanos + DECLARE_NANOS, nowNanos);
+      absent.moved.addAll(announcers.unclaimedBy(node, nowNanos));
+      byNode.put(node, absent);
       revision++;
       out.note(new Note.GraceBegan(node, field.restarting(), field.graceMillis()));
     }

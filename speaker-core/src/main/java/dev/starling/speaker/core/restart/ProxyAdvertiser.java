@@ -178,6 +178,7 @@ public final class ProxyAdvertiser implements Advertiser {
   public void reconcile(Assignment assignment, long nowNanos, StepEffects out) {
     if (assignment.election() != election) {
       election = assignment.election();
+      grace.announcers.elected(assignment);
       adopt(listening.at(nowNanos));
     }
     if (stale || !stalled.get().equals(otherHolds)) {

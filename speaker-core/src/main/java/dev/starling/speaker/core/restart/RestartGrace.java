@@ -52,6 +52,7 @@ public final class RestartGrace {
   private final OwnRestart own;
   private final PeerDeclarations peers;
   private final MissedRestarts missed;
+  final LastAnnouncers announcers;
   final AbsentNodes absent;
 
   private int probes;
@@ -99,7 +100,8 @@ public final class RestartGrace {
     own = new OwnRestart(members, drain);
     peers = new PeerDeclarations(members);
     missed = new MissedRestarts(members, peers, table);
-    absent = new AbsentNodes(members, peers, missed);
+    announcers = new LastAnnouncers(node, members, table);
+    absent = new AbsentNodes(members, peers, missed, announcers);
     patientProbes = HostMonitor.missesWithin(leaseNanos);
     probes = patientProbes;
   }
@@ -121,6 +123,7 @@ public final class RestartGrace {
         inherit();
       }
       case Event.PlanChanged changed -> mayAwait &= changed.fromFile();
+      case Event.ForeignClaim claim -> announcers.heard(claim);
       case Event.PortClosed(MemberId member) -> absent.portClosed(member, nowNanos);
       case Event.SignOfLife(MemberId member) -> absent.signOfLife(member, out);
       case Event.ViewInstalled(View view) -> {
