@@ -64,7 +64,8 @@ class WireCheckChaosIT extends ChaosCase {
     Watch cut = Watch.since(lab, lab.network().onSwitch("link set " + port + " down\n"));
     Steadiness.await(lab, Expected.of(others(owner)));
     Patience.pause(2_000);
-    cut.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    // Its host answers ARP on the service link, so it gets the stall grace.
+    cut.oneOwner().takenOverWithin(owner, Bounds.FROZEN_MILLIS).clientEndsAt(heir);
     assertThat(lab.status(owner).orElseThrow().members()).containsExactly(owner);
 
     Watch healed = Watch.since(lab, lab.network().onSwitch("link set " + port + " up\n"));

@@ -38,6 +38,10 @@ final class MixedDisturbance {
       return compareTo(RESTART) < 0;
     }
 
+    boolean blindsAStandby() {
+      return this == DATAGRAMS || this == LONG_FIREWALL;
+    }
+
     boolean hitsAll() {
       return compareTo(SWITCH) >= 0;
     }
@@ -110,14 +114,23 @@ final class MixedDisturbance {
 
   private void pass(long millis) {
     pass.accept(millis);
-    open.removeIf(fault -> fault.isOver(cluster.nowNanos()));
+    // The speakers have their evidence back only once they share a view.
+    boolean merged =
+        hosts.stream().filter(MixedHost::isAwake).map(it -> it.node().view).distinct().count() == 1;
+    open.removeIf(
+        fault -> fault.isOver(cluster.nowNanos()) && (merged || !fault.kind.blindsAStandby()));
   }
 
   private boolean excludes(Fault one, Fault other) {
     if (one.kind.hitsAll() || other.kind.hitsAll()) {
       return one.kind == other.kind;
     }
-    return one.host == other.host || leavesNoEvidence(one, other) || leavesNoEvidence(other, one);
+    // A primary whose observers are deaf loses its lease, and stops serving.
+    boolean endsLease = one.kind.blindsAStandby() && other.kind.blindsAStandby();
+    return endsLease
+        || one.host == other.host
+        || leavesNoEvidence(one, other)
+        || leavesNoEvidence(other, one);
   }
 
   /**
@@ -127,8 +140,7 @@ final class MixedDisturbance {
   private boolean leavesNoEvidence(Fault ofPrimary, Fault other) {
     return ofPrimary.host == primary
         && ofPrimary.kind != Kind.FIREWALL
-        && (other.kind == Kind.DATAGRAMS
-            || other.kind == Kind.LONG_FIREWALL
+        && (other.kind.blindsAStandby()
             || (ofPrimary.kind == Kind.CRASH && other.kind.endsTheSpeaker()));
   }
 
@@ -154,7 +166,7 @@ final class MixedDisturbance {
     MixedHost host = fault.host;
     // A standby that returns to a primary without a speaker waits only for its head start.
     boolean returns =
-        fault.kind.hitsAll() ? fault.kind == Kind.LONG_SWITCH : fault.kind.sparesThePrimary();
+        fault.kind.hitsAll() ? fault.kind != Kind.ROUTER : fault.kind.sparesThePrimary();
     if ((fault.kind.endsTheSpeaker() && host.node().alive) || (returns && !primary.isAwake())) {
       cluster.timeline.in(100 * MS, () -> mend(fault));
       return;

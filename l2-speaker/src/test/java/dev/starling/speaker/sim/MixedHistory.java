@@ -256,6 +256,8 @@ final class MixedHistory {
     MixedHost primary = invariants.primary;
     if (primary == null
         || primary.sick
+        // A standby that returns may rebalance the IPs.
+        || (settings.even() && settings.failsBack())
         || !hosts.stream().allMatch(it -> it.ips.equals(primary.ips))) {
       return;
     }

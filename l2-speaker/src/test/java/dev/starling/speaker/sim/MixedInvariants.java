@@ -120,16 +120,36 @@ final class MixedInvariants {
         COMMAND_MILLIS);
     tolerate(
         "a sick host has the database",
-        serving.stream().anyMatch(host -> host.sick && host.isChecking())
-            && hosts.stream()
-                .anyMatch(host -> !host.sick && host.isInService() && !awaitsRestart(host)),
+        anyHears(
+            serving,
+            host -> host.sick && host.isChecking(),
+            hosts,
+            host -> !host.sick && host.isInService() && !awaitsRestart(host)),
         MOVE_MILLIS);
     List<MixedHost> hops = nextHops();
     tolerate(
         "a sick host has a route",
-        hops.stream().anyMatch(host -> host.sick && host.isInService() && hasSession(host))
-            && hops.stream().anyMatch(host -> !host.sick && host.isConnected()),
+        anyHears(
+            hops,
+            host -> host.sick && host.isInService() && hasSession(host),
+            hops,
+            host -> !host.sick && host.isConnected()),
         ROUTE_MILLIS);
+  }
+
+  /** Whether a sick host knows of a fit one. In a partition each side has its own last resort. */
+  private boolean anyHears(
+      List<MixedHost> some,
+      Predicate<MixedHost> sick,
+      List<MixedHost> others,
+      Predicate<MixedHost> fit) {
+    return some.stream()
+        .filter(sick)
+        .anyMatch(
+            host ->
+                others.stream()
+                    .filter(fit)
+                    .anyMatch(other -> cluster.faults.areConnected(host.index, other.index)));
   }
 
   /** An old primary may serve its open connections; {@link MixedClients} checks for how long. */

@@ -85,7 +85,7 @@ class SpeakerAddressTest {
     alone.runMillis(2_000);
     assertThat(alone.status().state()).isEqualTo(SpeakerState.ISOLATED);
 
-    for (int tenths = 0; tenths < 16; tenths++) {
+    for (int tenths = 0; tenths < 15; tenths++) {
       assertThat(alone.answers)
           .as("during the unknown owner's head start")
           .doesNotContainKey("eth1");

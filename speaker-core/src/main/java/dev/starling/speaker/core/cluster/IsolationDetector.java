@@ -181,8 +181,12 @@ public final class IsolationDetector {
 
   private void followSilence(boolean unanswered, long nowNanos) {
     // The step that ends a silence counts it too, so no deadline is needed.
+    if (unanswered && unansweredNanos == NEVER) {
+      // A lone speaker's last reply has just expired, so its silence is older than this step.
+      unansweredNanos = called ? nowNanos - CUT_OFF_NANOS : nowNanos;
+    }
     cutOff = unansweredNanos != NEVER && nowNanos - unansweredNanos >= CUT_OFF_NANOS;
-    unansweredNanos = unanswered ? Instants.earlier(unansweredNanos, nowNanos) : NEVER;
+    unansweredNanos = unanswered ? unansweredNanos : NEVER;
   }
 
   private boolean isProvenByLeave(LinkState link) {

@@ -72,6 +72,12 @@ public final class DuplicateAddressProbe {
   /** The wait between those rounds. */
   private static final long RETRY_NANOS = 250_000_000L;
 
+  /**
+   * How long an outsider that has answered twice gets to answer again. After a short outage it has
+   * resumed by then, and after a longer one this speaker knows that it was cut off.
+   */
+  static final long SECOND_LOOK_NANOS = 500_000_000L;
+
   private enum Phase {
     ASKING,
     HELD,
@@ -88,6 +94,7 @@ public final class DuplicateAddressProbe {
     int silentRounds;
     long silentSinceNanos;
     @Nullable String answeredBy;
+    boolean needsSecondLook;
     long firstNanos;
     long gaps;
     long dueNanos;
@@ -287,6 +294,9 @@ public final class DuplicateAddressProbe {
     Check check = checks.get(ip);
     if (check != null) {
       check.answeredBy = mac;
+      // One claim may be that of a speaker that has yielded again at once.
+      check.needsSecondLook |= !member && check.phase == Phase.HELD && check.questions > 0;
+      check.needsSecondLook &= !member;
       if (!member) {
         largeOwners.heard(mac, ip, clock.when(nowNanos));
       }
@@ -416,6 +426,10 @@ public final class DuplicateAddressProbe {
         at(check, nowNanos + RETRY_NANOS);
         return;
       }
+    } else if (check.phase == Phase.HELD && check.needsSecondLook && check.silentRounds == 0) {
+      check.needsSecondLook = false;
+      at(check, nowNanos + SECOND_LOOK_NANOS);
+      return;
     }
     clear(check, nowNanos);
   }
@@ -423,6 +437,7 @@ public final class DuplicateAddressProbe {
   /* One more probe of each would add a second for every thousand. */
   private void clearOrphans(long nowNanos) {
     for (Check check : checks.values()) {
+      check.needsSecondLook = false;
       if (check.silentRounds > 0 && !largeOwners.mayOwn(check.answeredBy)) {
         waiting.remove(check.ip);
         check.questions = 0;
@@ -483,6 +498,7 @@ public final class DuplicateAddressProbe {
   private void enter(Check check, Phase next) {
     held += (next == Phase.HELD ? 1 : 0) - (check.phase == Phase.HELD ? 1 : 0);
     check.phase = next;
+    check.needsSecondLook &= next == Phase.HELD;
     check.late = 0;
     check.silentRounds = 0;
   }

@@ -326,13 +326,14 @@ public final class L2Advertiser implements Advertiser {
     if (reserved.containsKey(request.ip()) || isYielded(request.ip())) {
       return false;
     }
-    if (input.yields()) {
-      // A probe says nothing about the other side's routes.
-      return input.mayProbe()
-          && request.previous() == ClaimRequest.Previous.OWN
-          && !request.service().unique()
-          && !request.service().isRouted()
-          && probe.admits(request.ip(), request.previous(), true, listening.at(nowNanos));
+    boolean keeps = input.yields() && request.previous() == ClaimRequest.Previous.OWN;
+    // A probe says nothing about the other side's routes.
+    if (input.yields()
+        && (!input.mayProbe()
+            || request.service().unique()
+            || request.service().isRouted()
+            || !(keeps || request.claimable()))) {
+      return false;
     }
     if (request.service().unique() || !input.mustProbe() || request.service().isRouted()) {
       return true;
@@ -351,7 +352,7 @@ public final class L2Advertiser implements Advertiser {
     if (splits) {
       splitting.add(request.ip());
     }
-    boolean claimable = request.claimable() && !splits;
+    boolean claimable = (keeps || request.claimable()) && !splits;
     return probe.admits(request.ip(), request.previous(), claimable, listening.at(nowNanos))
         && !splits;
   }

@@ -97,7 +97,7 @@ public final class HeadStart {
   /** When each member joined that has not settled since. */
   private final Map<MemberId, Long> joinedNanos = new HashMap<>();
 
-  /** The members that a merge has brought since this speaker was cut off. */
+  /** The members that the latest view has brought by a merge, unless an outage followed. */
   private final Set<MemberId> met = new HashSet<>();
 
   private final long timeoutNanos;
@@ -175,6 +175,7 @@ public final class HeadStart {
     absentEndNanos.keySet().removeAll(present);
     heardNanos.keySet().removeAll(present);
     reprieves.removeIf(each -> present.contains(each.node));
+    met.clear();
     if (view.isMerge()) {
       known.addAll(members.others());
       members.others().stream().filter(it -> !previousMembers.contains(it)).forEach(met::add);
@@ -294,8 +295,9 @@ public final class HeadStart {
         settlingSinceNanos.put(member, nowNanos);
       }
     }
-    if (reconnectEndNanos != Instants.NEVER && metAConnectedMember()) {
+    if (field() != null && metAConnectedMember()) {
       reconnectEndNanos = Instants.NEVER;
+      absentEndNanos.clear();
     }
   }
 
@@ -314,9 +316,9 @@ public final class HeadStart {
     return awaited;
   }
 
-  /** Returns the field that tells the peers of {@link Awaited#allAbsent}, or null. */
+  /** Returns the field that tells the peers that this speaker waits for absent nodes, or null. */
   public @Nullable List<Byte> field() {
-    return reconnectEndNanos == Instants.NEVER ? null : CUT_OFF;
+    return reconnectEndNanos == Instants.NEVER && absentEndNanos.isEmpty() ? null : CUT_OFF;
   }
 
   public long deadlineNanos() {

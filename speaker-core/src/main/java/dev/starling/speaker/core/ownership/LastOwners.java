@@ -1,45 +1,18 @@
 package dev.starling.speaker.core.ownership;
 
 import dev.starling.election.ServiceIp;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers which IPs this node served last, and applies a {@link HeadStart} to the others. */
+/** Applies a {@link HeadStart} to the IPs that this node wins. */
 final class LastOwners {
   private final String node;
   private final OwnerTable table;
-  private final Set<ServiceIp> own = new HashSet<>();
-
-  /** The owners before the disturbance. A view without a lease names owners that serve nothing. */
-  private Map<ServiceIp, String> undisturbed = Map.of();
-
-  private long election;
-  private boolean trusted;
 
   LastOwners(String node, OwnerTable table) {
     this.node = node;
     this.table = table;
-  }
-
-  /**
-   * Follows the elections.
-   *
-   * @param settled false while this speaker's election gives its IPs to nodes that wait for it
-   * @param connected whether this speaker may claim, and gives no head start to all absent nodes
-   */
-  void update(Assignment assignment, boolean leased, boolean settled, boolean connected) {
-    undisturbed = leased && settled && connected ? assignment.owners() : undisturbed;
-    if (!leased) {
-      trusted = false;
-    } else if (assignment.election() != election || trusted != settled) {
-      election = assignment.election();
-      trusted = settled;
-      own.removeIf(
-          ip -> table.serviceOf(ip) == null || (settled && assignment.owners().containsKey(ip)));
-      own.addAll(assignment.owned().keySet());
-    }
+    table.resumeBy((owner, ip) -> owner.equals(node) && node.equals(table.lastServedBy(ip)));
   }
 
   /**
@@ -56,10 +29,6 @@ final class LastOwners {
       return false;
     }
     String last = lastOwner(want.ip(), previous);
-    if (awaited.allAbsent() && previous == null && !node.equals(last)) {
-      String before = undisturbed.get(want.ip());
-      last = before == null || members.contains(before) ? last : before;
-    }
     if (last == null || !members.contains(last)) {
       if (awaited.allAbsent()
           || awaited.stalled().stream().anyMatch(each -> each.ips.contains(want.ip()))
@@ -81,8 +50,9 @@ final class LastOwners {
   }
 
   private @Nullable String lastOwner(ServiceIp ip, @Nullable String previous) {
-    if (own.contains(ip)) {
-      return node;
+    String served = table.lastServedBy(ip);
+    if (served != null) {
+      return served;
     }
     return previous == null ? table.lastOwnerBefore(ip) : previous;
   }

@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,12 @@ public final class OwnerTable {
   /** The new owners of the last election, which {@link #lastBefore} gets at the next. */
   private Map<ServiceIp, String> gained = Map.of();
 
+  /** The last owners without those that a disturbed speaker elects, which may never have served. */
+  private final Map<ServiceIp, String> lastServed = new HashMap<>();
+
+  private boolean trusted;
+  private boolean gainsAreNew;
+  private BiPredicate<String, ServiceIp> resumes = (_, _) -> false;
   private boolean lostIps;
   private boolean anyHeld;
 
@@ -355,13 +362,47 @@ public final class OwnerTable {
     }
     lastBefore.putAll(gained);
     gained = next.gained;
+    gainsAreNew = true;
     // A restart of its last owner must not revive an IP that has none on purpose.
     vacant.forEach(lastBefore::remove);
     vacant.forEach(remembered::remove);
+    vacant.forEach(lastServed::remove);
     if (lostIps) {
       lostIps = false;
       lastBefore.keySet().retainAll(wanted.keySet());
+      lastServed.keySet().retainAll(wanted.keySet());
     }
+  }
+
+  /**
+   * Records who serves after the last election.
+   *
+   * @param undisturbed whether the election names the true owners
+   * @param serving this node, if it holds its lease
+   */
+  void served(boolean undisturbed, @Nullable String serving) {
+    if (undisturbed && !trusted) {
+      lastServed.putAll(owners);
+    } else if (gainsAreNew) {
+      gained.forEach(
+          (ip, owner) -> {
+            if (undisturbed || owner.equals(serving)) {
+              lastServed.put(ip, owner);
+            }
+          });
+    }
+    trusted = undisturbed;
+    gainsAreNew = false;
+  }
+
+  /** Returns the node that served the IP last, as far as this speaker knows. */
+  @Nullable String lastServedBy(ServiceIp ip) {
+    return lastServed.get(ip);
+  }
+
+  /** Sets the test for a node that may claim an IP again while its side gives way to a merge. */
+  void resumeBy(BiPredicate<String, ServiceIp> test) {
+    resumes = test;
   }
 
   /*
@@ -393,6 +434,7 @@ public final class OwnerTable {
     SortedMap<ServiceIp, String> last = new TreeMap<>(remembered);
     last.putAll(lastBefore);
     last.putAll(owners);
+    last.putAll(lastServed);
     last.keySet().retainAll(wanted.keySet());
     Map<String, List<ServiceIp>> byNode = new HashMap<>();
     last.forEach((ip, node) -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(ip));
@@ -401,7 +443,9 @@ public final class OwnerTable {
 
   private boolean isOwner(Wanted want, String owner, @Nullable String previous, Rules rules) {
     boolean unique = want.service().unique();
-    boolean claimable = rules.quorum().silence(unique) == null;
+    boolean claimable =
+        rules.quorum().silence(unique) == null
+            || (!unique && rules.quorum().keeps(false) && resumes.test(owner, want.ip()));
     boolean keeps = owner.equals(previous) && (claimable || rules.quorum().keeps(unique));
     if (owner.equals(rules.patient()) && !keeps) {
       return false;

@@ -286,11 +286,8 @@ public final class OwnershipReconciler {
       elect(input, group, nowNanos, out);
     }
     NodeFacts self = group.facts().get(node);
-    lastOwners.update(
-        assignment,
-        group.leased(),
-        self != null && self.settled(),
-        input.available() == null && !group.awaited().allAbsent());
+    boolean connected = group.leased() && input.available() == null && !group.awaited().allAbsent();
+    table.served(connected && self != null && self.settled(), group.leased() ? node : null);
     trigger = Claims.Trigger.OTHER;
     return assignment;
   }
@@ -360,19 +357,21 @@ public final class OwnershipReconciler {
             || input.delayed().covers(want.ip(), want.service()))) {
       return false;
     }
-    if (!node.equals(previous)
-        && lastOwners.defers(want, previous, input.awaited(), input.facts().keySet())) {
+    // The probes run during a head start, so that an owner's answers count afterwards.
+    boolean defers =
+        !node.equals(previous)
+            && lastOwners.defers(want, previous, input.awaited(), input.facts().keySet());
+    if (defers) {
       deferred.add(want.ip());
-      return false;
     }
     var request =
         new ClaimRequest(
             want.ip(),
             want.service(),
             classify(previous, input.facts()),
-            claimable,
+            claimable && !defers,
             table.standings().together(want.ip()));
-    boolean admitted = true;
+    boolean admitted = !defers;
     // No short circuit: an advertiser may start a check, and those should run side by side.
     for (Advertiser advertiser : advertisers) {
       admitted &= advertiser.admits(request, nowNanos);

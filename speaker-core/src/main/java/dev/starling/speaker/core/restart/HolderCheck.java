@@ -6,6 +6,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.StepEffects;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
+import dev.starling.speaker.core.time.Instants;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,10 @@ final class HolderCheck {
   /** One lost probe does not cost the gateway a request. */
   private static final int MISSES = 2;
 
+  /** A witness that has just fallen silent still counts: the holder may not know its outage yet. */
+  private static final long WITNESS_NANOS = 1_000_000_000L;
+
+  private long witnessedUntilNanos = Instants.NEVER;
   private List<ServiceIp> asked = List.of();
   private boolean answered;
 
@@ -37,18 +42,22 @@ final class HolderCheck {
       int limit,
       long nowNanos,
       StepEffects out) {
-    boolean witnessed = evidence != null && evidence.reach() == Reach.WITNESS;
+    if (cutOff || (evidence != null && evidence.reach() == Reach.WITNESS)) {
+      witnessedUntilNanos = nowNanos + WITNESS_NANOS;
+    }
+    boolean witnessed =
+        witnessedUntilNanos != Instants.NEVER && !Instants.hasCome(witnessedUntilNanos, nowNanos);
     if (monitor.unanswered() < MISSES) {
       asked = List.of();
       answered = false;
-    } else if (asked.isEmpty() && evidence != null && (witnessed || cutOff)) {
+    } else if (asked.isEmpty() && evidence != null && witnessed) {
       asked = evidence.witnesses();
       asked.forEach(ip -> out.frame(new Effect.ProbeLink(link, ip, null)));
     }
     if (!monitor.isSilent(limit, nowNanos)) {
       return false;
     }
-    boolean dead = answered || !(witnessed || cutOff);
+    boolean dead = answered || !witnessed;
     if (!dead) {
       monitor.forgive();
     }

@@ -426,7 +426,9 @@ public final class StallGrace implements Advertiser {
       } else if (uniqueRoutes.contains(want.ip())) {
         neededNanos = nowNanos;
       } else if (peer.node.equals(before)) {
-        holdOnLinks(peer, want, now, mayAnswer(peer, want, now, others));
+        // The election of a speaker that still settles gives its own IPs to its peers.
+        boolean settled = self != null && self.settled();
+        holdOnLinks(peer, want, now, settled && mayAnswer(peer, want, now, others));
       } else if (before != null) {
         neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
       }

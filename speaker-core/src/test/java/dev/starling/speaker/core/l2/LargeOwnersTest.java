@@ -69,6 +69,17 @@ class LargeOwnersTest {
   }
 
   @Test
+  void anOwnerThatKeepsAnsweringMayMissOneRound() {
+    seek(1);
+    run(200, _ -> true);
+    run(600, _ -> false);
+    run(2_000, _ -> true);
+    assertThat(probe.changes()).isZero();
+    run(1_600, _ -> false);
+    assertThat(free()).isEqualTo(ips);
+  }
+
+  @Test
   void anIpWithoutAnOwnerIsFreeAlthoughTheOthersAreAnswered() {
     seek(1_000);
     run(1_900, ip -> !ip.equals(ips.getFirst()));
