@@ -42,6 +42,10 @@ final class MixedDisturbance {
       return this == DATAGRAMS || this == LONG_FIREWALL;
     }
 
+    boolean splitsTheGroup() {
+      return blindsAStandby() || this == SWITCH || this == LONG_SWITCH;
+    }
+
     boolean hitsAll() {
       return compareTo(SWITCH) >= 0;
     }
@@ -104,6 +108,8 @@ final class MixedDisturbance {
       while (open.size() > 1 || open.stream().anyMatch(other -> excludes(fault, other))) {
         pass(100);
       }
+      // A member gets no stall grace before it has answered its first heartbeat.
+      pass(100);
       inject(fault, random.nextLong(kind.minMillis, kind.maxMillis));
       pass(random.nextLong(random.nextBoolean() ? 600 : 4_000));
     }
@@ -118,15 +124,22 @@ final class MixedDisturbance {
     boolean merged =
         hosts.stream().filter(MixedHost::isAwake).map(it -> it.node().view).distinct().count() == 1;
     open.removeIf(
-        fault -> fault.isOver(cluster.nowNanos()) && (merged || !fault.kind.blindsAStandby()));
+        fault -> fault.isOver(cluster.nowNanos()) && (merged || !fault.kind.splitsTheGroup()));
   }
 
   private boolean excludes(Fault one, Fault other) {
-    if (one.kind.hitsAll() || other.kind.hitsAll()) {
-      return one.kind == other.kind;
+    if (other.mended && other.kind.splitsTheGroup()) {
+      // A majority that cannot merge with the primary replaces it after its head start.
+      return true;
     }
-    // A primary whose observers are deaf loses its lease, and stops serving.
-    boolean endsLease = one.kind.blindsAStandby() && other.kind.blindsAStandby();
+    if (one.kind.hitsAll() || other.kind.hitsAll()) {
+      return one.kind == other.kind || hidesACrash(one, other) || hidesACrash(other, one);
+    }
+    // A primary whose observers are deaf or gone loses its lease, and stops serving.
+    boolean endsLease =
+        (one.kind.blindsAStandby() || other.kind.blindsAStandby())
+            && one.host != primary
+            && other.host != primary;
     return endsLease
         || one.host == other.host
         || leavesNoEvidence(one, other)
@@ -142,6 +155,13 @@ final class MixedDisturbance {
         && ofPrimary.kind != Kind.FIREWALL
         && (other.kind.blindsAStandby()
             || (ofPrimary.kind == Kind.CRASH && other.kind.endsTheSpeaker()));
+  }
+
+  /** A speaker that settles alone after a crash has no peer to tell it of its IPs. */
+  private boolean hidesACrash(Fault ofPrimary, Fault other) {
+    return ofPrimary.host == primary
+        && ofPrimary.kind == Kind.CRASH
+        && other.kind == Kind.LONG_SWITCH;
   }
 
   private void inject(Fault fault, long millis) {

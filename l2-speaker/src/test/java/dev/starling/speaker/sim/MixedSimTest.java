@@ -32,7 +32,7 @@ class MixedSimTest {
    * between them.
    */
   @ParameterizedTest
-  @ValueSource(longs = {382, 598, 631, 47, 305, 741, 53, 42})
+  @ValueSource(longs = {382, 598, 631, 47, 305, 741, 53, 42, 540})
   void rareHistoriesKeepTheInvariants(long seed) {
     MixedHistory.run(seed);
   }

@@ -149,7 +149,7 @@ public final class Speaker {
     var shared = new RestartGrace.Parts(memberTable, drainState, linkChecks, placement, listening);
     restarts = new RestartGrace(node, lease, shared, table, bgp::keptRoutesOf);
     bgp.restartsBy(restarts::isAwaited);
-    stalls = new StallGrace(node, lease, shared, links, table, guard);
+    stalls = new StallGrace(node, lease, shared, links, table, guard, restarts);
     var proxies = new ProxyAdvertiser(node, restarts, links, listening, stalls::heldIps);
     advertisers = List.of(stalls, proxies, l2, bgp);
     var probe = new OwnerProbe(node, table, links);

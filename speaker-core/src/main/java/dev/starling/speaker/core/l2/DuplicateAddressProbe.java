@@ -95,6 +95,7 @@ public final class DuplicateAddressProbe {
     long silentSinceNanos;
     @Nullable String answeredBy;
     boolean needsSecondLook;
+    boolean awaited;
     long firstNanos;
     long gaps;
     long dueNanos;
@@ -169,6 +170,16 @@ public final class DuplicateAddressProbe {
   @Nullable String answeredElsewhereBy(ServiceIp ip) {
     Check check = checks.get(ip);
     return check != null && check.phase == Phase.HELD ? check.answeredBy : null;
+  }
+
+  /** Whether the first round for an IP is still open. Its end then counts as a change. */
+  boolean awaits(ServiceIp ip) {
+    Check check = checks.get(ip);
+    if (check == null || check.phase != Phase.ASKING) {
+      return false;
+    }
+    check.awaited = true;
+    return true;
   }
 
   /** {@link #silenceOf} each IP that has one. */
@@ -461,7 +472,8 @@ public final class DuplicateAddressProbe {
     long jitterNanos = check.claimed ? jitter.nextLong(WAIT_MIN_NANOS) : 0;
     check.questions = 0;
     check.claimed = false;
-    changes += check.isClear() ? 1 : 0;
+    changes += check.isClear() || check.awaited ? 1 : 0;
+    check.awaited = false;
     enter(check, Phase.HELD);
     waiting.remove(check.ip);
     at(check, nowNanos + check.waitNanos + jitterNanos);

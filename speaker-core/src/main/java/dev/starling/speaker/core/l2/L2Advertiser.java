@@ -352,9 +352,13 @@ public final class L2Advertiser implements Advertiser {
     if (splits) {
       splitting.add(request.ip());
     }
-    boolean claimable = (keeps || request.claimable()) && !splits;
+    boolean waits =
+        splits
+            || (request.previous() == ClaimRequest.Previous.UNKNOWN
+                && request.together().stream().anyMatch(probe::awaits));
+    boolean claimable = (keeps || request.claimable()) && !waits;
     return probe.admits(request.ip(), request.previous(), claimable, listening.at(nowNanos))
-        && !splits;
+        && !waits;
   }
 
   private boolean isServedByAPeer(ServiceIp ip) {

@@ -77,7 +77,7 @@ public final class HeadStart {
   /** The silent members whose hosts answer, each with the start of its silence. */
   private final Map<MemberId, Long> stalled = new HashMap<>();
 
-  /** Those of them whose speakers answer on the segment. */
+  /** Those of them whose speakers answer on the segment, or may. */
   private final Set<MemberId> answering = new HashSet<>();
 
   /** The nodes that left while this speaker had no majority to confirm their failure. */
@@ -138,7 +138,13 @@ public final class HeadStart {
   private void stallChanged(Stall stall, long nowNanos) {
     switch (stall.phase()) {
       case STALLED -> stalled.put(stall.member(), nowNanos - stall.silentNanos());
-      case RESUMED, HOST_SILENT -> forget(stall.member());
+      case RESUMED -> forget(stall.member());
+      case HOST_SILENT -> {
+        // Its host answered earlier in this silence, so the new fault may be this speaker's too.
+        if (stalled.containsKey(stall.member())) {
+          answering.add(stall.member());
+        }
+      }
       case LATE, EXPIRED, REVOKED -> {}
     }
   }

@@ -290,6 +290,11 @@ public final class RestartGrace {
     return missed.awaited();
   }
 
+  /** Returns the IPs that a node has just won, and has not announced. */
+  public Set<ServiceIp> unclaimedBy(String owner, long nowNanos) {
+    return announcers.unclaimedBy(owner, nowNanos);
+  }
+
   /** Whether any member knows of a restart that is under way. */
   public boolean isAnyUnderWay() {
     return own.isRestarting()

@@ -23,6 +23,9 @@ final class SilentPeer {
   /** The links on which it owns an IP. */
   final Set<String> servedLinks = new HashSet<>();
 
+  /** The IPs that it has won but not claimed, so that its host does not serve them. */
+  Set<ServiceIp> unclaimed = Set.of();
+
   /** Whether the silence has lasted for the timeout. */
   boolean stalled;
 

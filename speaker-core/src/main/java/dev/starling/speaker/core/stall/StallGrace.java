@@ -68,6 +68,7 @@ public final class StallGrace implements Advertiser {
   private final LinkTable links;
   private final OwnerTable table;
   private final UniqueGuard guard;
+  private final RestartGrace restarts;
   private final OwnerHistory history;
   private final SortedMap<MemberId, SilentPeer> silent = new TreeMap<>();
 
@@ -102,7 +103,9 @@ public final class StallGrace implements Advertiser {
       RestartGrace.Parts parts,
       LinkTable links,
       OwnerTable table,
-      UniqueGuard guard) {
+      UniqueGuard guard,
+      RestartGrace restarts) {
+    this.restarts = restarts;
     this.node = node;
     this.timeoutNanos = timeoutNanos;
     members = parts.members();
@@ -146,6 +149,7 @@ public final class StallGrace implements Advertiser {
         Set<ServiceIp> ips = new HashSet<>(peer.knownOwners.keySet());
         ips.removeIf(
             ip -> !peer.node.equals(peer.knownOwners.get(ip)) || uniqueRoutes.contains(ip));
+        ips.removeAll(peer.unclaimed);
         reprieves.add(new HeadStart.Reprieve(peer.node, ips, peer.endNanos));
       }
     }
@@ -222,6 +226,7 @@ public final class StallGrace implements Advertiser {
     if (stall.phase() == Stall.Phase.LATE || stall.phase() == Stall.Phase.STALLED) {
       peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos, nowNanos));
       peer.stalled = stall.phase() == Stall.Phase.STALLED;
+      peer.unclaimed = peer.stalled ? restarts.unclaimedBy(peer.node, nowNanos) : Set.of();
       peer.endNanos = sinceNanos + policy.graceNanos();
       peer.lastTimeoutNanos = peer.endNanos - timeoutNanos;
     } else {
@@ -427,8 +432,8 @@ public final class StallGrace implements Advertiser {
         neededNanos = nowNanos;
       } else if (peer.node.equals(before)) {
         // The election of a speaker that still settles gives its own IPs to its peers.
-        boolean settled = self != null && self.settled();
-        holdOnLinks(peer, want, now, settled && mayAnswer(peer, want, now, others));
+        boolean serves = self != null && self.settled() && !peer.unclaimed.contains(want.ip());
+        holdOnLinks(peer, want, now, serves && mayAnswer(peer, want, now, others));
       } else if (before != null) {
         neededNanos = Instants.earlier(neededNanos, nowNanos + timeoutNanos);
       }
