@@ -81,6 +81,12 @@ class WireProtocolTest {
     lines.add("field " + FieldCodec.ROUTES + " has the routes");
     lines.add("field " + FieldCodec.RESTART + " has the restart grace");
     lines.add("field " + FieldCodec.HEALTH_CHALLENGES + " has the health challenges");
+    lines.add("field " + FieldCodec.STALL + " has the stall grace");
+    lines.add("field " + FieldCodec.SOURCE + " has the state of the plan source");
+    lines.add("field " + FieldCodec.CONNECTIONS + " has the holders of connections");
+    lines.add("field " + FieldCodec.SENIORITY + " has the seniority of holds");
+    lines.add("field " + FieldCodec.DAMPING + " has the failback delays");
+    lines.add("field " + FieldCodec.CUT_OFF + " says that the sender was cut off");
     Baseline.assertKept("wire-extensions.txt", lines);
   }
 }

@@ -36,4 +36,11 @@ class MixedSimTest {
   void rareHistoriesKeepTheInvariants(long seed) {
     MixedHistory.run(seed);
   }
+
+  /** A host whose first check ends just after its peers have formed the group. */
+  @ParameterizedTest
+  @ValueSource(longs = {1295})
+  void rareDisturbancesKeepTheInvariants(long seed) {
+    MixedHistory.runDisturbances(seed);
+  }
 }

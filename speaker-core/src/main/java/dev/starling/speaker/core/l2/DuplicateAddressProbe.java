@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *   HELD    not claimed, another host answers --  30 ms of silence  -->  CLEAR
  *   CLEAR   claimed, or about to be           --  a foreign claim   -->  HELD
  *
+ * An outsider that has answered repeatedly gets a second round half a second later, because the
+ * first may have fallen into an outage of this host.
+ *
  * While one of the LargeOwners may have the IP, 30 ms of silence are not enough: that host must be
  * gone, or the IP must stay unanswered for as long, in several rounds.
  *

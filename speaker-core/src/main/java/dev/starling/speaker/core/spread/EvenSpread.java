@@ -183,8 +183,7 @@ public final class EvenSpread {
     local
         .release(ownership.table(), now.standings, now.self.settled(), nowNanos)
         .forEach(rebalancing::lost);
-    if (!wasCandidate
-        && (members.isEstablished() || restarts.isAnyUnderWay() || !now.inherited.isEmpty())) {
+    if (!wasCandidate && (peersHaveIps() || restarts.isAnyUnderWay() || !now.inherited.isEmpty())) {
       // The IPs of the first plan are new only if the whole group is.
       newIps.clear();
     }
@@ -198,6 +197,12 @@ public final class EvenSpread {
       suspend();
     }
     declare(local.share(), nowNanos);
+  }
+
+  /** A group that has formed but placed nothing yet may count on this node to take its part. */
+  private boolean peersHaveIps() {
+    return members.isEstablished()
+        && peerShares.values().stream().anyMatch(share -> !share.equals(Share.EMPTY));
   }
 
   private void suspend() {

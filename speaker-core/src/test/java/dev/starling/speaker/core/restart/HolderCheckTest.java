@@ -1,0 +1,56 @@
+package dev.starling.speaker.core.restart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.linkcheck.LinkEvidence;
+import dev.starling.speaker.core.linkcheck.Reach;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class HolderCheckTest {
+  private static final ServiceIp HOST = ServiceIp.of("192.0.2.11");
+  private static final ServiceIp GATEWAY = ServiceIp.of("192.0.2.1");
+  private static final MacAddress MAC = new MacAddress(0x020000000001L);
+  private static final LinkEvidence WITNESSED =
+      new LinkEvidence(Reach.WITNESS, false, false, List.of(GATEWAY));
+
+  @Test
+  void aSilentHostIsDeadIfTheWitnessAnswers() {
+    assertThat(probesUntilDead(WITNESSED, true)).isEqualTo(HostMonitor.MISSES_MIN);
+  }
+
+  @Test
+  void silenceOfBothIsAnOutageOfThisNode() {
+    assertThat(probesUntilDead(WITNESSED, false)).isNull();
+  }
+
+  @Test
+  void withoutAWitnessTheMissedProbesDecide() {
+    assertThat(probesUntilDead(null, false)).isEqualTo(HostMonitor.MISSES_MIN);
+  }
+
+  private static @Nullable Integer probesUntilDead(
+      @Nullable LinkEvidence evidence, boolean witnessAnswers) {
+    var check = new HolderCheck();
+    var monitor = new HostMonitor("eth0", HOST, Set.of(MAC), 0);
+    for (int probes = 0; probes < 200; probes++) {
+      long now = probes * HostMonitor.RETRY_NANOS;
+      var out = new StepEffects();
+      if (check.isHostDead("eth0", monitor, evidence, false, HostMonitor.MISSES_MIN, now, out)) {
+        return probes;
+      }
+      if (witnessAnswers && out.all().contains(new Effect.ProbeLink("eth0", GATEWAY, null))) {
+        check.answered(new Event.ProbeAnswered("eth0", GATEWAY, MAC));
+      }
+      monitor.probe(now, out);
+    }
+    return null;
+  }
+}
