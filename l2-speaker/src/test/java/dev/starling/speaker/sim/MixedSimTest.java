@@ -37,9 +37,12 @@ class MixedSimTest {
     MixedHistory.run(seed);
   }
 
-  /** A host whose first check ends just after its peers have formed the group. */
+  /**
+   * A host whose first check ends just after its peers have formed the group; a deaf standby that
+   * has lost one peer before the other; a switch pause during a restart, without a witness.
+   */
   @ParameterizedTest
-  @ValueSource(longs = {1295})
+  @ValueSource(longs = {1295, 710030, 710043})
   void rareDisturbancesKeepTheInvariants(long seed) {
     MixedHistory.runDisturbances(seed);
   }

@@ -498,7 +498,7 @@ public final class Detector {
             subject,
             watching,
             each -> subjects.isLost(each, nowNanos),
-            stalls::isStalled,
+            each -> stalls.abstains(each, subject),
             nowNanos);
     return reports >= ObserverRings.quorum(watching.size());
   }

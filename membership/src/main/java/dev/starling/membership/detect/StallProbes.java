@@ -185,9 +185,17 @@ final class StallProbes {
     return watches.keySet();
   }
 
-  boolean isStalled(MemberId member) {
-    KernelWatch watch = watches.get(member);
-    return watch != null && watch.told == Stall.Phase.STALLED;
+  /**
+   * Whether {@code observer} is stalled and need not confirm the silence of {@code member}. Where
+   * both hosts answer, this member may be the deaf one, and must lose both or neither.
+   */
+  boolean abstains(MemberId observer, MemberId member) {
+    KernelWatch watch = watches.get(observer);
+    Subject subject = subjects.get(member);
+    KernelWatch other = subject == null ? null : subject.kernel;
+    return watch != null
+        && watch.told == Stall.Phase.STALLED
+        && (other == null || other.told != Stall.Phase.EXPIRED);
   }
 
   /** Tells the listener of each silence whose phase has changed. */

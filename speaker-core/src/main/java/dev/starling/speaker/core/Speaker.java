@@ -413,7 +413,8 @@ public final class Speaker {
 
   private void followRestarts(long nowNanos, StepEffects out) {
     restarts.forEachHeard((name, heardNanos) -> ownership.held(name, heardNanos, nowNanos));
-    restarts.update(own, stalls.isAnyPeerSilent(), isolation.isCutOff(), nowNanos, out);
+    boolean cutOff = isolation.isCutOff() || stalls.arePeersLate();
+    restarts.update(own, stalls.isAnyPeerSilent(), cutOff, nowNanos, out);
   }
 
   private void followOwners(long nowNanos, StepEffects out) {

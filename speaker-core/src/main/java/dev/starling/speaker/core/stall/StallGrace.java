@@ -137,6 +137,13 @@ public final class StallGrace implements Advertiser {
     return !silent.isEmpty() && silent.values().stream().anyMatch(peer -> peer.stalled);
   }
 
+  /** Whether the peers have just fallen silent together, as in a pause of the switch. */
+  public boolean arePeersLate() {
+    return !silent.isEmpty()
+        && silent.size() >= Math.min(members.others().size(), 2)
+        && silent.values().stream().noneMatch(peer -> peer.stalled);
+  }
+
   /**
    * Returns the rest of the grace of each stalled peer that a view evicts early, because another
    * node's IPs needed a running speaker.
