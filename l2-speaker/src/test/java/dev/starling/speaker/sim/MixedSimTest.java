@@ -39,10 +39,12 @@ class MixedSimTest {
 
   /**
    * A host whose first check ends just after its peers have formed the group; a deaf standby that
-   * has lost one peer before the other; a switch pause during a restart, without a witness.
+   * has lost one peer before the other; a switch pause during a restart, without a witness; a
+   * review of the spread that is due while new IPs wait; a preferred host that restarts beside a
+   * stalled one.
    */
   @ParameterizedTest
-  @ValueSource(longs = {1295, 710030, 710043})
+  @ValueSource(longs = {1295, 710030, 710043, 710801, 710874})
   void rareDisturbancesKeepTheInvariants(long seed) {
     MixedHistory.runDisturbances(seed);
   }

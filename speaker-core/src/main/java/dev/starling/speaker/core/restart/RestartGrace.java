@@ -203,9 +203,12 @@ public final class RestartGrace {
     return dead;
   }
 
-  /** Whether a running group has yet to tell which IPs this node must declare to keep them. */
+  /**
+   * Whether a running group has yet to tell which IPs this node must declare to keep them. Until
+   * every member has described itself, this node cannot send its standing either.
+   */
   private boolean mayInherit() {
-    return placement.declaresIps()
+    return (placement.declaresIps() || placement.field() != null)
         && !knowsPeers()
         && (members.isEstablished() || members.others().stream().noneMatch(members::knows));
   }

@@ -342,8 +342,9 @@ public final class EvenSpread {
   }
 
   public long deadlineNanos() {
+    // A review waits for the placement of new IPs.
     return Instants.earlier(
-        Instants.earlier(placeNanos, reviewNanos),
+        placeNanos == Instants.NEVER ? reviewNanos : placeNanos,
         Instants.earlier(local.deadlineNanos(), newIps.deadlineNanos()));
   }
 }
