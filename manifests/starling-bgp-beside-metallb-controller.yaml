@@ -70,6 +70,7 @@ rules:
   - daemonsets
   verbs:
   - list
+  - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

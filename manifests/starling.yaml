@@ -80,6 +80,7 @@ rules:
   - daemonsets
   verbs:
   - list
+  - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

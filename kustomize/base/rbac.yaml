@@ -65,7 +65,7 @@ rules:
   - apiGroups: [apps]
     resources: [daemonsets]
     resourceNames: [starling-speaker]
-    verbs: [list]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -24,7 +24,7 @@ automountServiceAccountToken: false
 %s
 - {apiGroups: [metallb.io], resources: [servicel2statuses], verbs: [list, watch, create, patch, delete]}
 - {apiGroups: [metallb.io], resources: [servicel2statuses/status], verbs: [patch]}
-- {apiGroups: [apps], resources: [daemonsets], resourceNames: [%q], verbs: [list]}
+- {apiGroups: [apps], resources: [daemonsets], resourceNames: [%q], verbs: [list, watch]}
 ` $secret $pools (include "starling.speaker" .))) }}
 
 {{- if .Values.assign }}

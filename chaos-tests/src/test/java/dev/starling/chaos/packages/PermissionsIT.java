@@ -47,6 +47,7 @@ final class PermissionsIT extends PackageCase {
           "list pods starling-system",
           "watch pods starling-system",
           "list daemonsets.apps starling-system starling-speaker",
+          "watch daemonsets.apps starling-system starling-speaker",
           "get secrets starling-system memberlist",
           "watch secrets starling-system memberlist",
           "list ipaddresspools.metallb.io starling-system",
@@ -125,7 +126,7 @@ final class PermissionsIT extends PackageCase {
     atHome.addAll(
         List.of(
             "bgpadvertisements.metallb.io [] [] [list]",
-            "daemonsets.apps [] [starling-speaker] [list]",
+            "daemonsets.apps [] [starling-speaker] [list watch]",
             "ipaddresspools.metallb.io [] [] [list watch]",
             "l2advertisements.metallb.io [] [] [list watch]",
             "pods [] [] [list watch]",

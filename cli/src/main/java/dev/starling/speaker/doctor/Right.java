@@ -43,8 +43,7 @@ public record Right(
       rights.add(new Right(List.of("create"), "", "events", "", "", "kubernetes.events", false));
     }
     if (config.restartGrace().isPositive()) {
-      rights.add(
-          new Right(List.of("list"), "apps", "daemonsets", home, daemonSet, "restartGrace", false));
+      rights.add(new Right(READ, "apps", "daemonsets", home, daemonSet, "restartGrace", false));
     }
     if (kube.status()) {
       rights.addAll(statuses("servicel2statuses", home));

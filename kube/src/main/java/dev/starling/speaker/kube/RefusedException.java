@@ -2,6 +2,7 @@ package dev.starling.speaker.kube;
 
 import dev.starling.speaker.kube.inputs.ApiStatus;
 import java.io.IOException;
+import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** The API server answers, and refuses what was asked for. */
 public final class RefusedException extends IOException {
@@ -12,7 +13,8 @@ public final class RefusedException extends IOException {
 
   private final transient ApiStatus status;
 
-  RefusedException(ApiStatus status) {
+  @Internal
+  public RefusedException(ApiStatus status) {
     super(
         status.text().startsWith(Integer.toString(status.code()))
             ? status.text()
@@ -26,7 +28,8 @@ public final class RefusedException extends IOException {
   }
 
   /** Whether asking again is of no use until a person does something: rights are missing, say. */
-  boolean isFinal() {
+  @Internal
+  public boolean isFinal() {
     int code = status.code();
     return code >= CLIENT_ERRORS && code < SERVER_ERRORS && code != TIMEOUT && code != THROTTLED;
   }

@@ -2,53 +2,68 @@ package dev.starling.speaker.kube.termination;
 
 import dev.starling.speaker.kube.writer.JsonFields;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the SIGTERM of a speaker's Pod means. Any doubt makes it a stop, which is always safe.
  *
  * @param restart whether another speaker will start on this node
+ * @param uninstalled whether the DaemonSet is known to be gone or being deleted
  * @param reason a clause for the log
  */
-public record Termination(boolean restart, String reason) {
+public record Termination(boolean restart, boolean uninstalled, String reason) {
   /** Returns a stop. */
   public static Termination stop(String reason) {
-    return new Termination(false, reason);
+    return new Termination(false, false, reason);
   }
 
-  /** Decides from the API server's objects. An object that does not exist has no fields. */
-  static Termination of(String podUid, JsonFields pod, JsonFields node, JsonFields daemonSet) {
+  /**
+   * Decides from the API server's objects. An object that does not exist has no fields.
+   *
+   * @param daemonSet null if it is not known
+   * @return empty if the objects show no cause for the signal, or the DaemonSet is needed
+   */
+  static Optional<Termination> of(
+      String podUid, JsonFields pod, JsonFields node, @Nullable JsonFields daemonSet) {
+    if (daemonSet != null && (uid(daemonSet).isEmpty() || isDeleted(daemonSet))) {
+      return Optional.of(new Termination(false, true, "the DaemonSet is deleted"));
+    }
+    Optional<Termination> stop = causeOfStop(podUid, pod, node).map(Termination::stop);
+    return stop.isPresent() || !isDeleted(pod) ? stop : ofDeletion(pod, node, daemonSet);
+  }
+
+  private static Optional<String> causeOfStop(String podUid, JsonFields pod, JsonFields node) {
     if (!uid(pod).equals(podUid)) {
-      return stop("the Pod is gone");
+      return Optional.of("the Pod is gone");
     }
     if (uid(node).isEmpty() || isDeleted(node)) {
-      return stop("the Node is deleted");
+      return Optional.of("the Node is deleted");
     }
     // A kubelet reports the node as not ready before a graceful shutdown ends any Pod.
     if (condition(node, "Ready").isEmpty()) {
-      return stop("the node is not ready, or shuts down");
+      return Optional.of("the node is not ready, or shuts down");
     }
-    Optional<JsonFields> disruption = condition(pod, "DisruptionTarget");
-    if (disruption.isPresent()) {
-      return stop("the Pod is evicted (" + disruption.get().text("reason") + ")");
-    }
-    // Without the kubelet's graceful shutdown, a reboot looks like a restart of the container.
-    return isDeleted(pod)
-        ? ofDeletion(pod, node, daemonSet)
-        : stop("the Pod is not deleted, so the node may be shutting down");
+    return condition(pod, "DisruptionTarget")
+        .map(disruption -> "the Pod is evicted (" + disruption.text("reason") + ")");
   }
 
-  private static Termination ofDeletion(JsonFields pod, JsonFields node, JsonFields daemonSet) {
+  private static Optional<Termination> ofDeletion(
+      JsonFields pod, JsonFields node, @Nullable JsonFields daemonSet) {
     Optional<JsonFields> owner = daemonSetOf(pod);
     if (owner.isEmpty()) {
-      return stop("no DaemonSet owns the Pod");
+      return Optional.of(stop("no DaemonSet owns the Pod"));
     }
-    if (!uid(daemonSet).equals(owner.get().text("uid")) || isDeleted(daemonSet)) {
-      return stop("the DaemonSet is deleted");
+    if (daemonSet == null) {
+      return Optional.empty();
+    }
+    if (!uid(daemonSet).equals(owner.get().text("uid"))) {
+      return Optional.of(stop("the DaemonSet is deleted, and another has its name"));
     }
     JsonFields template = daemonSet.object("spec").object("template").object("spec");
-    return Scheduling.obstacle(template, node)
-        .map(Termination::stop)
-        .orElseGet(() -> new Termination(true, "the DaemonSet replaces the Pod"));
+    return Optional.of(
+        Scheduling.obstacle(template, node)
+            .map(Termination::stop)
+            .orElseGet(() -> new Termination(true, false, "the DaemonSet replaces the Pod")));
   }
 
   /** Returns the Pod's reference to its DaemonSet. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.ApiRequests;
 import dev.starling.speaker.kube.KubeResource;
+import dev.starling.speaker.kube.RefusedException;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.writer.JsonFields;
 import dev.starling.speaker.kube.writes.OwnerPod;
@@ -11,18 +12,22 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
- * Reads the objects that {@link Termination} decides on. It asks the API server, because the
- * watches may be behind the signal. Lists by name need no right beyond those of the watches.
+ * Decides from the watches. If they show no cause for the signal, it also asks the API server, and
+ * takes whichever tells first. Lists by name need no right beyond those of the watches.
  */
-public final class TerminationQuery {
+final class TerminationQuery {
   /** Leaves time for a handover within the Pod's termination grace period of 10 s. */
-  public static final Duration LIMIT = Duration.ofSeconds(2);
+  static final Duration LIMIT = Duration.ofSeconds(2);
+
+  static final String NODES = "/api/v1/nodes";
+
+  private static final long POLL_MILLIS = 10;
 
   /** Sends a GET request, and returns the body of a successful answer. */
   interface Server {
@@ -34,7 +39,7 @@ public final class TerminationQuery {
   private final OwnerPod pod;
   private final String node;
 
-  public TerminationQuery(ApiRequests requests, String namespace, OwnerPod pod, String node) {
+  TerminationQuery(ApiRequests requests, String namespace, OwnerPod pod, String node) {
     this(
         (Server) path -> requests.open(ApiRequests.get(path), LIMIT.toMillis()),
         namespace,
@@ -44,40 +49,79 @@ public final class TerminationQuery {
 
   TerminationQuery(Server server, String namespace, OwnerPod pod, String node) {
     this.server = server;
-    this.namespace = KubeResource.encode(namespace);
+    this.namespace = namespace;
     this.pod = pod;
     this.node = node;
   }
 
-  /** Returns within {@code limit}, with a stop if the API server has not answered. */
-  public Termination ask(Duration limit) throws InterruptedException {
-    FutureTask<Termination> task = new FutureTask<>(this::decide);
+  static String pods(String namespace) {
+    return "/api/v1/namespaces/" + KubeResource.encode(namespace) + "/pods";
+  }
+
+  static String daemonSets(String namespace) {
+    return "/apis/apps/v1/namespaces/" + KubeResource.encode(namespace) + "/daemonsets";
+  }
+
+  /** Returns within {@code limit}, with a stop if nothing has shown a restart by then. */
+  Termination ask(Supplier<Watched> watches, Duration limit) throws InterruptedException {
+    Optional<Termination> known = watches.get().current(pod.uid());
+    if (known.isPresent()) {
+      return known.get();
+    }
+    FutureTask<Termination> task = new FutureTask<>(this::request);
     Thread.ofPlatform().daemon().name("kube-termination").start(task);
     try {
-      return task.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
-      return Termination.stop("cannot ask the API server: " + ApiConnection.reason(e));
-    } catch (TimeoutException _) {
-      return Termination.stop("the API server did not answer in " + limit.toMillis() + " ms");
+      return race(task, watches, limit);
     } finally {
       task.cancel(true);
     }
   }
 
-  private Termination decide() throws IOException {
-    JsonFields own = named("/api/v1/namespaces/" + namespace + "/pods", pod.name());
+  private Termination race(Future<Termination> task, Supplier<Watched> watches, Duration limit)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + limit.toNanos();
+    Watched watched;
+    boolean hopeless;
+    do {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      watched = watches.get();
+      Optional<Termination> known = watched.current(pod.uid());
+      if (known.isPresent()) {
+        return known.get();
+      }
+      if (task.state() == Future.State.SUCCESS) {
+        return task.resultNow();
+      }
+      hopeless = task.state() == Future.State.FAILED && !watched.mayCatchUp();
+    } while (!hopeless && System.nanoTime() - deadline < 0);
+    Throwable failure = task.state() == Future.State.FAILED ? task.exceptionNow() : null;
+    Termination stop =
+        Termination.stop(
+            failure == null
+                ? "the API server did not answer in " + limit.toMillis() + " ms"
+                : "cannot ask the API server: " + ApiConnection.reason(failure));
+    // An uninstall takes the speaker's rights, so a refusal outdates what was last known.
+    return failure instanceof RefusedException refusal && refusal.isFinal()
+        ? stop
+        : watched.lastKnown(pod.uid()).orElse(stop);
+  }
+
+  private Termination request() throws IOException {
+    JsonFields own = named(pods(namespace), pod.name());
     Optional<JsonFields> owner = Termination.daemonSetOf(own);
     JsonFields daemonSet =
         owner.isPresent() && Termination.isDeleted(own)
-            ? named(
-                "/apis/apps/v1/namespaces/" + namespace + "/daemonsets", owner.get().text("name"))
-            : JsonFields.NONE;
+            ? named(daemonSets(namespace), owner.get().text("name"))
+            : null;
     // The Node comes last, which gives a kubelet that shuts down the most time to report it.
-    return Termination.of(pod.uid(), own, named("/api/v1/nodes", node), daemonSet);
+    JsonFields host = named(NODES, node);
+    // Without the kubelet's graceful shutdown, a reboot looks like a restart of the container.
+    return Termination.of(pod.uid(), own, host, daemonSet)
+        .orElse(Termination.stop("the Pod is not deleted, so the node may be shutting down"));
   }
 
   private JsonFields named(String collection, String name) throws IOException {
-    String path = collection + "?fieldSelector=" + KubeResource.encode("metadata.name=" + name);
+    String path = collection + "?" + NamedWatch.selector(name);
     try (InputStream body = server.get(path);
         JsonParser json = Json.factory().createParser(body)) {
       json.nextToken();

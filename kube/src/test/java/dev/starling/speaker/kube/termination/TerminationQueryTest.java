@@ -3,14 +3,20 @@ package dev.starling.speaker.kube.termination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.kube.RefusedException;
+import dev.starling.speaker.kube.inputs.ApiStatus;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.termination.Watched.Seen;
+import dev.starling.speaker.kube.writer.JsonFields;
 import dev.starling.speaker.kube.writes.OwnerPod;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +27,15 @@ class TerminationQueryTest {
   private static final String CORDON =
       "{'key':'node.kubernetes.io/unschedulable','effect':'NoSchedule'}";
 
-  private final List<String> paths = new ArrayList<>();
+  private static final Termination RESTART =
+      new Termination(true, false, "the DaemonSet replaces the Pod");
+  private static final Termination UNINSTALLED =
+      new Termination(false, true, "the DaemonSet is deleted");
+  private static final Duration SHORT = Duration.ofMillis(50);
+  private static final Duration LONG = Duration.ofSeconds(30);
+
+  private final List<String> paths = new CopyOnWriteArrayList<>();
+  private volatile Watched watched = new Watched(Seen.NEVER, Seen.NEVER, Seen.NEVER);
   private String pod =
       "{'metadata':{"
           + DELETED
@@ -33,8 +47,8 @@ class TerminationQueryTest {
   private String daemonSet = "{'metadata':{'name':'d','uid':'d1'},'spec':{'template':{'spec':{}}}}";
 
   @Test
-  void aRolloutIsARestartAndTakesThreeListsByName() throws InterruptedException {
-    assertThat(ask()).isEqualTo(new Termination(true, "the DaemonSet replaces the Pod"));
+  void withoutWatchesARolloutIsARestartAndTakesThreeListsByName() throws InterruptedException {
+    assertThat(ask()).isEqualTo(RESTART);
     assertThat(paths)
         .containsExactly(
             "/api/v1/namespaces/ns/pods?fieldSelector=metadata.name%3Dp",
@@ -154,17 +168,88 @@ class TerminationQueryTest {
 
   @Test
   void aSilentServerIsAStopAtTheDeadline() throws InterruptedException {
-    TerminationQuery.Server silent =
-        _ -> {
-          try {
-            new CountDownLatch(1).await();
-          } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-          }
-          throw new InterruptedIOException();
-        };
-    assertThat(ask(silent, Duration.ofMillis(50)))
+    assertThat(ask(TerminationQueryTest::silent, SHORT))
         .isEqualTo(Termination.stop("the API server did not answer in 50 ms"));
+  }
+
+  @Test
+  void watchesThatShowTheCauseNeedNoRequest() throws Exception {
+    watched = new Watched(open(pod), open(node), open(daemonSet));
+    assertThat(ask()).isEqualTo(RESTART);
+    watched = new Watched(open(pod), open(node.replace("True", "False")), open(daemonSet));
+    assertStop("shuts down");
+    assertThat(paths).isEmpty();
+  }
+
+  @Test
+  void anUninstallIsKnownWhateverHasBecomeOfThePod() throws Exception {
+    for (String own : List.of(pod, pod.replace(DELETED, ""), "{}")) {
+      for (String gone : List.of("{}", daemonSet.replace("'name'", DELETED + "'name'"))) {
+        watched = new Watched(open(own), open(node), open(gone));
+        assertThat(ask()).isEqualTo(UNINSTALLED);
+      }
+    }
+    watched = new Watched(open("{}"), open(node), open(daemonSet));
+    assertThat(ask()).isEqualTo(Termination.stop("the Pod is gone"));
+    assertThat(paths).isEmpty();
+  }
+
+  @Test
+  void aWatchThatLagsIsOvertakenByTheRequest() throws Exception {
+    watched = new Watched(open(pod.replace(DELETED, "")), open(node), open(daemonSet));
+    assertThat(ask()).isEqualTo(RESTART);
+  }
+
+  @Test
+  void aWatchThatCatchesUpOvertakesASilentServer() throws Exception {
+    Watched later = new Watched(open(pod), open(node), open(daemonSet));
+    watched = new Watched(open(pod.replace(DELETED, "")), open(node), open(daemonSet));
+    TerminationQuery.Server server =
+        path -> {
+          watched = later;
+          return silent(path);
+        };
+    assertThat(ask(server, LONG)).isEqualTo(RESTART);
+  }
+
+  @Test
+  void aShutdownIsAStopWhetherTheServerAnswersOrNot() throws Exception {
+    pod = pod.replace(DELETED, "");
+    watched = new Watched(open(pod), open(node), open(daemonSet));
+    assertStop("the Pod is not deleted");
+    assertThat(ask(TerminationQueryTest::silent, SHORT).restart()).isFalse();
+  }
+
+  @Test
+  void aDaemonSetThatWasOnlyListedCountsOnlyIfTheServerIsAway() throws Exception {
+    watched = new Watched(open(pod), open(node), new Seen(open(daemonSet).object(), false));
+    assertThat(ask(TerminationQueryTest::silent, SHORT)).isEqualTo(RESTART);
+    assertThat(ask(refusing(503), LONG)).isEqualTo(RESTART);
+    assertThat(ask(refusing(403), LONG).restart()).isFalse();
+    daemonSet = "";
+    assertThat(ask()).isEqualTo(UNINSTALLED);
+  }
+
+  private static TerminationQuery.Server refusing(int code) {
+    return _ -> {
+      throw new RefusedException(new ApiStatus(code, "", 0));
+    };
+  }
+
+  private static InputStream silent(String path) throws IOException {
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    throw new InterruptedIOException(path);
+  }
+
+  private static Seen open(String object) throws IOException {
+    try (JsonParser json = Json.factory().createParser(object.replace('\'', '"'))) {
+      json.nextToken();
+      return new Seen(JsonFields.read(json), true);
+    }
   }
 
   private void template(String fields) {
@@ -182,12 +267,13 @@ class TerminationQueryTest {
   }
 
   private Termination ask() throws InterruptedException {
-    return ask(this::serve, Duration.ofSeconds(30));
+    return ask(this::serve, LONG);
   }
 
-  private static Termination ask(TerminationQuery.Server server, Duration limit)
+  private Termination ask(TerminationQuery.Server server, Duration limit)
       throws InterruptedException {
-    return new TerminationQuery(server, "ns", new OwnerPod("p", "p1"), "n1").ask(limit);
+    return new TerminationQuery(server, "ns", new OwnerPod("p", "p1"), "n1")
+        .ask(() -> watched, limit);
   }
 
   private InputStream serve(String path) {

@@ -6,7 +6,6 @@ import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.bgp.plan.ClusterSettings;
 import dev.starling.speaker.kube.ApiConnection;
-import dev.starling.speaker.kube.ApiRequests;
 import dev.starling.speaker.kube.BgpCheck;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.KubeSettings;
@@ -21,7 +20,7 @@ import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import dev.starling.speaker.kube.plan.bgp.BgpPlanner;
 import dev.starling.speaker.kube.termination.Termination;
-import dev.starling.speaker.kube.termination.TerminationQuery;
+import dev.starling.speaker.kube.termination.TerminationWatch;
 import dev.starling.speaker.kube.writer.WriterPlace;
 import dev.starling.speaker.kube.writes.Conflict;
 import dev.starling.speaker.kube.writes.IgnoredAnnotations;
@@ -90,7 +89,8 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
       KubeSource source,
       @Nullable BgpCheck bgpCheck,
       @Nullable SecretWatch secret,
-      @Nullable KubeWrites writes) {}
+      @Nullable KubeWrites writes,
+      @Nullable TerminationWatch termination) {}
 
   private record Latest(Members members, Ownership ownership) {}
 
@@ -170,18 +170,15 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
         || (running.bgpCheck != null && !running.bgpCheck.findsNone(System.nanoTime()));
   }
 
-  /** Asks the API server whether another speaker will follow this one on its node. */
+  /** Returns whether another speaker will follow this one on its node. */
   Termination termination() throws InterruptedException {
     Parts running = parts;
     if (pod == null) {
       return Termination.stop("STARLING_POD and STARLING_POD_UID name no Pod");
     }
-    if (running == null) {
-      return Termination.stop("the speaker has no connection to the API server");
-    }
-    var requests = new ApiRequests(running.api, KubeTimes.DEFAULTS);
-    return new TerminationQuery(requests, config.namespace(), pod, node)
-        .ask(TerminationQuery.LIMIT);
+    return running == null || running.termination == null
+        ? Termination.stop("the speaker has no connection to the API server")
+        : running.termination.decide();
   }
 
   /** Also assigns IPs. Call it before {@link #start}. */
@@ -311,7 +308,16 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     } else {
       bgp.connect(api);
     }
-    return new Parts(api, source, check, secret, writes);
+    return new Parts(api, source, check, secret, writes, watchTermination(api));
+  }
+
+  private @Nullable TerminationWatch watchTermination(ApiConnection api) {
+    if (pod == null) {
+      return null;
+    }
+    var watch = new TerminationWatch(api, config.namespace(), pod, node);
+    watch.start();
+    return watch;
   }
 
   private SecretWatch secretWatch(ApiConnection api) {
@@ -452,6 +458,9 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
       }
       if (running.bgpCheck != null) {
         running.bgpCheck.close();
+      }
+      if (running.termination != null) {
+        running.termination.close();
       }
       running.source.close();
       running.api.close();

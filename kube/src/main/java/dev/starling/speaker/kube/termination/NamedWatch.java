@@ -1,0 +1,106 @@
+package dev.starling.speaker.kube.termination;
+
+import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.speaker.kube.ApiConnection;
+import dev.starling.speaker.kube.ApiHealth;
+import dev.starling.speaker.kube.KindStatus;
+import dev.starling.speaker.kube.KubeResource;
+import dev.starling.speaker.kube.KubeTimes;
+import dev.starling.speaker.kube.Reflector;
+import dev.starling.speaker.kube.inputs.ApiObject;
+import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.store.ObjectSink;
+import dev.starling.speaker.kube.writer.JsonFields;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Watches one object. It lists by name, so it needs no right to {@code get}. */
+final class NamedWatch {
+  private final String name;
+  private final Consumer<JsonFields> listener;
+  private final Reflector<JsonFields> reflector;
+  private volatile @Nullable JsonFields object;
+
+  NamedWatch(
+      ApiConnection api,
+      ApiHealth health,
+      String collection,
+      String name,
+      Consumer<JsonFields> listener) {
+    this.name = name;
+    this.listener = listener;
+    String kind = collection.substring(collection.lastIndexOf('/') + 1);
+    var resource =
+        new KubeResource<>(kind, collection, selector(name), null, false, NamedWatch::read);
+    reflector = new Reflector<>(resource, new Sink(), api, health, KubeTimes.DEFAULTS);
+  }
+
+  static String selector(String name) {
+    return "fieldSelector=" + KubeResource.encode("metadata.name=" + name);
+  }
+
+  void start() {
+    reflector.start();
+  }
+
+  void stop() {
+    reflector.stop();
+  }
+
+  Watched.Seen seen() {
+    boolean current = reflector.status().state() == KindStatus.State.WATCHING;
+    return new Watched.Seen(object, current);
+  }
+
+  private static @Nullable ApiObject<JsonFields> read(JsonParser json) throws IOException {
+    JsonFields fields = JsonFields.read(json);
+    JsonFields metadata = fields.object("metadata");
+    var name = new ObjectName(metadata.text("namespace"), metadata.text("name"));
+    return name.name().isEmpty()
+        ? null
+        : new ApiObject<>(name, metadata.text("resourceVersion"), fields);
+  }
+
+  private final class Sink implements ObjectSink<JsonFields> {
+    @Override
+    public void replaced(List<ApiObject<JsonFields>> objects, String version) {
+      objects.stream()
+          .filter(this::isWanted)
+          .findFirst()
+          .ifPresentOrElse(this::changed, this::absent);
+    }
+
+    @Override
+    public void absent() {
+      object = JsonFields.NONE;
+    }
+
+    @Override
+    public void changed(ApiObject<JsonFields> told) {
+      JsonFields fields = told.kept();
+      if (fields != null && isWanted(told)) {
+        object = fields;
+        listener.accept(fields);
+      }
+    }
+
+    @Override
+    public void deleted(ApiObject<JsonFields> told) {
+      if (isWanted(told)) {
+        absent();
+      }
+    }
+
+    @Override
+    public int count() {
+      JsonFields known = object;
+      return known == null || known.names().isEmpty() ? 0 : 1;
+    }
+
+    private boolean isWanted(ApiObject<JsonFields> told) {
+      return told.name().name().equals(name);
+    }
+  }
+}
