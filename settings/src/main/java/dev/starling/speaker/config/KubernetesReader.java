@@ -53,7 +53,8 @@ final class KubernetesReader {
             section.isSet(KubernetesSettings.IGNORE_EXCLUDE_LABEL),
             section.isSet(KubernetesSettings.NOT_READY),
             section.isSet(KubernetesSettings.OUT_OF_SERVICE),
-            section.isSet(KubernetesSettings.CORDONED));
+            section.isSet(KubernetesSettings.CORDONED),
+            section.get(KubernetesSettings.CORDONED_LAST).flag());
     Value autoRotate =
         section.get(KubernetesSettings.AUTO_ROTATE, variables, Variables.AUTO_ROTATE);
     return new KubernetesSection(

@@ -35,9 +35,17 @@ public record KubernetesSection(
     boolean assign,
     boolean generateKey,
     DeadNodeMode deadNodes) {
-  /** Which states of a Node count. */
+  /**
+   * Which states of a Node count.
+   *
+   * @param cordonedLast null if that depends on whether an IP's connections drain
+   */
   public record NodeStates(
-      boolean ignoreExcludeLabel, boolean notReady, boolean outOfService, boolean cordoned) {}
+      boolean ignoreExcludeLabel,
+      boolean notReady,
+      boolean outOfService,
+      boolean cordoned,
+      @Nullable Boolean cordonedLast) {}
 
   /**
    * An element of {@code kubernetes.pools}.

@@ -69,6 +69,10 @@ final class KubernetesSettings {
       ROWS.flag("outOfService")
           .doc("Excludes nodes with the taint `node.kubernetes.io/out-of-service`.");
   static final Setting CORDONED = ROWS.flag("cordoned").doc("Excludes cordoned nodes.");
+  static final Setting CORDONED_LAST =
+      ROWS.row("cordonedLast", Kind.FLAG)
+          .otherwise("true where connections drain")
+          .doc("A cordoned node owns an IP only if no other node can.");
   static final Setting DRAIN_ANNOTATION =
       ROWS.row("drainAnnotation", Kind.TEXT, 1, 317)
           .needsRestart()

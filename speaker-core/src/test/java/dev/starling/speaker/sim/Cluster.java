@@ -272,7 +272,7 @@ final class Cluster {
             2,
             network.hasRouter,
             0,
-            false,
+            network.general,
             List.of());
     whenAwake(node, () -> step(node, network.addressed(node.index)));
     whenAwake(node, () -> step(node, new Event.LinkSeen(state)));

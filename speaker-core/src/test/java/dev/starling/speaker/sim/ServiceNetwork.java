@@ -33,6 +33,9 @@ final class ServiceNetwork {
   /** Whether the speakers talk on another network. */
   boolean separate;
 
+  /** Whether the link counts for a service that names none. */
+  boolean general;
+
   boolean hasRouter = true;
   boolean routerIsOn = true;
 

@@ -1,14 +1,19 @@
 package dev.starling.speaker.kube.inputs;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import dev.starling.speaker.kube.model.KubeService;
 import java.io.IOException;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads Services. Those of another type than {@code LoadBalancer} are not kept. */
 public final class ServiceReader implements ObjectReader<KubeService> {
+  private static final int PORT_DIGITS = 5;
+
   private final Predicate<String> annotationWanted;
   private final Shared<String> shared = new Shared<>();
 
@@ -29,6 +34,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
     private String type = "";
     private @Nullable String loadBalancerClass;
     private @Nullable String externalTrafficPolicy;
+    private @Nullable String healthCheckPort;
     private List<String> ingress = List.of();
 
     private void spec(String name, JsonParser json) throws IOException {
@@ -36,6 +42,11 @@ public final class ServiceReader implements ObjectReader<KubeService> {
         case "type" -> type = Json.textOrEmpty(json);
         case "loadBalancerClass" -> loadBalancerClass = Json.text(json);
         case "externalTrafficPolicy" -> externalTrafficPolicy = Json.text(json);
+        case "healthCheckNodePort" -> {
+          if (json.hasToken(JsonToken.VALUE_NUMBER_INT) && json.getTextLength() <= PORT_DIGITS) {
+            healthCheckPort = json.getText();
+          }
+        }
         default -> {}
       }
     }
@@ -61,6 +72,11 @@ public final class ServiceReader implements ObjectReader<KubeService> {
       if (!type.equals("LoadBalancer")) {
         return null;
       }
+      SortedMap<String, String> annotations = metadata.annotations();
+      if (healthCheckPort != null) {
+        annotations = new TreeMap<>(annotations);
+        annotations.put(KubeService.HEALTH_CHECK_PORT, healthCheckPort);
+      }
       return new KubeService(
           metadata.name(),
           metadata.uid(),
@@ -69,7 +85,7 @@ public final class ServiceReader implements ObjectReader<KubeService> {
           loadBalancerClass,
           externalTrafficPolicy,
           metadata.labels(),
-          metadata.annotations(),
+          annotations,
           ingress);
     }
   }

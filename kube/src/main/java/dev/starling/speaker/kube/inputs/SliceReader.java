@@ -39,7 +39,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     this.keepsTerminating = keepsTerminating;
   }
 
-  /** Returns a reader that also keeps a terminating endpoint of each node where none can serve. */
+  /** Returns a reader that also keeps a terminating endpoint of each node where none is ready. */
   @Internal
   public static SliceReader withTerminating() {
     return new SliceReader(true);
@@ -68,9 +68,11 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   private @Nullable Endpoint endpoint(JsonParser json) throws IOException {
     Conditions found = new Conditions();
     Json.object(json, found::field);
-    boolean servable = new Endpoint(found.node, found.ready, found.serving).isServable();
+    var read = new Endpoint(found.node, found.ready, found.serving);
+    boolean servable = read.isServable();
     return servable || (keepsTerminating && found.terminating)
-        ? shared.one(new Endpoint(found.node, servable, servable))
+        ? shared.one(
+            new Endpoint(found.node, keepsTerminating ? read.isReady() : servable, servable))
         : null;
   }
 
@@ -117,6 +119,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
         return null;
       }
       Set<Endpoint> onePerNode = new TreeSet<>(BY_NODE);
+      endpoints.stream().filter(Endpoint::isReady).forEach(onePerNode::add);
       endpoints.stream().filter(Endpoint::isServable).forEach(onePerNode::add);
       onePerNode.addAll(endpoints);
       return new KubeEndpoints(

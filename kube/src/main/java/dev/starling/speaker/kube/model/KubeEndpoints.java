@@ -1,6 +1,7 @@
 package dev.starling.speaker.kube.model;
 
 import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,12 @@ public record KubeEndpoints(ObjectName service, List<Endpoint> endpoints) {
      * one that ends but still serves can too.
      */
     public boolean isServable() {
-      return ready == null || ready || (serving != null && serving);
+      return isReady() || (serving != null && serving);
+    }
+
+    @Internal
+    public boolean isReady() {
+      return ready == null || ready;
     }
   }
 }

@@ -35,6 +35,12 @@ public record KubeService(
   private static final String LOCAL = "Local";
 
   /**
+   * The key of {@code spec.healthCheckNodePort} among the annotations, because a released record
+   * takes no new component. No object of the API can have a key with a space.
+   */
+  @Internal public static final String HEALTH_CHECK_PORT = "health check port";
+
+  /**
    * The oldest first; by the uid where one second had several. An older Service keeps what a newer
    * one asks for as well.
    */
@@ -49,6 +55,14 @@ public record KubeService(
     labels = Copies.map(labels);
     annotations = Copies.map(annotations);
     ingress = List.copyOf(ingress);
+  }
+
+  /** Returns the port on which the service proxy reports a node's Pods; 0 without one. */
+  @Internal
+  public int healthCheckPort() {
+    String text = annotations.getOrDefault(HEALTH_CHECK_PORT, "");
+    int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+    return port <= 65_535 ? port : 0;
   }
 
   boolean isLoadBalancer() {

@@ -10,7 +10,9 @@ import dev.starling.speaker.core.LinkPolicy;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
+import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.ownership.HashOrders;
+import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.kube.model.Admissions;
 import dev.starling.speaker.kube.model.Admitted;
@@ -79,6 +81,7 @@ final class ClusterPlanner {
   private volatile BgpObjects bgpObjects = BgpObjects.NONE;
   private @Nullable BgpObjects plannedObjects;
   private @Nullable Retention retention;
+  private @Nullable ProxyChecks proxyChecks;
   private Set<ObjectName> withoutLayer2 = Set.of();
   private @Nullable Snapshot snapshot;
   private @Nullable Planned last;
@@ -137,6 +140,11 @@ final class ClusterPlanner {
   /** Keeps IPs announced until they are renumbered. Call it before the first snapshot. */
   void enableRetention(Retention enabled) {
     retention = enabled;
+  }
+
+  /** Ranks this node by its cordon and its Pods. Call it before the first snapshot. */
+  void enableDemotions(ProxyChecks enabled) {
+    proxyChecks = enabled;
   }
 
   void replan() {
@@ -298,10 +306,22 @@ final class ClusterPlanner {
     Planned shared = last == null ? next : next.after(last);
     services = () -> ClusterService.all(known, shared);
     if (begun || next.absence() == null) {
+      Map<ServiceIp, ClusterDemotion> demotions =
+          proxyChecks == null
+              ? Map.of()
+              : proxyChecks.demotions(known, next, ip -> leavesCordon(ip, kubernetes));
       var rules =
-          new PlacementRules(config.defaults(), placement.rules().services(), config.evenSpread());
+          new PlacementRules(
+              config.defaults(), placement.rules().services(), config.evenSpread(), demotions);
       apply(shared, rules, result.bgp(), kubernetes);
     }
+  }
+
+  /** Without a drain the move would break the connections, although no reboot may follow. */
+  private boolean leavesCordon(ServiceIp ip, KubernetesSection kubernetes) {
+    Boolean set = kubernetes.nodeStates().cordonedLast();
+    ConnectionRule rule = connections.rules().get(ip);
+    return set != null ? set : rule != null && rule.drains();
   }
 
   private BgpPlanner.Result resolve(Snapshot known, KubernetesSection kubernetes, boolean admits) {

@@ -55,6 +55,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private final Consumer<Throwable> fatalErrors;
   private final GuardedExecutor planning;
   private final ClusterPlanner planner;
+  private final ProxyChecks proxyChecks;
   private final @Nullable AssignFeed assign;
   private @Nullable Retention retention;
   private volatile @Nullable ClusterConnection connection;
@@ -74,6 +75,9 @@ public final class KubernetesPlanSource implements PlanSource {
     planner =
         new ClusterPlanner(
             config, targets, addressWatch::check, new Recorder(), planning, System::nanoTime);
+    proxyChecks =
+        new ProxyChecks(first.node(), first.bind(), planner::replan, System::nanoTime, fatalErrors);
+    planner.enableDemotions(proxyChecks);
   }
 
   /** Whether the settings or the Pod's environment name an API server. */
@@ -273,6 +277,7 @@ public final class KubernetesPlanSource implements PlanSource {
 
   @Override
   public void close() {
+    proxyChecks.close();
     planning.close();
     if (retention != null) {
       retention.close();

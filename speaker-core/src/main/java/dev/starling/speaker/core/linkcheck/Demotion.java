@@ -24,13 +24,15 @@ import java.util.TreeSet;
  * @param addressless the links that lack an address for one of these, with the subnets
  * @param deadLinks the links that have a carrier and do not reach their segment
  * @param misrouted the first fault of each kind in the routing of replies
+ * @param offSegment those of the IPs whose subnet a peer is in, and this node is not
  */
 public record Demotion(
     SortedSet<Subnet> subnets,
     SortedSet<ServiceIp> unanswerable,
     SortedMap<String, SortedSet<Subnet>> addressless,
     SortedSet<String> deadLinks,
-    List<Problem> misrouted) {
+    List<Problem> misrouted,
+    SortedSet<ServiceIp> offSegment) {
   /** Demotes for no IP. */
   public static final Demotion NONE =
       new Demotion(
@@ -38,13 +40,15 @@ public record Demotion(
           Collections.emptySortedSet(),
           Collections.emptySortedMap(),
           Collections.emptySortedSet(),
-          List.of());
+          List.of(),
+          Collections.emptySortedSet());
 
   /**
    * Finds the IPs all of whose links fail. If some of a service's links are in the subnet of an IP,
    * only those count, because the clients are there.
    *
    * @param silent the links that are dead or not yet proven
+   * @param foreign the subnets that only peers have
    */
   static Demotion of(
       String node,
@@ -52,7 +56,9 @@ public record Demotion(
       Collection<ServiceLink> links,
       Set<String> silent,
       SortedSet<String> deadLinks,
-      ReplyCheck replies) {
+      ReplyCheck replies,
+      Collection<Subnet> foreign) {
+    SortedSet<ServiceIp> offSegment = new TreeSet<>();
     SortedMap<String, Problem> misrouted = new TreeMap<>();
     PrefixCover cover = new PrefixCover(PeerMessage.SUBNETS_MAX);
     SortedSet<ServiceIp> unanswerable = new TreeSet<>();
@@ -82,9 +88,14 @@ public record Demotion(
         unanswerable.add(ip);
         misrouted.putIfAbsent(fault.cause(), fault);
       }
+      boolean elsewhere = !mute && isElsewhere(ip, used, foreign);
+      if (elsewhere) {
+        offSegment.add(ip);
+      }
       cover.add(
           ip,
           fault != null
+              || elsewhere
               || used.stream()
                   .allMatch(
                       link ->
@@ -93,7 +104,18 @@ public record Demotion(
                               || lacksAddress(link, ip, links)));
     }
     return new Demotion(
-        cover.prefixes(), unanswerable, addressless, deadLinks, List.copyOf(misrouted.values()));
+        cover.prefixes(),
+        unanswerable,
+        addressless,
+        deadLinks,
+        List.copyOf(misrouted.values()),
+        offSegment);
+  }
+
+  private static boolean isElsewhere(
+      ServiceIp ip, List<ServiceLink> used, Collection<Subnet> foreign) {
+    return AddressCheck.contains(foreign, ip)
+        && used.stream().noneMatch(link -> link.isBare() || link.addressing.isHomeOf(ip));
   }
 
   private static List<ServiceLink> usedFor(ServiceIp ip, List<ServiceLink> ofService) {

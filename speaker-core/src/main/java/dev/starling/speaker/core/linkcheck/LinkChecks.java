@@ -54,6 +54,7 @@ public final class LinkChecks {
   private boolean alone;
 
   private Set<String> silent = Set.of();
+  private SortedSet<Subnet> foreign = Collections.emptySortedSet();
   private Demotion demotion = Demotion.NONE;
   private List<LinkReport> reports = List.of();
   private List<Byte> field = LinkReport.encode(List.of());
@@ -173,6 +174,11 @@ public final class LinkChecks {
         link.refreshPeers(peers);
         changed |= !missing.equals(link.addressing.missing());
       }
+      SortedSet<Subnet> next = peers.subnets();
+      links.values().forEach(link -> next.removeAll(link.addressing.present()));
+      next.removeIf(subnet -> !ServiceLink.containsAny(subnet, owners.wanted()));
+      changed |= !next.equals(foreign);
+      foreign = next;
     }
     return changed;
   }
@@ -195,16 +201,17 @@ public final class LinkChecks {
     absent = LinkProblems.absent(node, fileServices, current.ipLinks(), states);
   }
 
-  /* The search goes through every IP, so it runs only while a link fails or routes by another. */
+  /* The search goes through every IP, so it runs only while this node may be demoted. */
   private Demotion demote() {
     if (silent.isEmpty()
+        && foreign.isEmpty()
         && replies.isDirect()
         && links.values().stream().allMatch(link -> link.addressing.missing().isEmpty())) {
       return Demotion.NONE;
     }
     SortedSet<String> dead = new TreeSet<>();
     checked.stream().filter(link -> link.path.isDead()).forEach(link -> dead.add(link.name));
-    return Demotion.of(node, owners.wanted(), links.values(), silent, dead, replies);
+    return Demotion.of(node, owners.wanted(), links.values(), silent, dead, replies, foreign);
   }
 
   public Demotion demotion() {
@@ -258,7 +265,13 @@ public final class LinkChecks {
   }
 
   public List<Problem> problems() {
-    return problems;
+    // Another subnet is no fault, until the node owns an IP of it.
+    return demotion.offSegment().stream()
+        .filter(ip -> node.equals(owners.owners().get(ip)))
+        .findFirst()
+        .map(
+            ip -> Stream.concat(problems.stream(), Stream.of(LinkProblems.offSegment(ip))).toList())
+        .orElse(problems);
   }
 
   public long deadlineNanos() {

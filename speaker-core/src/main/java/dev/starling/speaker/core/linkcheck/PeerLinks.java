@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +60,16 @@ final class PeerLinks {
         .map(LinkAddress::subnet)
         .distinct()
         .toList();
+  }
+
+  /** Returns the subnets of all peers, also of those that have left. */
+  SortedSet<Subnet> subnets() {
+    return byNode.values().stream()
+        .flatMap(entry -> entry.reports.stream())
+        .flatMap(report -> report.addresses().stream())
+        .filter(address -> !address.isLinkLocal())
+        .map(LinkAddress::subnet)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /**

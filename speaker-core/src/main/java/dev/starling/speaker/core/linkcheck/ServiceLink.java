@@ -67,6 +67,11 @@ final class ServiceLink {
     return names != null && serves(names);
   }
 
+  /** Whether a service names the link and it has no address, so that it may be on any segment. */
+  boolean isBare() {
+    return named && addresses.isEmpty();
+  }
+
   /** Whether the link has the address that the speakers use among themselves. */
   boolean isBound() {
     return bound;
@@ -152,13 +157,12 @@ final class ServiceLink {
   }
 
   private boolean hasServiceIp(SortedMap<ServiceIp, ?> serviceIps) {
-    for (LinkAddress address : reported) {
-      SortedMap<ServiceIp, ?> from = serviceIps.tailMap(address.subnet().first());
-      if (!from.isEmpty() && address.subnet().contains(from.firstKey())) {
-        return true;
-      }
-    }
-    return false;
+    return reported.stream().anyMatch(address -> containsAny(address.subnet(), serviceIps));
+  }
+
+  static boolean containsAny(Subnet subnet, SortedMap<ServiceIp, ?> serviceIps) {
+    SortedMap<ServiceIp, ?> from = serviceIps.tailMap(subnet.first());
+    return !from.isEmpty() && subnet.contains(from.firstKey());
   }
 
   void update(LinkChecks.Group group, long nowNanos, StepEffects out) {

@@ -6,6 +6,7 @@ import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.core.placement.Standings;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,7 +84,7 @@ final class Claims {
             if (cause == FlightRecord.Cause.RETURN
                 && previous != null
                 && isHealthierThan(previous, ip, ownership.standings())) {
-              cause = FlightRecord.Cause.UNHEALTHY;
+              cause = causeOfDemotion(ownership.standings().demotion(previous, ip));
             }
             String from = previous == null || previous.equals(self) ? "" : previous;
             claims
@@ -105,6 +106,14 @@ final class Claims {
         && want != null
         && (standings.share(self).has(ip)
             || want.demand().companions().stream().anyMatch(standings.share(self)::has));
+  }
+
+  private static FlightRecord.Cause causeOfDemotion(@Nullable ClusterDemotion demotion) {
+    return switch (demotion) {
+      case null -> FlightRecord.Cause.UNHEALTHY;
+      case CORDONED -> FlightRecord.Cause.DRAIN;
+      case PODS_TERMINATING, PROXY_NOT_READY -> FlightRecord.Cause.CONFIGURATION;
+    };
   }
 
   private boolean isHealthierThan(String node, ServiceIp ip, Standings standings) {

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.time.Instants;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +34,7 @@ final class LocalStanding {
   private long stableNanos = Instants.NEVER;
   private int digest;
   private boolean cutShort;
+  private boolean uncordoned;
   private boolean weighs = true;
 
   LocalStanding(String node, LocalHealth health) {
@@ -41,6 +43,7 @@ final class LocalStanding {
   }
 
   void plan(Event.PlanChanged changed) {
+    uncordoned |= isCordoned(rules) && !isCordoned(changed.placement());
     rules = changed.placement();
     keys.plan(changed);
     digest = RulesComparison.digest(changed);
@@ -64,6 +67,10 @@ final class LocalStanding {
         sharedTimes.add(failback);
       }
     }
+  }
+
+  private static boolean isCordoned(PlacementRules rules) {
+    return rules.demotions().containsValue(ClusterDemotion.CORDONED);
   }
 
   /** Returns the leader of each IP that has a failback time, or is covered by {@code waiting}. */
@@ -108,7 +115,8 @@ final class LocalStanding {
   }
 
   /**
-   * Restarts the failback time whenever the node returns or regains a link or a subnet.
+   * Restarts the failback time whenever the node returns, is uncordoned, or regains a link or a
+   * subnet.
    *
    * @return whether that is a change
    */
@@ -117,11 +125,13 @@ final class LocalStanding {
     if (!now.settled() || now.draining() || now.usableLinks().isEmpty() || !mayClaim) {
       fitNanos = Instants.NEVER;
     } else if (fitNanos == Instants.NEVER
+        || uncordoned
         || !last.usableLinks().containsAll(now.usableLinks())
         || !now.lostSubnets().containsAll(last.lostSubnets())) {
       fitNanos = nowNanos;
     }
     last = now;
+    uncordoned = false;
     return fitNanos != before;
   }
 
@@ -141,11 +151,11 @@ final class LocalStanding {
 
   Standing derive(Holds.Election election, int bytesMax, long nowNanos) {
     stableNanos = Instants.NEVER;
-    List<Standing.Entry> entries =
-        ownServices.stream()
-            .filter(this::needsEntry)
-            .flatMap(each -> health.confirmed(each.name(), entry(each, nowNanos)))
-            .toList();
+    List<Standing.Entry> entries = demoted(nowNanos);
+    ownServices.stream()
+        .filter(this::needsEntry)
+        .flatMap(each -> health.confirmed(each.name(), entry(each, nowNanos)))
+        .forEach(entries::add);
     var byService =
         new Holds.Election(
             keys.anyOfService(election.owned()),
@@ -158,6 +168,27 @@ final class LocalStanding {
     int ips = entries.stream().mapToInt(entry -> entry.ips().size()).sum();
     cutShort = standing.entries().size() < ips || standing.held().size() < held.size();
     return standing;
+  }
+
+  /** Returns one entry for all IPs with the same bid, so that a cordon takes few bytes. */
+  private List<Standing.Entry> demoted(long nowNanos) {
+    Map<Bid, SortedSet<ServiceIp>> byBid = new LinkedHashMap<>();
+    if (plan != null && !rules.demotions().isEmpty()) {
+      for (ServicePlan service : plan.services()) {
+        ClusterDemotion demotion =
+            service.ips().isEmpty() ? null : rules.demotions().get(service.ips().first());
+        if (demotion != null) {
+          Preference preference = ruleOf(service).preference().orElse(rules.defaults());
+          Bid bid = bid(ServiceHealth.DEMOTED, preference, damped.all(), fitNanos, nowNanos);
+          byBid
+              .computeIfAbsent(weighs ? bid.withWeight(demotion.weight) : bid, _ -> new TreeSet<>())
+              .addAll(service.ips());
+        }
+      }
+    }
+    List<Standing.Entry> entries = new ArrayList<>();
+    byBid.forEach((bid, ips) -> entries.add(new Standing.Entry(bid, false, List.copyOf(ips))));
+    return entries;
   }
 
   private boolean needsEntry(ServicePlan service) {

@@ -340,7 +340,7 @@ public final class Placement {
     if (standingsAreStale) {
       standingsAreStale = false;
       var rules = older.isEmpty() ? shared : Collections.<String, ServiceRule>emptySortedMap();
-      standings = new Standings(node, own.all(), peers, rules);
+      standings = new Standings(node, own.all(), peers, rules, fromFile);
     }
     return standings;
   }
@@ -367,8 +367,9 @@ public final class Placement {
           new Problem(
               "placement_waiting",
               older.getFirst(),
-              "The election ignores checks, together, prefer and failback, because an older"
-                  + " speaker runs on "
+              "The election ignores "
+                  + (fromFile ? "checks, together" : "cordons, terminating Pods")
+                  + ", prefer and failback, because an older speaker runs on "
                   + String.join(", ", older)
                   + ".",
               "Upgrade every speaker."));

@@ -1,7 +1,9 @@
 package dev.starling.speaker.core.placement;
 
+import dev.starling.election.ServiceIp;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -12,9 +14,13 @@ import java.util.TreeMap;
  * @param services by the name of the service; services without settings are missing. Services that
  *     share an IP must have the same rule
  * @param even whether the file has {@code spread: even}
+ * @param demotions those of this node, on Kubernetes. Not copied
  */
 public record PlacementRules(
-    Preference defaults, SortedMap<String, ServiceRule> services, boolean even) {
+    Preference defaults,
+    SortedMap<String, ServiceRule> services,
+    boolean even,
+    Map<ServiceIp, ClusterDemotion> demotions) {
   /** The hash alone selects the owners. */
   public static final PlacementRules NONE =
       new PlacementRules(Preference.NONE, Collections.emptySortedMap());
@@ -22,6 +28,11 @@ public record PlacementRules(
   /** Copies the map. */
   public PlacementRules {
     services = Collections.unmodifiableSortedMap(new TreeMap<>(services));
+  }
+
+  public PlacementRules(
+      Preference defaults, SortedMap<String, ServiceRule> services, boolean even) {
+    this(defaults, services, even, Map.of());
   }
 
   public PlacementRules(Preference defaults, SortedMap<String, ServiceRule> services) {

@@ -38,7 +38,17 @@ public final class Standings {
   private final SortedMap<String, ServiceRule> shared;
   private final List<Standing> withEntries;
   private final boolean neutral;
+  private final boolean fromFile;
   private final Map<String, List<Standing>> versions = new HashMap<>();
+
+  /** The standings of hosts. */
+  Standings(
+      String self,
+      List<Standing> own,
+      SortedMap<String, Standing> peers,
+      SortedMap<String, ServiceRule> shared) {
+    this(self, own, peers, shared, true);
+  }
 
   /**
    * Creates a snapshot; the caller must not change the maps afterwards.
@@ -46,12 +56,15 @@ public final class Standings {
    * @param own the standings of this node that a peer may go by, oldest first
    * @param peers by node; a missing one is neutral
    * @param shared the rules that all nodes read from one source, by service
+   * @param fromFile false on Kubernetes, where a weight stands for a {@link ClusterDemotion}
    */
   Standings(
       String self,
       List<Standing> own,
       SortedMap<String, Standing> peers,
-      SortedMap<String, ServiceRule> shared) {
+      SortedMap<String, ServiceRule> shared,
+      boolean fromFile) {
+    this.fromFile = fromFile;
     this.self = self;
     this.own = own;
     this.peers = peers;
@@ -189,6 +202,11 @@ public final class Standings {
         : entry.bid().weight();
   }
 
+  /** Returns why a Kubernetes node ranks after others for an IP, or null. */
+  public @Nullable ClusterDemotion demotion(String node, ServiceIp ip) {
+    return fromFile ? null : ClusterDemotion.ofWeight(weight(node, ip));
+  }
+
   /** Returns the health of a node for an IP. */
   public ServiceHealth health(String node, ServiceIp ip) {
     ServiceHealth health = ServiceHealth.HEALTHY;
@@ -219,7 +237,10 @@ public final class Standings {
     for (String node : hashed(ip, plain, mine)) {
       hashedBefore &= !node.equals(winner);
       int preference = bid(node, of(node, mine), ip, service).preference();
-      if (!node.equals(winner) && health(node, ip) != ServiceHealth.HEALTHY) {
+      ClusterDemotion demotion = demotion(node, ip);
+      if (!node.equals(winner) && demotion != null) {
+        words.put(node, demotion.word);
+      } else if (fromFile && !node.equals(winner) && health(node, ip) != ServiceHealth.HEALTHY) {
         words.put(node, "UNHEALTHY");
       } else if (preference < best || (preference == best && hashedBefore)) {
         words.put(node, "FAILBACK");

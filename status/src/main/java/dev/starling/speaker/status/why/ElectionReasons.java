@@ -28,6 +28,11 @@ public final class ElectionReasons {
           "If a program such as kube-vip added the address, stop it and delete the address."
               + " Otherwise give the Service another IP, and remove this one from the pool.");
 
+  private static final Reason PODS_TERMINATING =
+      Reason.harmless("the traffic policy is Local, and every Pod on the node is terminating");
+  private static final Reason PROXY_NOT_READY =
+      Reason.harmless("the node's service proxy does not forward to its new Pod yet");
+
   private ElectionReasons() {}
 
   /** Explains why an IP has no owner, or why its owner does not answer. */
@@ -115,8 +120,9 @@ public final class ElectionReasons {
                   + " of its port.");
       case "SUBNET_LOST" ->
           new Reason(
-              "a link of the service is down, lacks an address or a route, or fails its check",
-              "Repair the link that starling status names on that node.");
+              "the node is in another subnet, or a link of the service is down, lacks an address"
+                  + " or a route, or fails its check",
+              "If starling status names a link on that node, repair it.");
       case "STALE_PLAN" ->
           new Reason(
               "a node has missed changes from the API server, and the newer plan decides",
@@ -137,6 +143,8 @@ public final class ElectionReasons {
           new Reason(
               "failback keeps the IP with its present owner",
               "To move the IP now, or under failback: never, drain its owner.");
+      case "PODS_TERMINATING" -> PODS_TERMINATING;
+      case "PROXY_NOT_READY" -> PROXY_NOT_READY;
       default -> KubernetesReasons.node(code);
     };
   }

@@ -1,0 +1,100 @@
+package dev.starling.speaker.kube.plan;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.placement.ClusterDemotion;
+import dev.starling.speaker.kube.model.KubeEndpoints;
+import dev.starling.speaker.kube.model.KubeNode;
+import dev.starling.speaker.kube.model.KubeService;
+import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.Verdict;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * Finds the IPs for which this node should rank after others. Each node declares that itself, so
+ * the speakers elect one owner although they see a change at different times.
+ */
+@Internal
+public final class DemotionPlanner {
+  /**
+   * A node without a Pod declares its demotion in advance, or its peers would elect it for a moment
+   * when one becomes ready. Every peer keeps those entries, hence the limit. Beyond it the old
+   * owner answers through that moment, as after any change of the plan.
+   */
+  static final int IN_ADVANCE_MAX = 64;
+
+  private DemotionPlanner() {}
+
+  /**
+   * Returns the demotions of the node {@code self}. IPs that share a Service get the same.
+   *
+   * @param leavesCordon tests whether an IP should leave a cordoned node
+   */
+  public static Map<ServiceIp, ClusterDemotion> plan(
+      Snapshot snapshot,
+      Planned planned,
+      String self,
+      Predicate<ServiceIp> leavesCordon,
+      ProxyWaits waits,
+      long nowNanos) {
+    Map<ObjectName, ProxyWaits.Pods> local = localPods(snapshot, planned, self);
+    waits.update(local, nowNanos);
+    KubeNode node = snapshot.nodes().get(self);
+    boolean cordoned = node != null && node.unschedulable();
+    Map<ServiceIp, ClusterDemotion> byIp = new HashMap<>();
+    if (!cordoned && local.keySet().stream().allMatch(name -> waits.of(name) == null)) {
+      return byIp;
+    }
+    int inAdvance = 0;
+    for (SharingGroup group : SharingGroup.all(snapshot, planned.verdicts())) {
+      ClusterDemotion worst =
+          cordoned && group.ips().stream().anyMatch(leavesCordon) ? ClusterDemotion.CORDONED : null;
+      for (KubeService service : group.services()) {
+        ClusterDemotion own = waits.of(service.name());
+        boolean idle = own == ClusterDemotion.PROXY_NOT_READY && !waits.isWaiting(service.name());
+        inAdvance += idle ? 1 : 0;
+        if (own != null && (!idle || inAdvance <= IN_ADVANCE_MAX)) {
+          worst = worst == null ? own : worst.worst(own);
+        }
+      }
+      if (worst != null) {
+        for (ServiceIp ip : group.ips()) {
+          byIp.put(ip, worst);
+        }
+      }
+    }
+    return byIp;
+  }
+
+  private static Map<ObjectName, ProxyWaits.Pods> localPods(
+      Snapshot snapshot, Planned planned, String self) {
+    Set<ObjectName> serving = new HashSet<>();
+    Set<ObjectName> ready = new HashSet<>();
+    for (KubeEndpoints slice : snapshot.endpoints()) {
+      for (KubeEndpoints.Endpoint endpoint : slice.endpoints()) {
+        if (self.equals(endpoint.node()) && endpoint.isServable()) {
+          (endpoint.isReady() ? ready : serving).add(slice.service());
+        }
+      }
+    }
+    Map<ObjectName, ProxyWaits.Pods> local = new HashMap<>();
+    for (KubeService service : snapshot.services().values()) {
+      ObjectName name = service.name();
+      if (service.isLocal() && planned.verdicts().get(name) instanceof Verdict.Announced) {
+        ClusterDemotion unready =
+            serving.contains(name)
+                ? ClusterDemotion.PODS_TERMINATING
+                : ClusterDemotion.PROXY_NOT_READY;
+        local.put(
+            name,
+            new ProxyWaits.Pods(ready.contains(name) ? null : unready, service.healthCheckPort()));
+      }
+    }
+    return local;
+  }
+}

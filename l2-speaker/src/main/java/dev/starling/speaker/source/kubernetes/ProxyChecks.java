@@ -1,0 +1,114 @@
+package dev.starling.speaker.source.kubernetes;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.placement.ClusterDemotion;
+import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.plan.DemotionPlanner;
+import dev.starling.speaker.kube.plan.Planned;
+import dev.starling.speaker.kube.plan.ProxyWaits;
+import dev.starling.speaker.kube.plan.ProxyWaits.Answer;
+import dev.starling.speaker.loop.GuardedExecutor;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Plans this node's demotions, and asks its service proxy for as long as {@link ProxyWaits} wait.
+ */
+final class ProxyChecks implements AutoCloseable {
+  private static final long PAUSE_MILLIS = 50;
+  private static final int TIMEOUT_MILLIS = 250;
+
+  private final ProxyWaits waits = new ProxyWaits();
+  private final String node;
+  private final InetAddress address;
+  private final Runnable replan;
+  private final LongSupplier clock;
+  private final GuardedExecutor thread;
+  private boolean asking;
+
+  ProxyChecks(
+      String node,
+      InetAddress address,
+      Runnable replan,
+      LongSupplier clock,
+      Consumer<Throwable> fatalErrors) {
+    this.node = node;
+    this.address = address;
+    this.replan = replan;
+    this.clock = clock;
+    thread = new GuardedExecutor("kube-proxy-check", fatalErrors);
+  }
+
+  /** See {@link DemotionPlanner#plan}. */
+  synchronized Map<ServiceIp, ClusterDemotion> demotions(
+      Snapshot snapshot, Planned planned, Predicate<ServiceIp> leavesCordon) {
+    var demotions =
+        DemotionPlanner.plan(snapshot, planned, node, leavesCordon, waits, clock.getAsLong());
+    if (!asking) {
+      askLater();
+    }
+    return demotions;
+  }
+
+  private synchronized void askLater() {
+    Set<Integer> ports = waits.ports();
+    asking = !ports.isEmpty();
+    if (asking) {
+      thread.schedule(() -> askAll(ports), PAUSE_MILLIS);
+    }
+  }
+
+  private void askAll(Set<Integer> ports) {
+    boolean ended = false;
+    for (int port : ports) {
+      Answer answer = port == 0 ? Answer.NONE : ask(port);
+      synchronized (this) {
+        ended |= waits.answered(port, answer, clock.getAsLong());
+        if (waits.ports().isEmpty()) {
+          // Ports that time out must not prolong a round whose waits have all ended.
+          break;
+        }
+      }
+    }
+    if (ended) {
+      replan.run();
+    }
+    askLater();
+  }
+
+  private Answer ask(int port) {
+    try {
+      var uri = new URI("http", null, address.getHostAddress(), port, "/healthz", null, null);
+      var request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+      try {
+        request.setConnectTimeout(TIMEOUT_MILLIS);
+        request.setReadTimeout(TIMEOUT_MILLIS);
+        request.setInstanceFollowRedirects(false);
+        request.setRequestProperty("Connection", "close");
+        return switch (request.getResponseCode()) {
+          case HttpURLConnection.HTTP_OK -> Answer.READY;
+          case HttpURLConnection.HTTP_UNAVAILABLE -> Answer.NOT_READY;
+          default -> Answer.NONE;
+        };
+      } finally {
+        request.disconnect();
+      }
+    } catch (IOException | URISyntaxException _) {
+      return Answer.NONE;
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

@@ -1,0 +1,41 @@
+package dev.starling.speaker.core.placement;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a Kubernetes node ranks after others for an IP, from the lightest reason to the heaviest. It
+ * travels as the weight of a failing check, so that older releases elect by it too.
+ */
+public enum ClusterDemotion {
+  /** The Node is cordoned, so a reboot may follow. */
+  CORDONED(64, "CORDONED"),
+  /** The traffic policy is Local, and every Pod on the node is terminating. */
+  PODS_TERMINATING(128, "PODS_TERMINATING"),
+  /** The traffic policy is Local, and the node's service proxy forwards to no ready Pod yet. */
+  PROXY_NOT_READY(192, "PROXY_NOT_READY");
+
+  /** Part of the wire format. */
+  final int weight;
+
+  /** The code in the status. */
+  final String word;
+
+  ClusterDemotion(int weight, String word) {
+    this.word = word;
+    this.weight = weight;
+  }
+
+  /** Returns the heavier of the two. */
+  public ClusterDemotion worst(ClusterDemotion other) {
+    return weight >= other.weight ? this : other;
+  }
+
+  static @Nullable ClusterDemotion ofWeight(int weight) {
+    for (ClusterDemotion each : values()) {
+      if (each.weight == weight) {
+        return each;
+      }
+    }
+    return null;
+  }
+}
