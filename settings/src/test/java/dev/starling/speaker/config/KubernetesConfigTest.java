@@ -33,6 +33,7 @@ class KubernetesConfigTest {
         notReady: true
         outOfService: true
         cordoned: true
+        cordonedLast: false
         drainAnnotation: starling.dev/drain
         excludeInterfaces: ["^tap"]
         pools:

@@ -45,6 +45,7 @@ class ConfigFileFuzzTest {
     "notReady: true",
     "outOfService: true",
     "cordoned: true",
+    "cordonedLast: true",
     "drainAnnotation: ",
     "excludeInterfaces: [",
     "pools: ",
