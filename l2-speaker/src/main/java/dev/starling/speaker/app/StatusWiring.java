@@ -118,7 +118,9 @@ record StatusWiring(
   private NodeStatus whole(SpeakerStatus core) {
     StatusAssembler status = gather(core).addresses(addresses.report());
     if (plans.allocatorStatus() != null) {
-      status.warnings(AssignmentReport.warnings(settings.get(), HostSubnets.all()));
+      status.warnings(
+          AssignmentReport.warnings(
+              settings.get(), HostSubnets.all(), loop.diagnosis().peerSubnets()));
     }
     return status.build();
   }

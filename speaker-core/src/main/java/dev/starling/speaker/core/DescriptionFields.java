@@ -69,7 +69,8 @@ record DescriptionFields(
         restarts.graces(),
         stalls.stalls(),
         connections.status(),
-        damping.delays());
+        damping.delays(),
+        linkChecks.peerSubnets());
   }
 
   SortedMap<Integer, List<Byte>> all() {

@@ -1,5 +1,6 @@
 package dev.starling.speaker.core;
 
+import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.connections.ConnectionStatus;
 import dev.starling.speaker.core.damping.FailbackDelay;
@@ -21,6 +22,7 @@ import org.jetbrains.annotations.ApiStatus.Internal;
  * @param differences how the peers' files differ; one thread at a time may put them into words
  * @param graces the nodes that keep their IPs while their speakers restart
  * @param failbackDelays of this node and the other members
+ * @param peerSubnets the subnets of the peers' service links
  */
 @Internal
 public record Diagnosis(
@@ -30,7 +32,8 @@ public record Diagnosis(
     List<Grace> graces,
     StallStatus stalls,
     ConnectionStatus connections,
-    List<FailbackDelay> failbackDelays) {
+    List<FailbackDelay> failbackDelays,
+    List<Subnet> peerSubnets) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
       new Diagnosis(
@@ -41,6 +44,18 @@ public record Diagnosis(
           StallStatus.NONE,
           ConnectionStatus.NONE,
           List.of());
+
+  /** One without peers' subnets. */
+  public Diagnosis(
+      SortedMap<String, LinkEvidence> links,
+      List<Problem> linkProblems,
+      List<Supplier<Problem>> differences,
+      List<Grace> graces,
+      StallStatus stalls,
+      ConnectionStatus connections,
+      List<FailbackDelay> failbackDelays) {
+    this(links, linkProblems, differences, graces, stalls, connections, failbackDelays, List.of());
+  }
 
   /** Returns all problems. The first call may take long. */
   public List<Problem> problems() {

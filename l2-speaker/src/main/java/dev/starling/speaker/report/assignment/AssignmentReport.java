@@ -62,10 +62,11 @@ public final class AssignmentReport {
   }
 
   /** Returns the likely mistakes in the settings, since few users run {@code check} on a Pod. */
-  public static List<Problem> warnings(SpeakerSettings config, List<Subnet> subnets) {
+  public static List<Problem> warnings(
+      SpeakerSettings config, List<Subnet> subnets, List<Subnet> ofPeers) {
     return Stream.concat(
             AssignReview.warnings(config).stream(),
-            AssignReview.outsideSubnets(config, subnets).stream())
+            AssignReview.outsideSubnets(config, subnets, ofPeers).stream())
         .map(each -> new Problem("assign_settings", "", each.problem(), each.remedy()))
         .toList();
   }

@@ -162,7 +162,7 @@ public final class NodeSamples {
                 MEMBERSHIP, HostProbeStatus.off(), CAPABILITIES, StallStatus.NONE, 0))
         .kubernetes(KubernetesReport.of(KUBE, WRITES, UNPLANNED, ""))
         .assignment(assignment(AllocatorSamples.troubled()))
-        .warnings(AssignmentReport.warnings(Configs.extended(SETTINGS), SUBNETS))
+        .warnings(AssignmentReport.warnings(Configs.extended(SETTINGS), SUBNETS, List.of()))
         .build();
   }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds likely mistakes in valid settings for assigning, for {@code check} and the status. */
 public final class AssignReview {
@@ -45,6 +46,12 @@ public final class AssignReview {
    * within the node's {@code subnets}. Without a known subnet there is no warning.
    */
   public static List<Advice> outsideSubnets(SpeakerSettings config, List<Subnet> subnets) {
+    return outsideSubnets(config, subnets, List.of());
+  }
+
+  /** The same, but a range may also lie in a subnet of other nodes, which then own its IPs. */
+  public static List<Advice> outsideSubnets(
+      SpeakerSettings config, List<Subnet> subnets, List<Subnet> ofPeers) {
     List<Subnet> segments =
         subnets.stream()
             .filter(each -> each.length() < (each.first().isIpv6() ? 128 : 32))
@@ -58,13 +65,13 @@ public final class AssignReview {
     var review = new AssignReview(config);
     for (Pool pool : config.pools()) {
       if (pool.options().autoAssign() && pool.routes() == null) {
-        review.compare(pool, segments);
+        review.compare(pool, segments, ofPeers);
       }
     }
     return review.warnings.stream().limit(WARNINGS_MAX).toList();
   }
 
-  private void compare(Pool pool, List<Subnet> subnets) {
+  private void compare(Pool pool, List<Subnet> subnets, List<Subnet> ofPeers) {
     String shown =
         subnets.stream()
                 .limit(SUBNETS_SHOWN)
@@ -73,7 +80,7 @@ public final class AssignReview {
             + (subnets.size() > SUBNETS_SHOWN ? ", …" : "");
     for (String text : pool.addresses()) {
       if (AddressRange.parse(text) instanceof AddressRange range
-          && subnets.stream()
+          && Stream.concat(subnets.stream(), ofPeers.stream())
               .noneMatch(it -> it.contains(range.first()) && it.contains(range.last()))) {
         warn(
             new Entry(pool, text, range) + " is not within a subnet of this node (" + shown + ")",

@@ -40,6 +40,7 @@ public final class LinkChecks {
   private final MemberTable members;
   private final OwnerTable owners;
   private final PeerLinks peers;
+  private final OffSegment offSegment;
   private final ReplyCheck replies = new ReplyCheck();
   private final SortedMap<String, ServiceLink> links = new TreeMap<>();
   private final SortedMap<String, LinkState> states = new TreeMap<>();
@@ -55,6 +56,7 @@ public final class LinkChecks {
 
   private Set<String> silent = Set.of();
   private SortedSet<Subnet> foreign = Collections.emptySortedSet();
+  private List<Subnet> peerSubnets = List.of();
   private Demotion demotion = Demotion.NONE;
   private List<LinkReport> reports = List.of();
   private List<Byte> field = LinkReport.encode(List.of());
@@ -66,6 +68,7 @@ public final class LinkChecks {
     this.members = members;
     this.owners = owners;
     peers = new PeerLinks(node);
+    offSegment = new OffSegment(node);
   }
 
   /** Handles an event, and returns whether it is the reply of a witness. */
@@ -175,6 +178,7 @@ public final class LinkChecks {
         changed |= !missing.equals(link.addressing.missing());
       }
       SortedSet<Subnet> next = peers.subnets();
+      peerSubnets = List.copyOf(next);
       links.values().forEach(link -> next.removeAll(link.addressing.present()));
       next.removeIf(subnet -> !ServiceLink.containsAny(subnet, owners.wanted()));
       changed |= !next.equals(foreign);
@@ -212,6 +216,11 @@ public final class LinkChecks {
     SortedSet<String> dead = new TreeSet<>();
     checked.stream().filter(link -> link.path.isDead()).forEach(link -> dead.add(link.name));
     return Demotion.of(node, owners.wanted(), links.values(), silent, dead, replies, foreign);
+  }
+
+  /** Returns the subnets of the peers' checked links. */
+  public List<Subnet> peerSubnets() {
+    return peerSubnets;
   }
 
   public Demotion demotion() {
@@ -265,13 +274,7 @@ public final class LinkChecks {
   }
 
   public List<Problem> problems() {
-    // Another subnet is no fault, until the node owns an IP of it.
-    return demotion.offSegment().stream()
-        .filter(ip -> node.equals(owners.owners().get(ip)))
-        .findFirst()
-        .map(
-            ip -> Stream.concat(problems.stream(), Stream.of(LinkProblems.offSegment(ip))).toList())
-        .orElse(problems);
+    return offSegment.addTo(problems, demotion.offSegment(), owners.owners());
   }
 
   public long deadlineNanos() {

@@ -47,15 +47,6 @@ final class LinkProblems {
     return List.of();
   }
 
-  static Problem offSegment(ServiceIp ip) {
-    return new Problem(
-        "owner_off_segment",
-        "",
-        "This node owns %s as a last resort, but has no address in its subnet, so clients may not reach it."
-            .formatted(ip.text()),
-        "Run `starling why %s` to see why no node of that subnet owns it.".formatted(ip.text()));
-  }
-
   static List<Problem> of(SortedMap<String, LinkEvidence> evidence, Demotion demotion) {
     List<String> lost = new ArrayList<>();
     demotion
