@@ -13,6 +13,12 @@ final class Host {
   /** How long silence counts as evidence. */
   static final long EVIDENCE_MILLIS = 2_000;
 
+  /**
+   * How long after a departure the probe starts whose silence counts. Its last request leaves over
+   * a second after the host fell silent, so a switch that pauses for that long causes no mark.
+   */
+  private static final long PATIENCE_MILLIS = 800;
+
   /** How long before a departure a closed port explains it. */
   private static final long CLOSED_MILLIS = 10_000;
 
@@ -24,6 +30,7 @@ final class Host {
 
   private final String node;
   private final Timer closed = new Timer();
+  private final Timer patience = new Timer();
   private final Timer silent = new Timer();
   private final Timer inconclusive = new Timer();
   private final Timer wanted = new Timer();
@@ -36,6 +43,9 @@ final class Host {
   private boolean suspected;
   private boolean crashed;
   private boolean answered;
+
+  /** Whether the latest probe began so early that only its answer counts. */
+  private boolean early;
 
   Host(String node) {
     this.node = node;
@@ -65,6 +75,8 @@ final class Host {
   void left(long nowNanos) {
     member = false;
     crashed = closed.isRunning(nowNanos);
+    patience.start(nowNanos, PATIENCE_MILLIS);
+    early = false;
     pending = null;
   }
 
@@ -127,6 +139,7 @@ final class Host {
     return !member
         && pending == null
         && wanted.isRunning(nowNanos)
+        && !(early && patience.isRunning(nowNanos))
         && evidence(nowNanos) == Testimony.PENDING;
   }
 
@@ -137,6 +150,7 @@ final class Host {
   Action.Probe probe(long nowNanos) {
     var request = new Action.Probe(node, addresses, nowNanos);
     pending = request;
+    early = patience.isRunning(nowNanos);
     return request;
   }
 
@@ -150,10 +164,10 @@ final class Host {
       learnBaseline(result, nowNanos);
     } else if (result.answered() != null) {
       answered = true;
-    } else if (baseline != null && result.tried().contains(baseline)) {
-      silent.start(nowNanos, EVIDENCE_MILLIS);
-    } else {
+    } else if (baseline == null || !result.tried().contains(baseline)) {
       inconclusive.start(nowNanos, EVIDENCE_MILLIS);
+    } else if (!early) {
+      silent.start(nowNanos, EVIDENCE_MILLIS);
     }
   }
 
