@@ -37,9 +37,14 @@ connections:
 
 # Pods on a dead node (docs/guides/dead-nodes.md).
 deadNodes:
-  # ignore, log or mark. `mark` needs Kubernetes 1.30.
+  # Mark them as not ready, for every Service that Starling serves and that does not opt out. The
+  # speakers get the right to do that in all namespaces. It needs Kubernetes 1.30.
+  enabled: false
+  # Without `enabled`: ignore, log or mark, for Services that opt in. `mark` needs Kubernetes 1.30.
+  # With `enabled`: `log` only logs, and grants no right.
   mode: ignore
-  # With `mark`: the namespaces in which the speakers get the right to mark Pods. They must exist.
+  # With `mark` and without `enabled`: the namespaces in which the speakers get the right to mark
+  # Pods. They must exist.
   namespaces: []
 
 image:

@@ -112,6 +112,7 @@
   "kubernetes.assign" "assign"
   "kubernetes.autoRotate" "key.autoRotate"
   "kubernetes.deadNodes" "deadNodes.mode"
+  "kubernetes.deadNodesAllServices" "deadNodes.enabled"
   "kubernetes.generateKey" "key.existingSecret"
   "kubernetes.loadBalancerClass" "loadBalancerClass"
   "kubernetes.loadBalancerClasses" "loadBalancerClasses"
@@ -141,6 +142,19 @@
   {{- end }}
   {{- if (.Values.bgp).bfd }}
     {{- fail "bgp.bfd needs bgp.enabled=true." }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Without its admission policy, the right to mark would let the speakers change any Pod's labels and IPs. */}}
+{{- define "starling.checkDeadNodes" -}}
+{{- if (.Values.deadNodes).enabled }}
+  {{- if .Values.deadNodes.namespaces }}
+    {{- fail "deadNodes.enabled covers all namespaces. Remove deadNodes.namespaces, or use it with deadNodes.mode=mark instead." }}
+  {{- end }}
+  {{- $version := .Capabilities.KubeVersion.Version }}
+  {{- if and (eq (include "starling.deadNodesMode" .) "mark") (semverCompare "<1.30.0-0" $version) }}
+    {{- fail (printf "deadNodes.enabled needs Kubernetes 1.30 for the admission policy that limits its right, but the version is %s. Leave that value out, or give `helm template` the cluster's --kube-version." $version) }}
   {{- end }}
 {{- end }}
 {{- end }}

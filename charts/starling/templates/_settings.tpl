@@ -101,3 +101,9 @@ loadBalancerClass, which needs a restart while the speakers assign IPs.
 {{- $others := omit $settings "kubernetes" "bgp" "prefer" "failback" "failbackDamping" "spread" "witness" "drain" "restartGrace" "connections" }}
 {{- list $others $kubernetes $bgp | toJson | sha256sum }}
 {{- end }}
+
+{{/* The setting kubernetes.deadNodes. `enabled` means mark, unless the mode is log. */}}
+{{- define "starling.deadNodesMode" -}}
+{{- $mode := (.Values.deadNodes).mode | default "ignore" }}
+{{- if and (.Values.deadNodes).enabled (eq $mode "ignore") }}mark{{ else }}{{ $mode }}{{ end }}
+{{- end }}

@@ -64,8 +64,11 @@ spec:
             {{- if .Values.assign }}
             - {name: STARLING_ASSIGN, value: "true"}
             {{- end }}
-            {{- if ne ((.Values.deadNodes).mode | default "ignore") "ignore" }}
-            - {name: STARLING_DEAD_NODES, value: {{ .Values.deadNodes.mode | quote }}}
+            {{- if ne (include "starling.deadNodesMode" .) "ignore" }}
+            - {name: STARLING_DEAD_NODES, value: {{ include "starling.deadNodesMode" . | quote }}}
+            {{- end }}
+            {{- if (.Values.deadNodes).enabled }}
+            - {name: STARLING_DEAD_NODES_ALL_SERVICES, value: "true"}
             {{- end }}
             {{- if (.Values.connections).enabled }}
             - {name: STARLING_CONNECTIONS_DRAIN, value: 5m}

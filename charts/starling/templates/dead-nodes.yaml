@@ -1,5 +1,6 @@
 {{- $deadNodes := .Values.deadNodes | default dict }}
-{{- if eq ($deadNodes.mode | default "ignore") "mark" }}
+{{- include "starling.checkDeadNodes" . }}
+{{- if eq (include "starling.deadNodesMode" .) "mark" }}
 {{- $speaker := include "starling.speaker" . }}
 {{- $name := printf "%s-dead-nodes" $speaker }}
 {{- $metadata := include "starling.metadata" (dict "root" . "name" $name "namespace" "") }}
@@ -13,6 +14,17 @@ rules:
 ---
 {{ omit (fromYaml .) "metadata" | toYaml }}
 {{ $metadata }}
+{{- end }}
+{{- if $deadNodes.enabled }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+{{ $metadata }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $name }}
+{{ include "starling.subjects" . }}
 {{- end }}
 {{- range $deadNodes.namespaces }}
 ---

@@ -1,4 +1,4 @@
-# Bind it in each namespace that opts in, and never with a ClusterRoleBinding:
+# The component dead-nodes-all binds it everywhere. Otherwise bind it in each namespace that opts in:
 #   kubectl -n NAMESPACE create rolebinding starling-speaker-dead-nodes \
 #     --clusterrole=starling-speaker-dead-nodes --serviceaccount=starling-system:starling-speaker
 apiVersion: rbac.authorization.k8s.io/v1

@@ -67,6 +67,7 @@ final class ChartIT {
           {monitoring: {enabled: true}}          | assign generate-key monitoring expose-metrics
           {monitoring: {enabled: true, dashboard: ~}}|assign generate-key monitoring expose-metrics
           {deadNodes: {mode: mark}}              | assign generate-key dead-nodes
+          {deadNodes: {enabled: true}}           | assign generate-key dead-nodes-all
           {bgp: {enabled: true}}                 | assign generate-key bgp
           {bgp: {enabled: true, bfd: true}}      | assign generate-key bgp bfd
           {connections: {enabled: true}}         | assign generate-key connections
@@ -186,6 +187,7 @@ final class ChartIT {
           {bgp: {enabled: true, backend: frr-k8s}, settings: {bgp.listenPort: 1}} | does not work
           {settings: {bgp: {localAs: 1}}}                | needs bgp.enabled
           {settings: {connections: {drain: 1m}}}         | needs connections.enabled
+          {deadNodes: {enabled: true, namespaces: [a]}}  | covers all namespaces
           {settings: {kubernetes: {pools: []}}}          | Use the value `pools`
           {settings: {http.port: 80}}                    | Use the value `httpPort`
           {settings: {kubernetes: true}}                 | must be a map
@@ -201,6 +203,19 @@ final class ChartIT {
       assertThat(outcome.isSuccess()).isFalse();
       assertThat(outcome.error()).contains(cause);
     }
+  }
+
+  @Test
+  void markingForAllServicesNeedsAClusterWithAdmissionPoliciesUnlessItOnlyLogs() {
+    String old = "--kube-version=v1.29.9+k3s1";
+    String enabled = "--set=deadNodes.enabled=true";
+
+    assertThat(helm4.template(List.of(enabled, old)).error()).contains("needs Kubernetes 1.30");
+    assertThat(helm3.template(List.of(enabled, "--kube-version=v1.30.0-eks-1")).output())
+        .contains("kind: ValidatingAdmissionPolicy");
+    assertThat(helm4.template(List.of(enabled, old, "--set=deadNodes.mode=log")).output())
+        .contains("STARLING_DEAD_NODES, value: \"log\"", "STARLING_DEAD_NODES_ALL_SERVICES")
+        .doesNotContain("pods/status");
   }
 
   @Test

@@ -44,6 +44,10 @@ final class ComponentsIT {
                   "connections",
                   Map.of("STARLING_CONNECTIONS_DRAIN", "5m", "STARLING_CONNECTIONS_RESET", "true")),
               Map.entry("dead-nodes", Map.of("STARLING_DEAD_NODES", "mark")),
+              Map.entry(
+                  "dead-nodes-all",
+                  Map.of(
+                      "STARLING_DEAD_NODES", "mark", "STARLING_DEAD_NODES_ALL_SERVICES", "true")),
               Map.entry("expose-metrics", Map.of("STARLING_HTTP_ADDRESS", "0.0.0.0")),
               Map.entry("frr-k8s", Map.of()),
               Map.entry("generate-key", Map.of("STARLING_GENERATE_KEY", "true")),
@@ -132,6 +136,10 @@ final class ComponentsIT {
         ordered.add("bgp");
       }
       ordered.add(component);
+    }
+    if (ordered.contains("dead-nodes-all")) {
+      // It includes the other one.
+      ordered.remove("dead-nodes");
     }
     return List.copyOf(ordered);
   }

@@ -204,6 +204,16 @@ final class PermissionsIT extends PackageCase {
     }
   }
 
+  @Test
+  void theDoctorWantsTheRightEverywhereAndNoAnnotationToMarkForAllServices() throws IOException {
+    await().atMost(LIMIT).untilAsserted(() -> assertThat(allowedOf(MUST)).isEqualTo(MUST));
+    String all = ", deadNodesAllServices: true, deadNodes: ";
+
+    doctor("starling-speaker", all + "log").passes("api-rights");
+    doctor("starling-speaker", all + "mark")
+        .has("api-rights", "warning", "pods/status in all namespaces");
+  }
+
   private Diagnosis doctor(String account, String more) throws IOException {
     return doctor(List.of(), NAMESPACE, account, more);
   }

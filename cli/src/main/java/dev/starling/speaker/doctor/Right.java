@@ -1,5 +1,6 @@
 package dev.starling.speaker.doctor;
 
+import dev.starling.speaker.config.DeadNodeMode;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
 import java.util.ArrayList;
@@ -66,10 +67,13 @@ public record Right(
     String frrK8s = config.frr().frrK8sNamespace();
     rights.addAll(frrK8s == null ? List.of() : frrK8s(frrK8s));
     rights.addAll(config.assigns() ? assignment(home, metallb) : List.of());
+    if (kube.deadNodes() == DeadNodeMode.MARK && kube.deadNodesAllServices()) {
+      rights.add(toMarkPods(""));
+    }
     return rights;
   }
 
-  /** Returns the right that marking needs in a namespace where a Service opts in. */
+  /** Returns the right that marking needs in a namespace, or with an empty one in all. */
   public static Right toMarkPods(String namespace) {
     return new Right(PATCH, "", "pods/status", namespace, "", "kubernetes.deadNodes", false);
   }

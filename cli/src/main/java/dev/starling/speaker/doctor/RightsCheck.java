@@ -11,6 +11,8 @@ public final class RightsCheck {
   private static final String MARK_REMEDY =
       "Add the namespace to the chart's deadNodes.namespaces, or install the component dead-nodes"
           + " and bind its role.";
+  private static final String MARK_ALL_REMEDY =
+      "Apply the chart with deadNodes.enabled=true, or the component dead-nodes-all.";
 
   private RightsCheck() {}
 
@@ -27,7 +29,8 @@ public final class RightsCheck {
     denied.forEach(
         (right, verbs) -> {
           if (!verbs.isEmpty() && right.equals(Right.toMarkPods(right.namespace()))) {
-            Finding finding = denial(who, right, verbs, MARK_REMEDY);
+            String remedy = right.namespace().isEmpty() ? MARK_ALL_REMEDY : MARK_REMEDY;
+            Finding finding = denial(who, right, verbs, remedy);
             found.add(
                 user.isEmpty() ? finding : finding.fixedBy(bindMarking(user, daemonSet, right)));
           } else if (!verbs.isEmpty()) {
@@ -61,9 +64,12 @@ public final class RightsCheck {
 
   /* A role of its own would lack the admission policy that is installed with this one. */
   private static String bindMarking(String user, String daemonSet, Right right) {
-    return "kubectl -n %1$s create rolebinding %2$s --clusterrole=%2$s --user=%3$s"
-        .formatted(
-            Phrases.quoted(right.namespace()), daemonSet + "-dead-nodes", Phrases.quoted(user));
+    String create =
+        right.namespace().isEmpty()
+            ? "create clusterrolebinding"
+            : "-n " + Phrases.quoted(right.namespace()) + " create rolebinding";
+    return "kubectl %1$s %2$s --clusterrole=%2$s --user=%3$s"
+        .formatted(create, daemonSet + "-dead-nodes", Phrases.quoted(user));
   }
 
   private static String grant(String user, Right right, List<String> verbs) {

@@ -33,7 +33,12 @@ final class DeadNodeWiring {
     deadNodes =
         kubernetes == null || mode == DeadNodeMode.IGNORE
             ? null
-            : new DeadNodes(config.node(), mode == DeadNodeMode.MARK, kubernetes.events(), peers);
+            : new DeadNodes(
+                config.node(),
+                mode == DeadNodeMode.MARK,
+                kubernetes.deadNodesAllServices(),
+                kubernetes.events(),
+                peers);
   }
 
   /** Call it before the group is joined. */

@@ -46,6 +46,8 @@ final class KubernetesReader {
         isOn(section.get(AssignTable.GENERATE_KEY, variables, Variables.GENERATE_KEY));
     DeadNodeMode deadNodes =
         mode(section.get(Settings.DEAD_NODES, variables, Variables.DEAD_NODES));
+    boolean allServices =
+        isOn(section.get(Settings.DEAD_NODES_ALL, variables, Variables.DEAD_NODES_ALL));
     String own = namespace(section, namespace);
     String metallb = text(section.get(KubernetesSettings.METALLB_NAMESPACE));
     var states =
@@ -74,7 +76,8 @@ final class KubernetesReader {
         isOff(autoRotate) ? null : autoRotate.duration(),
         assign,
         generateKey,
-        deadNodes);
+        deadNodes,
+        allServices);
   }
 
   private static List<String> classes(Section section) {

@@ -34,7 +34,8 @@ public record KubernetesSection(
     @Nullable Duration autoRotate,
     boolean assign,
     boolean generateKey,
-    DeadNodeMode deadNodes) {
+    DeadNodeMode deadNodes,
+    boolean deadNodesAllServices) {
   /**
    * Which states of a Node count.
    *

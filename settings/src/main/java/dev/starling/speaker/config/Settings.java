@@ -258,6 +258,13 @@ public final class Settings {
               "With `mark`, the Pods on a [dead node](../guides/dead-nodes.md) are set to not"
                   + " ready, for Services"
                   + " that opt in. `log` only logs which Pods that would be.");
+  static final Setting DEAD_NODES_ALL =
+      ROWS.row("kubernetes.deadNodesAllServices", Kind.FLAG)
+          .fromVariable(Variables.DEAD_NODES_ALL, "false")
+          .needsRestart()
+          .doc(
+              "Applies `deadNodes` to every Service that Starling serves, unless it"
+                  + " [opts out](../guides/dead-nodes.md#leave-out-a-service).");
 
   /** Every setting, in the order of the page's table. */
   public static final List<Setting> ALL = ROWS.all();

@@ -108,6 +108,11 @@ public record SpeakerSettings(
     return kubernetes == null ? DeadNodeMode.IGNORE : kubernetes.deadNodes();
   }
 
+  /** Whether {@link #deadNodes} covers the Services without an annotation too. */
+  public boolean deadNodesAllServices() {
+    return kubernetes != null && kubernetes.deadNodesAllServices();
+  }
+
   /** Returns the section {@code bgp} as it applies to this node. */
   public BgpSettings bgp() {
     return bgpSection.settingsOf(node);

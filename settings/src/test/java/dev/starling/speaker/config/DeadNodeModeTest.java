@@ -6,7 +6,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DeadNodeModeTest {
-  static final String FULL = file("deadNodes: log");
+  static final String FULL = file("deadNodes: log, deadNodesAllServices: false");
 
   @Test
   void theFileOverridesTheVariableWhichOverridesTheDefault() {
@@ -16,6 +16,16 @@ class DeadNodeModeTest {
         .isEqualTo(DeadNodeMode.IGNORE);
     assertThat(AssignConfigTest.good(file(""), mark).deadNodes()).isEqualTo(DeadNodeMode.MARK);
     assertThat(AssignConfigTest.good(FULL, mark).deadNodes()).isEqualTo(DeadNodeMode.LOG);
+  }
+
+  @Test
+  void onlyAnnotatedServicesAreCoveredUnlessTheVariableOrTheFileSaysAll() {
+    Map<String, String> all = Map.of("STARLING_DEAD_NODES_ALL_SERVICES", "true");
+
+    assertThat(AssignConfigTest.good(file("deadNodes: mark"), Map.of()).deadNodesAllServices())
+        .isFalse();
+    assertThat(AssignConfigTest.good(file(""), all).deadNodesAllServices()).isTrue();
+    assertThat(AssignConfigTest.good(FULL, all).deadNodesAllServices()).isFalse();
   }
 
   @Test

@@ -38,7 +38,8 @@ final class AssignSummary {
     if (config.deadNodes() != DeadNodeMode.IGNORE) {
       String action =
           config.deadNodes() == DeadNodeMode.MARK ? "marked as not ready" : "only logged";
-      lines.add("dead nodes: their Pods are " + action + ", for Services that opt in");
+      String services = config.deadNodesAllServices() ? "do not opt out" : "opt in";
+      lines.add("dead nodes: their Pods are " + action + ", for Services that " + services);
     }
     return lines;
   }

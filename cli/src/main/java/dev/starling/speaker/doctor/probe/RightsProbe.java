@@ -91,8 +91,8 @@ final class RightsProbe {
       for (Right right : Right.neededBy(config, kube, daemonSet)) {
         denied.put(right, probe.deniedVerbs(right));
       }
-      Set<String> optedIn =
-          config.deadNodes() == DeadNodeMode.IGNORE ? null : optedInNamespaces(api, config);
+      boolean byOptIn = config.deadNodes() != DeadNodeMode.IGNORE && !kube.deadNodesAllServices();
+      Set<String> optedIn = byOptIn ? optedInNamespaces(api, config) : null;
       if (optedIn != null && config.deadNodes() == DeadNodeMode.MARK) {
         for (String namespace : optedIn) {
           Right right = Right.toMarkPods(namespace);

@@ -47,6 +47,9 @@ class CheckAssignTest {
 
     check("deadNodes: mark");
     assertThat(out.toString()).contains("dead nodes: their Pods are marked as not ready");
+
+    check("deadNodes: mark, deadNodesAllServices: true");
+    assertThat(out.toString()).contains("for Services that do not opt out");
   }
 
   @Test

@@ -163,22 +163,33 @@ public final class PodRequests {
 
   /** Returns those of the namespaces in which this account may not mark Pods. */
   public Set<String> denied(Set<String> namespaces) throws IOException {
-    String path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-    Set<String> denied = new TreeSet<>(namespaces);
-    for (String namespace : namespaces) {
-      var request = new ApiRequest("POST", path, JSON, MarkBodies.review(namespace));
-      Json.Field status =
-          (name, value) -> {
-            if (name.equals("allowed") && Boolean.TRUE.equals(Json.truth(value))) {
-              denied.remove(namespace);
-            }
-          };
-      try (InputStream in = api.open(request, LIST_MILLIS);
-          JsonParser json = FACTORY.createParser(in)) {
-        json.nextToken();
-        Json.object(json, Json.in("status", status));
+    Set<String> denied = new TreeSet<>();
+    // One review of the whole cluster saves one for each namespace.
+    if (!mayMark("")) {
+      for (String namespace : namespaces) {
+        if (!mayMark(namespace)) {
+          denied.add(namespace);
+        }
       }
     }
     return denied;
+  }
+
+  private boolean mayMark(String namespace) throws IOException {
+    String path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
+    var request = new ApiRequest("POST", path, JSON, MarkBodies.review(namespace));
+    boolean[] allowed = {false};
+    Json.Field status =
+        (name, value) -> {
+          if (name.equals("allowed")) {
+            allowed[0] = Boolean.TRUE.equals(Json.truth(value));
+          }
+        };
+    try (InputStream in = api.open(request, LIST_MILLIS);
+        JsonParser json = FACTORY.createParser(in)) {
+      json.nextToken();
+      Json.object(json, Json.in("status", status));
+    }
+    return allowed[0];
   }
 }

@@ -20,7 +20,12 @@ final class DeadNodeProblems {
         "Restart this speaker, and report the error with its log.");
   }
 
-  static List<Problem> of(MarkerStatus status, List<String> misspelt, String home, String account) {
+  static List<Problem> of(
+      MarkerStatus status,
+      List<String> misspelt,
+      boolean allServices,
+      String home,
+      String account) {
     List<Problem> problems = new ArrayList<>();
     if (!misspelt.isEmpty()) {
       problems.add(
@@ -31,21 +36,12 @@ final class DeadNodeProblems {
                   + Scope.ANNOTATION
                   + " of "
                   + listed(misspelt)
-                  + " is neither true nor false, and is ignored.",
+                  + " is neither true nor false, and "
+                  + (allServices ? "counts as false." : "is ignored."),
               "Set it to true or false."));
     }
     if (!status.denied().isEmpty()) {
-      problems.add(
-          new Problem(
-              "dead_node_right_missing",
-              "",
-              "A Service opts in to marking, but the speakers may not patch pods/status in "
-                  + listed(status.denied())
-                  + ".",
-              "Install the component dead-nodes, and run: kubectl -n "
-                  + status.denied().getFirst()
-                  + " create rolebinding %1$s --clusterrole=%1$s --serviceaccount=%2$s:%3$s"
-                      .formatted(account + "-dead-nodes", home, account)));
+      problems.add(rightMissing(status.denied(), allServices, home, account));
     } else if (!status.refusal().isEmpty()) {
       problems.add(
           new Problem(
@@ -65,6 +61,28 @@ final class DeadNodeProblems {
               "Allow TCP port " + HostProber.KUBELET_PORT + " between the nodes."));
     }
     return problems;
+  }
+
+  private static Problem rightMissing(
+      List<String> denied, boolean allServices, String home, String account) {
+    String binding =
+        "%1$s --clusterrole=%1$s --serviceaccount=%2$s:%3$s"
+            .formatted(account + "-dead-nodes", home, account);
+    return new Problem(
+        "dead_node_right_missing",
+        "",
+        (allServices ? "Marking is on for all Services" : "A Service opts in to marking")
+            + ", but the speakers may not patch pods/status in "
+            + listed(denied)
+            + ".",
+        allServices
+            ? "Apply the chart with deadNodes.enabled=true, or the component dead-nodes-all."
+                + " If only the binding is missing, run: kubectl create clusterrolebinding "
+                + binding
+            : "Install the component dead-nodes, and run: kubectl -n "
+                + denied.getFirst()
+                + " create rolebinding "
+                + binding);
   }
 
   private static String listed(List<String> names) {

@@ -17,7 +17,9 @@ import dev.starling.speaker.kube.deadnode.rules.NodeMarks;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
 import dev.starling.speaker.kube.deadnode.rules.Standing;
 import dev.starling.speaker.kube.deadnode.rules.Testimony;
+import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.Verdict;
 import dev.starling.speaker.report.overview.peers.PeerQueries;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +56,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
 
   private final Marker marker;
   private final String node;
+  private final boolean allServices;
   private final boolean events;
   private final PeerQueries peers;
   private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
@@ -68,6 +71,12 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   /** The names of the nodes, by the hash in a member's id. Only the marker's thread uses it. */
   private final Map<Long, String> names = new HashMap<>();
 
+  /** Guards the two inputs of the scope, which arrive on different threads. */
+  private final Object scopeLock = new Object();
+
+  private @Nullable Snapshot latestSnapshot;
+  private Map<ObjectName, Verdict> verdicts = Map.of();
+
   private List<MemberId> members = List.of();
   private volatile List<MemberId> latestMembers = List.of();
   private volatile List<String> misspelt = List.of();
@@ -76,9 +85,16 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   private volatile @Nullable MarkClient client;
   private volatile @Nullable Thread thread;
 
-  /** Starts nothing yet. {@code events} allows Kubernetes Events. */
-  public DeadNodes(String node, boolean writes, boolean events, PeerQueries peers) {
+  /**
+   * Starts nothing yet.
+   *
+   * @param allServices whether a served Service is covered without an annotation
+   * @param events whether Kubernetes Events are allowed
+   */
+  public DeadNodes(
+      String node, boolean writes, boolean allServices, boolean events, PeerQueries peers) {
     this.node = node;
+    this.allServices = allServices;
     this.events = events;
     this.peers = peers;
     marker = new Marker(node, writes);
@@ -106,7 +122,24 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   /** Takes a snapshot from the API server. */
   public void snapshot(Snapshot snapshot) {
     misspelt = Scope.misspelt(snapshot.services().values());
-    Scope scope = Scope.of(snapshot);
+    synchronized (scopeLock) {
+      latestSnapshot = snapshot;
+      updateScope(snapshot);
+    }
+  }
+
+  /** Takes the plan's verdict on each Service, which tells whether Starling serves it. */
+  public void planned(Map<ObjectName, Verdict> next) {
+    synchronized (scopeLock) {
+      verdicts = next;
+      if (allServices && latestSnapshot != null) {
+        updateScope(latestSnapshot);
+      }
+    }
+  }
+
+  private void updateScope(Snapshot snapshot) {
+    Scope scope = allServices ? Scope.ofAll(snapshot, verdicts) : Scope.of(snapshot);
     if (!scope.equals(latestScope)) {
       latestScope = scope;
       post(() -> applyScope(scope));
@@ -149,8 +182,9 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
 
   /** Returns what would keep Pods from being marked; {@code home} is the speakers' namespace. */
   public List<Problem> problems(String home) {
+    String account = new Variables(System.getenv()).daemonSet();
     return failure.isEmpty()
-        ? DeadNodeProblems.of(status(), misspelt, home, new Variables(System.getenv()).daemonSet())
+        ? DeadNodeProblems.of(status(), misspelt, allServices, home, account)
         : List.of(DeadNodeProblems.ended(failure));
   }
 

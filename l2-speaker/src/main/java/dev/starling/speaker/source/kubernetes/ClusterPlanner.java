@@ -21,6 +21,7 @@ import dev.starling.speaker.kube.model.Resolution;
 import dev.starling.speaker.kube.model.Resolver;
 import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.Verdict;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
 import dev.starling.speaker.kube.plan.Absence;
 import dev.starling.speaker.kube.plan.CheckedSnapshot;
@@ -96,6 +97,7 @@ final class ClusterPlanner {
   private final UnplannedLog log;
   private volatile List<Unplanned> unplanned = List.of();
   private volatile Supplier<List<ClusterService>> services = List::of;
+  private volatile Consumer<Map<ObjectName, Verdict>> verdicts = _ -> {};
   private volatile String problem = "";
   private String countingPools = "";
 
@@ -145,6 +147,11 @@ final class ClusterPlanner {
   /** Ranks this node by its cordon and its Pods. Call it before the first snapshot. */
   void enableDemotions(ProxyChecks enabled) {
     proxyChecks = enabled;
+  }
+
+  /** Passes on the verdicts of each plan. Call it before the first snapshot. */
+  void shareVerdicts(Consumer<Map<ObjectName, Verdict>> receiver) {
+    verdicts = receiver;
   }
 
   void replan() {
@@ -305,6 +312,7 @@ final class ClusterPlanner {
     reportAbsence(next.absence(), resolved.peers().size());
     Planned shared = last == null ? next : next.after(last);
     services = () -> ClusterService.all(known, shared);
+    verdicts.accept(shared.verdicts());
     if (begun || next.absence() == null) {
       Map<ServiceIp, ClusterDemotion> demotions =
           proxyChecks == null

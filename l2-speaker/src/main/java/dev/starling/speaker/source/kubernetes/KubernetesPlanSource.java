@@ -125,6 +125,7 @@ public final class KubernetesPlanSource implements PlanSource {
   @Override
   public void supply(DeadNodes receiver) {
     deadNodes = receiver;
+    planner.shareVerdicts(receiver::planned);
   }
 
   @Internal

@@ -12,17 +12,24 @@ import org.junit.jupiter.api.Test;
 class DeadNodeProblemsTest {
   @Test
   void theRemedyNamesTheReleasedRoleUnlessTheChartOverridesTheName() {
-    assertThat(remedy(Map.of()))
+    assertThat(remedy(Map.of(), false))
         .contains(
             "rolebinding starling-speaker-dead-nodes --clusterrole=starling-speaker-dead-nodes");
-    assertThat(remedy(Map.of("STARLING_DAEMON_SET", "edge")))
+    assertThat(remedy(Map.of("STARLING_DAEMON_SET", "edge"), false))
         .contains("--clusterrole=edge-dead-nodes --serviceaccount=home:edge");
   }
 
-  private static String remedy(Map<String, String> environment) {
+  @Test
+  void theRemedyForAllServicesBindsTheRoleEverywhere() {
+    assertThat(remedy(Map.of(), true))
+        .contains("dead-nodes-all", "create clusterrolebinding starling-speaker-dead-nodes");
+  }
+
+  private static String remedy(Map<String, String> environment, boolean allServices) {
     var status =
         new MarkerStatus(Map.of(), Map.of(), 0, Map.of(), Set.of(), List.of("shop"), List.of(), "");
-    return DeadNodeProblems.of(status, List.of(), "home", new Variables(environment).daemonSet())
+    return DeadNodeProblems.of(
+            status, List.of(), allServices, "home", new Variables(environment).daemonSet())
         .getFirst()
         .remedy();
   }

@@ -10,7 +10,11 @@ import dev.starling.membership.ViewId;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
 import dev.starling.speaker.kube.deadnode.rules.Standing;
 import dev.starling.speaker.kube.model.KubeService;
+import dev.starling.speaker.kube.model.NodeRules;
 import dev.starling.speaker.kube.model.ObjectName;
+import dev.starling.speaker.kube.model.OwnPool;
+import dev.starling.speaker.kube.model.Resolver;
+import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.SpeakerPod;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
@@ -19,13 +23,14 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class DeadNodesTest {
   private static final String HOME = "starling-system";
 
-  private final DeadNodes deadNodes = new DeadNodes("n1", false, false, new PeerExchange());
+  private final DeadNodes deadNodes = new DeadNodes("n1", false, false, false, new PeerExchange());
 
   @AfterEach
   void close() {
@@ -43,6 +48,44 @@ class DeadNodesTest {
         .containsExactly(
             "The annotation starling.dev/mark-dead-pods of shop/c, shop/d is neither true nor"
                 + " false, and is ignored.");
+  }
+
+  @Test
+  void allServicesAreThoseThatThePlanServesAndThatDoNotOptOut() {
+    Map<String, String> annotations =
+        Map.of("in", "true", "out", "False", "no", "no", "otherIn", "true", "otherOut", "false");
+    SortedMap<ObjectName, KubeService> services = new TreeMap<>();
+    for (String name : List.of("plain", "in", "out", "no", "other", "otherIn", "otherOut")) {
+      String type = name.startsWith("other") ? "example.com/other" : null;
+      String ip = "192.0.2." + (100 + services.size());
+      services.put(shop(name), service(name, annotations.get(name), type, List.of(ip)));
+    }
+    services.put(shop("pending"), service("pending", null, null, List.of()));
+    services.put(shop("foreign"), service("foreign", null, null, List.of("198.51.100.1")));
+    var snapshot = new Snapshot(services, List.of(), new TreeMap<>(), new TreeMap<>(), null);
+    var pool = new OwnPool("pool", List.of("192.0.2.0/24"), List.of(), false);
+    var rules = new Rules("", NodeRules.DEFAULTS, "policy", List.of(pool));
+
+    Scope scope = Scope.ofAll(snapshot, Resolver.resolve(snapshot, rules, "n1").services());
+
+    assertThat(scope.services())
+        .containsExactlyInAnyOrder(shop("plain"), shop("in"), shop("otherIn"));
+    assertThat(scope.optedOut())
+        .containsExactlyInAnyOrder(shop("out"), shop("no"), shop("otherOut"));
+    assertThat(Scope.of(snapshot).services())
+        .containsExactlyInAnyOrder(shop("in"), shop("otherIn"));
+    assertThat(Scope.of(snapshot).optedOut()).isEmpty();
+  }
+
+  @Test
+  void withAllServicesAMisspeltAnnotationCountsAsFalse() {
+    try (var all = new DeadNodes("n1", false, true, false, new PeerExchange())) {
+      all.snapshot(snapshot(Map.of("a", "no")));
+
+      assertThat(all.problems(HOME))
+          .singleElement()
+          .matches(problem -> problem.message().endsWith("and counts as false."));
+    }
   }
 
   @Test
@@ -65,25 +108,24 @@ class DeadNodesTest {
         .matches(problem -> problem.message().contains("a defect"));
   }
 
+  private static ObjectName shop(String name) {
+    return new ObjectName("shop", name);
+  }
+
+  private static KubeService service(
+      String name, @Nullable String annotation, @Nullable String type, List<String> ips) {
+    SortedMap<String, String> annotations = new TreeMap<>();
+    if (annotation != null) {
+      annotations.put(Scope.ANNOTATION, annotation);
+    }
+    return new KubeService(
+        shop(name), "", "", "LoadBalancer", type, null, new TreeMap<>(), annotations, ips);
+  }
+
   private static Snapshot snapshot(Map<String, String> annotationByService) {
     SortedMap<ObjectName, KubeService> services = new TreeMap<>();
     annotationByService.forEach(
-        (service, value) -> {
-          var name = new ObjectName("shop", service);
-          var annotations = new TreeMap<>(Map.of(Scope.ANNOTATION, value));
-          services.put(
-              name,
-              new KubeService(
-                  name,
-                  "",
-                  "",
-                  "LoadBalancer",
-                  null,
-                  null,
-                  new TreeMap<>(),
-                  annotations,
-                  List.of()));
-        });
+        (name, value) -> services.put(shop(name), service(name, value, null, List.of())));
     SortedMap<String, SpeakerPod> speakers = new TreeMap<>();
     for (String node : List.of("n1", "n2")) {
       speakers.put(node, new SpeakerPod(node, node, "127.0.0.1", "Running"));

@@ -14,6 +14,9 @@ final class Hosts {
   /** The oldest members probe, so that enough remain after a failure at any cluster size. */
   private static final int PROBERS = 5;
 
+  /** A mark needs two speakers beside the dead node's. */
+  private static final int NODES_MIN = 3;
+
   /** Spreads the baseline probes, whose replies share a rate limit with the link checks. */
   private static final long BASELINE_GAP_MILLIS = 50;
 
@@ -84,7 +87,11 @@ final class Hosts {
     return missing().size() > Math.max(1, scope.nodes().size() / 3);
   }
 
+  /** Returns the members that only their silence to probes keeps from being covered. */
   List<String> ignoringProbes() {
+    if (scope.nodes().size() < NODES_MIN) {
+      return List.of();
+    }
     return hosts.entrySet().stream()
         .filter(each -> each.getValue().ignoresProbes())
         .map(Map.Entry::getKey)

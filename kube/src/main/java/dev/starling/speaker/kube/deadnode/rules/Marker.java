@@ -225,8 +225,7 @@ public final class Marker {
     String node = departure.node();
     Set<String> doubtful = new HashSet<>(hosts.missing());
     doubtful.addAll(ledger.recentlyMarked(nowNanos));
-    PodSelection selection =
-        PodSelection.of(node, known, hosts.scope().services(), doubtful, guards);
+    PodSelection selection = PodSelection.of(node, known, hosts.scope(), doubtful, guards);
     for (PodRef pod : selection.targets()) {
       if (ledger.isMarked(node, pod) || departure.wasAttempted(pod)) {
         continue;

@@ -25,11 +25,7 @@ record PodSelection(List<PodRef> targets, List<PodRef> spared) {
    * @param doubtful the nodes whose endpoints may be dead or marked, although the slices show them
    */
   static PodSelection of(
-      String node,
-      List<Slice> slices,
-      Set<ObjectName> optedIn,
-      Set<String> doubtful,
-      Set<Guard> guards) {
+      String node, List<Slice> slices, Scope scope, Set<String> doubtful, Set<Guard> guards) {
     Set<Pool> served = new HashSet<>();
     for (Slice slice : slices) {
       if (slice.endpoints().stream().anyMatch(it -> it.ready() && !doubtful.contains(it.node()))) {
@@ -37,6 +33,7 @@ record PodSelection(List<PodRef> targets, List<PodRef> spared) {
       }
     }
     Set<PodRef> wanted = new LinkedHashSet<>();
+    Set<PodRef> optedOut = new HashSet<>();
     Set<PodRef> last = new HashSet<>();
     for (Slice slice : slices) {
       for (Slice.Endpoint endpoint : slice.endpoints()) {
@@ -44,14 +41,17 @@ record PodSelection(List<PodRef> targets, List<PodRef> spared) {
         if (pod == null || !endpoint.ready() || !endpoint.node().equals(node)) {
           continue;
         }
-        if (optedIn.contains(slice.service()) || !guards.contains(Guard.NOT_OPTED_IN)) {
+        if (scope.services().contains(slice.service()) || !guards.contains(Guard.NOT_OPTED_IN)) {
           wanted.add(pod);
+        } else if (scope.optedOut().contains(slice.service())) {
+          optedOut.add(pod);
         }
         if (!served.contains(new Pool(slice)) && guards.contains(Guard.LAST_ENDPOINT)) {
           last.add(pod);
         }
       }
     }
+    wanted.removeAll(optedOut);
     return new PodSelection(
         wanted.stream().filter(pod -> !last.contains(pod)).toList(),
         wanted.stream().filter(last::contains).toList());

@@ -5,33 +5,78 @@ import dev.starling.speaker.kube.model.KubeService;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.SpeakerPod;
+import dev.starling.speaker.kube.model.Verdict;
+import dev.starling.speaker.kube.model.WithheldReason;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the feature covers.
  *
  * @param nodes the addresses of each node that has a speaker's Pod
- * @param services the Services that opt in
+ * @param services the Services whose Pods are marked
+ * @param optedOut the Services whose Pods are spared, even if they serve one of {@code services}
  */
-public record Scope(SortedMap<String, List<ServiceIp>> nodes, Set<ObjectName> services) {
-  /** A Service opts in with the value {@code "true"}. */
+public record Scope(
+    SortedMap<String, List<ServiceIp>> nodes, Set<ObjectName> services, Set<ObjectName> optedOut) {
+  /** A Service opts in with the value {@code "true"}, and out with {@code "false"}. */
   public static final String ANNOTATION = "starling.dev/mark-dead-pods";
 
-  static final Scope NONE = new Scope(Collections.emptySortedMap(), Set.of());
+  static final Scope NONE = new Scope(Collections.emptySortedMap(), Set.of(), Set.of());
 
   private static final int ADDRESSES_MAX = 2;
 
-  /** Extracts the scope from a snapshot that has kept {@link #ANNOTATION}. */
+  /** The verdicts on a Service that is another load balancer's, or nobody's yet. */
+  private static final Set<WithheldReason> NOT_SERVED =
+      Set.of(
+          WithheldReason.NOT_LOAD_BALANCER,
+          WithheldReason.OTHER_CLASS,
+          WithheldReason.NO_IP_ALLOCATED,
+          WithheldReason.INVALID_IP,
+          WithheldReason.IP_NOT_ALLOWED);
+
+  /** Covers the Services that opt in. The snapshot must have kept {@link #ANNOTATION}. */
   public static Scope of(Snapshot snapshot) {
+    return new Scope(nodesOf(snapshot), names(snapshot, Scope::optsIn), Set.of());
+  }
+
+  /**
+   * Also covers the Services that the plan serves, unless they opt out. Any value but {@code true}
+   * opts out, because whoever wrote {@code "no"} wants no mark.
+   */
+  public static Scope ofAll(Snapshot snapshot, Map<ObjectName, Verdict> verdicts) {
+    Predicate<KubeService> annotated = service -> service.annotations().containsKey(ANNOTATION);
+    return new Scope(
+        nodesOf(snapshot),
+        names(snapshot, it -> annotated.test(it) ? optsIn(it) : serves(verdicts.get(it.name()))),
+        names(snapshot, it -> annotated.test(it) && !optsIn(it)));
+  }
+
+  private static boolean serves(@Nullable Verdict verdict) {
+    return verdict instanceof Verdict.Withheld withheld
+        ? !NOT_SERVED.contains(withheld.reason())
+        : verdict != null;
+  }
+
+  private static Set<ObjectName> names(Snapshot snapshot, Predicate<KubeService> wanted) {
+    return snapshot.services().values().stream()
+        .filter(wanted)
+        .map(KubeService::name)
+        .collect(Collectors.toSet());
+  }
+
+  private static SortedMap<String, List<ServiceIp>> nodesOf(Snapshot snapshot) {
     SortedMap<String, List<ServiceIp>> nodes = new TreeMap<>();
     for (SpeakerPod pod : snapshot.speakers().values()) {
       String node = pod.node();
@@ -44,12 +89,7 @@ public record Scope(SortedMap<String, List<ServiceIp>> nodes, Set<ObjectName> se
         nodes.merge(node, addresses, (first, second) -> first.isEmpty() ? second : first);
       }
     }
-    return new Scope(
-        nodes,
-        snapshot.services().values().stream()
-            .filter(Scope::optsIn)
-            .map(KubeService::name)
-            .collect(Collectors.toSet()));
+    return nodes;
   }
 
   /** Tests the annotation. */

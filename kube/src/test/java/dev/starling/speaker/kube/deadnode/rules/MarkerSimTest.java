@@ -41,6 +41,28 @@ class MarkerSimTest {
         .isTrue();
   }
 
+  /**
+   * A paused port also stands for a firewall reload that drops the TCP probes of a routed cluster.
+   * Where ARP passes, a reload is {@link Fault#FROZEN}. The host probe evicts after 50 ms.
+   */
+  @Test
+  void aPauseOfUpToASecondMarksNoPod() {
+    for (long seed = 0; seed < SEEDS; seed++) {
+      var random = new SplittableRandom(~seed);
+      var simulation = new Simulation(seed, random.nextInt(3, 8), EnumSet.allOf(Guard.class));
+      simulation.start();
+      for (int step = 0; step < 5; step++) {
+        long pause = random.nextBoolean() ? 1_000 : random.nextInt(300, 1_000);
+        SimNode one = simulation.nodes.get(random.nextInt(simulation.nodes.size()));
+        for (SimNode node : random.nextInt(3) == 0 ? simulation.nodes : List.of(one)) {
+          simulation.pausePort(node, random.nextInt(50, 250), pause);
+        }
+        simulation.run(random.nextInt(2_500, 8_000));
+      }
+      assertThat(simulation.sent).as("seed %s", seed).isEmpty();
+    }
+  }
+
   private static Simulation history(long seed, Set<Guard> guards) {
     var random = new SplittableRandom(~seed);
     var simulation = new Simulation(seed, random.nextInt(2, 8), guards);
@@ -79,7 +101,8 @@ class MarkerSimTest {
       }
       default -> {
         if (node.fault == Fault.NONE) {
-          List<Fault> faults = new ArrayList<>(EnumSet.complementOf(EnumSet.of(Fault.NONE)));
+          List<Fault> faults =
+              new ArrayList<>(EnumSet.complementOf(EnumSet.of(Fault.NONE, Fault.PORT_PAUSED)));
           faults.addAll(List.of(Fault.POWER_OFF, Fault.POWER_OFF, Fault.CUT));
           simulation.fail(node, faults.get(random.nextInt(faults.size())));
           simulation.after(duration, () -> simulation.recover(node));

@@ -23,9 +23,11 @@ class MarkerTest {
   }
 
   @Test
-  void theOptedInPodsOfADeadNodeAreMarkedOnceWithinHalfASecond() {
+  void theOptedInPodsOfADeadNodeAreMarkedOnceAfterASecondOfSilence() {
     cluster.start();
-    fail(1, Fault.POWER_OFF, 500);
+    fail(1, Fault.POWER_OFF, 1_100);
+    assertThat(marks()).isEmpty();
+    cluster.run(300);
     assertThat(marks()).containsExactly("n0 web-n1", "n0 pair-n1");
 
     cluster.run(600_000);
@@ -33,6 +35,28 @@ class MarkerTest {
     assertThat(status(0).marks()).isEqualTo(Map.of("n1", 2));
     assertThat(status(0).returned()).isEmpty();
     assertThat(status(2).marks()).isEmpty();
+  }
+
+  @Test
+  void aPortThatPausesForLongerGetsMarks() {
+    cluster.start();
+    cluster.pausePort(node(3), 200, 1_500);
+    cluster.run(5_000);
+
+    assertThat(marks()).containsExactly("n0 web-n3");
+  }
+
+  @Test
+  void twoNodesGetNoMarkAndNoWarning() {
+    var pair = new Simulation(1, 2, EnumSet.allOf(Guard.class));
+    pair.nodes.getLast().firewalled = true;
+    pair.start();
+    assertThat(Objects.requireNonNull(pair.nodes.getFirst().marker).status(pair.nanos()).unprobed())
+        .isEmpty();
+
+    pair.fail(pair.nodes.getLast(), Fault.POWER_OFF);
+    pair.run(70_000);
+    assertThat(pair.sent).isEmpty();
   }
 
   @Test
@@ -114,7 +138,7 @@ class MarkerTest {
     cluster.start();
     cluster.controllerSyncs = false;
     cluster.kubeletsSync = false;
-    fail(1, Fault.CUT, 1_000);
+    fail(1, Fault.CUT, 2_000);
     cluster.recover(node(1));
     cluster.run(5_000);
     fail(0, Fault.POWER_OFF, 3_000);

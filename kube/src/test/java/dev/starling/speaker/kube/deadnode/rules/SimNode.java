@@ -15,6 +15,8 @@ final class SimNode {
     CUT,
     /** The same, but the last node still reaches its kernel. */
     PARTLY_CUT,
+    /** The same as a cut, but the kernel is reached again from {@link #pausedPortUntilMillis}. */
+    PORT_PAUSED,
     FROZEN,
     CRASHED,
     STOPPED,
@@ -22,7 +24,7 @@ final class SimNode {
     STOPPED_THEN_POWER_OFF;
 
     boolean isSilent() {
-      return this == POWER_OFF || this == CUT || this == PARTLY_CUT || this == FROZEN;
+      return this == POWER_OFF || isCut() || this == FROZEN;
     }
 
     boolean isCrash() {
@@ -34,7 +36,7 @@ final class SimNode {
     }
 
     boolean isCut() {
-      return this == CUT || this == PARTLY_CUT;
+      return this == CUT || this == PARTLY_CUT || this == PORT_PAUSED;
     }
   }
 
@@ -61,6 +63,7 @@ final class SimNode {
   List<Slice> listed = List.of();
   Standing standing = new Standing(true, true, true);
   long dueMillis;
+  long pausedPortUntilMillis;
 
   /** Answers no probe, ever. */
   boolean firewalled;

@@ -10,9 +10,11 @@ import java.util.stream.Stream;
 /**
  * The Pods of the simulation. Each node has a Pod of "web", which opts in, and of "batch", which
  * does not. The Pod "web-n2" is also the only endpoint of "solo", and "pair" runs on n0 and n1.
+ * Each node also has a Pod "db", which serves both "web" and "db", and "db" opts out.
  */
 final class SimPods {
   static final Set<ObjectName> OPTED_IN = Set.of(service("web"), service("pair"));
+  static final Set<ObjectName> OPTED_OUT = Set.of(service("db"));
 
   private record Pod(PodRef ref, String node, List<String> services) {}
 
@@ -24,6 +26,7 @@ final class SimPods {
     for (String node : nodes) {
       add("web", node, node.equals("n2") ? List.of("web", "solo") : List.of("web"));
       add("batch", node, List.of("batch"));
+      add("db", node, List.of("web", "db"));
     }
     add("pair", "n0", List.of("pair"));
     add("pair", "n1", List.of("pair"));
@@ -50,7 +53,7 @@ final class SimPods {
   }
 
   List<Slice> slices(Set<String> nodes) {
-    return Stream.of("web", "solo", "batch", "pair")
+    return Stream.of("web", "solo", "batch", "pair", "db")
         .map(name -> new Slice(service(name), "IPv4", endpoints(name, nodes)))
         .toList();
   }

@@ -114,6 +114,16 @@ final class Simulation {
     }
   }
 
+  /**
+   * The node's port passes nothing for a while. The others evict the node after {@code
+   * noticedMillis}, and it merges again only a second after the pause.
+   */
+  void pausePort(SimNode node, long noticedMillis, long pauseMillis) {
+    node.pausedPortUntilMillis = millis + pauseMillis;
+    after(noticedMillis, () -> fail(node, Fault.PORT_PAUSED));
+    after(pauseMillis + 1_000, () -> recover(node));
+  }
+
   private void leaves(String name, SimNode observer, Fault fault) {
     // The notice of a closed port may be lost on its way to the members behind the leader.
     boolean closed =
@@ -138,7 +148,7 @@ final class Simulation {
       node.pausedUntilMillis.clear();
       SortedMap<String, List<ServiceIp>> addresses = new TreeMap<>();
       nodes.forEach(each -> addresses.put(each.name, List.of(ServiceIp.of("192.0.2.1"))));
-      tell(node, new Input.ScopeChanged(new Scope(addresses, SimPods.OPTED_IN)));
+      tell(node, new Input.ScopeChanged(new Scope(addresses, SimPods.OPTED_IN, SimPods.OPTED_OUT)));
     }
     group.add(merges && random.nextBoolean() ? 0 : group.size(), node.name);
     nodes.stream()
@@ -225,9 +235,12 @@ final class Simulation {
 
   private void probe(SimNode node, Action.Probe probe) {
     SimNode target = named(probe.node());
+    // The last of a probe's three requests leaves after 200 ms.
+    boolean resumes = millis + 200 >= target.pausedPortUntilMillis;
     boolean path =
         node.fault == Fault.NONE
             && (!target.fault.isCut()
+                || (target.fault == Fault.PORT_PAUSED && resumes)
                 || (target.fault == Fault.PARTLY_CUT && node.equals(nodes.getLast())));
     boolean sends = !node.blind;
     boolean answers = sends && path && target.fault.hasPower() && !target.firewalled;
@@ -323,6 +336,10 @@ final class Simulation {
     rules.put("no pause", node.pausedUntilMillis.getOrDefault(mark.node(), 0L) <= millis);
     rules.put(
         "opted in", affected.stream().anyMatch(it -> SimPods.OPTED_IN.contains(it.service())));
+    rules.put(
+        "not opted out",
+        affected.stream().noneMatch(it -> SimPods.OPTED_OUT.contains(it.service())));
+    rules.put("silent for over a second", millis - absence.sinceMillis >= 1_100);
     rules.put("another endpoint serves", affected.stream().allMatch(served));
     return rules;
   }
