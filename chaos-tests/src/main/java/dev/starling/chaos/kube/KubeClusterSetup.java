@@ -29,7 +29,7 @@ public record KubeClusterSetup(
     return new KubeClusterSetup(nodes, prefix, plane.withFlag("kube-proxy", IPTABLES), images);
   }
 
-  /** A cluster with Kubernetes' defaults for the node's grace period and for kube-proxy's pace. */
+  /** A cluster with Kubernetes' defaults for the node's lease and grace, and kube-proxy's pace. */
   public static KubeClusterSetup withDefaultTimers(int nodes, KubeTools tools, List<Path> images) {
     ControlPlaneSetup plane = ControlPlaneSetup.of(tools).withFlag("kube-proxy", DEFAULT_PACE);
     return new KubeClusterSetup(nodes, "kub" + ProcessHandle.current().pid(), plane, images);

@@ -138,6 +138,7 @@ final class NodeFiles {
   }
 
   private String kubelet() {
+    boolean usual = plane.setup().flagsOf("kube-proxy").contains(KubeClusterSetup.DEFAULT_PACE);
     return """
         apiVersion: kubelet.config.k8s.io/v1beta1
         kind: KubeletConfiguration
@@ -154,8 +155,8 @@ final class NodeFiles {
         tlsPrivateKeyFile: %1$s/kubelet.key
         podLogsDir: %1$s/logs
         resolvConf: ""
-        nodeStatusUpdateFrequency: 2s
-        nodeLeaseDurationSeconds: 8
+        nodeStatusUpdateFrequency: %3$ss
+        nodeLeaseDurationSeconds: %4$s
         # The disk and memory of the test's machine are nobody's to evict for.
         imageGCHighThresholdPercent: 100
         evictionHard:
@@ -164,7 +165,7 @@ final class NodeFiles {
           nodefs.inodesFree: "0%%"
           imagefs.available: "0%%"
         """
-        .formatted(folder, plane.authority().certificate());
+        .formatted(folder, plane.authority().certificate(), usual ? 10 : 2, usual ? 40 : 8);
   }
 
   private String proxy() {

@@ -1,5 +1,6 @@
 package dev.starling.chaos.kube.lab;
 
+import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.KubeClusterSetup;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Command;
@@ -8,23 +9,30 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.Connections;
 import dev.starling.chaos.observe.Probe;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * A lab with Kubernetes' default timers, in which the speakers mark the Pods on a dead node. It is
- * set up as {@code docs/guides/dead-nodes.md} says.
+ * A lab with Kubernetes' default timers, in which a node with a Pod and the Service's IP loses its
+ * power. Starling is installed as the README says, so the speakers mark the Pods on a dead node.
  */
 final class DeadNodeLab {
-  /** Less than the 50 s after which Kubernetes itself would end the failures. */
-  private static final Duration FAILURES_LIMIT = Duration.ofSeconds(40);
+  /** The README's values, apart from the addresses. */
+  static final List<String> VALUES = List.of("connections.enabled=true", "deadNodes.enabled=true");
 
+  /** More than the 55 s after which Kubernetes itself ends the failures. */
+  private static final Duration FAILURES_LIMIT = Duration.ofSeconds(90);
+
+  private static final Duration OWNER_LIMIT = Duration.ofSeconds(30);
   private static final long QUIET_NANOS = 3_000_000_000L;
   private static final long ANSWER_NANOS = 2 * Connections.LIMIT_MILLIS * 1_000_000L;
   private static final long ARMED_MILLIS = 300;
+  private static final long POLL_MILLIS = 100;
 
   /**
    * What the client saw after a power cut.
@@ -48,26 +56,29 @@ final class DeadNodeLab {
             KubeLabSetup.NODES, setup.tools(), List.of(setup.image())));
   }
 
-  /** Installs the speakers and the workload, whose balanced Service opts in. */
-  void install() {
-    lab.installation().addComponent("dead-nodes");
+  /** Installs the chart with Helm. */
+  void installChart() {
+    ControlPlane plane = lab.cluster().plane();
+    Path home = plane.setup().tools().home();
+    String helm = Command.run(List.of(home.resolve("chaos-tests/kube/helm").toString(), "4"));
+    List<String> words = new ArrayList<>();
+    words.addAll(List.of("env", "KUBECACHEDIR=" + plane.newFolder("helm"), helm + "/helm"));
+    words.addAll(List.of("install", "starling", home.resolve("charts/starling").toString()));
+    words.addAll(List.of("-n", Installation.NAMESPACE, "--create-namespace"));
+    words.add("--kubeconfig=" + plane.kubeconfig());
+    Plan plan = lab.plan();
+    words.add("--set=addresses={%s,%s,%s}".formatted(plan.ipv4(), lab.balancedIp(), plan.ipv6()));
+    VALUES.forEach(value -> words.add("--set=" + value));
     // The rounds cut the power of the same nodes again and again.
-    lab.installation().addSetting("failbackDamping: false");
-    lab.install();
-    lab.deployEcho();
-    lab.assign();
-    lab.kubectl().run("annotate", "service", Workload.BALANCED, "starling.dev/mark-dead-pods=true");
+    words.add("--set=settings.failbackDamping=false");
+    Command.run(lab.cluster().network().node("control").command(words));
+    lab.installation().awaitRollout();
   }
 
-  /** Grants the right in the workload's namespace. */
-  void bindRole() {
-    lab.kubectl()
-        .run(
-            "create",
-            "rolebinding",
-            "starling-speaker-dead-nodes",
-            "--clusterrole=starling-speaker-dead-nodes",
-            "--serviceaccount=" + Installation.NAMESPACE + ":starling-speaker");
+  /** Creates the workload. No Service has an annotation. */
+  void deploy() {
+    lab.deployEcho();
+    lab.assign();
   }
 
   /** Waits until every node's Pod serves the client, and no connection fails. */
@@ -97,7 +108,14 @@ final class DeadNodeLab {
       lab.cluster().node(victim).powerOff();
       cable.finish();
     }
-    Patience.within(FAILURES_LIMIT, () -> System.nanoTime() - lastFailure(fault) > QUIET_NANOS);
+    Patience.await(
+        "no connection fails any more",
+        FAILURES_LIMIT,
+        () -> {
+          Patience.pause(POLL_MILLIS);
+          return System.nanoTime() - lastFailure(fault) > QUIET_NANOS;
+        },
+        lab::describe);
     return new Cut(
         victim,
         Millis.between(fault, lastFailure(fault)),
@@ -136,32 +154,81 @@ final class DeadNodeLab {
     return lab.plan().nodes().stream().filter(each -> !each.equals(node)).toList();
   }
 
-  /** Runs {@code bin/lab --kubernetes --dead-node}. A node is cut once, because of its pause. */
-  void measure(int runs, Consumer<String> say) {
-    install();
-    bindRole();
+  /** Runs {@code bin/lab --kubernetes --dead-node}. */
+  void measure(boolean metalLb, int runs, Consumer<String> say) {
+    if (metalLb) {
+      measureMetalLb(runs, say);
+    } else {
+      measureStarling(runs, say);
+    }
+  }
+
+  /** A node gets no marks for five minutes after its return, so the IP moves to the next one. */
+  private void measureStarling(int runs, Consumer<String> say) {
+    installChart();
+    deploy();
     List<String> victims = Plan.order(lab.plan().nodes(), lab.balancedIp()).subList(0, runs);
     for (String victim : victims) {
+      if (!victim.equals(victims.getFirst())) {
+        String prefer = "starling.dev/prefer=" + victim;
+        lab.kubectl().run("annotate", "--overwrite", "service", Workload.BALANCED, prefer);
+      }
       lab.awaitSteadyAnew();
       lab.awaitWarmUp();
-      awaitServed();
+      Patience.await(
+          victim + " owns the IP", OWNER_LIMIT, () -> owner().equals(victim), lab::describe);
       Instant before = Instant.now();
-      Cut cut = cut(victim);
-      say.accept(
-          String.format(
-              Locale.ROOT,
-              "%nPower cut of %s (%s): %d connections failed, the last one %.0f ms after the cut."
-                  + " Kubernetes %s the node for ready.",
-              victim,
-              victim.equals(victims.getFirst()) ? "owns the IP" : "does not own the IP",
-              cut.failed(),
-              cut.lastFailed(),
-              cut.nodeStillReady() ? "still takes" : "no longer takes"));
+      cutOwner("Starling", say);
       log(others(victim), before).forEach(line -> say.accept("  " + line));
       if (!victim.equals(victims.getLast())) {
-        lab.cluster().boot(victim);
-        lab.cluster().node(victim).awaitReady();
+        boot(victim);
       }
     }
+  }
+
+  private void measureMetalLb(int runs, Consumer<String> say) {
+    var metalLb = new MetalLbPods(lab);
+    metalLb.install();
+    lab.deployEcho();
+    lab.kubectl().apply(Workload.BALANCED_SERVICE);
+    for (int run = 1; run <= runs; run++) {
+      String victim = cutOwner("MetalLB", say);
+      if (run < runs) {
+        boot(victim);
+        metalLb.awaitSpeakers();
+      }
+    }
+  }
+
+  private String cutOwner(String product, Consumer<String> say) {
+    lab.cluster().favourPods();
+    awaitServed();
+    Cut cut = cut(owner());
+    say.accept(
+        String.format(
+            Locale.ROOT,
+            "%n%s, power cut of %s, which owns the IP: %d connections failed, the last one %.0f ms"
+                + " after the cut. Kubernetes %s the node for ready.",
+            product,
+            cut.victim(),
+            cut.failed(),
+            cut.lastFailed(),
+            cut.nodeStillReady() ? "still takes" : "no longer takes"));
+    return cut.victim();
+  }
+
+  private void boot(String node) {
+    lab.cluster().boot(node);
+    lab.cluster().node(node).awaitReady();
+  }
+
+  /** Returns the node to which the client sends its frames for the IP, or an empty text. */
+  private String owner() {
+    List<String> show = List.of("ip", "neighbour", "show", lab.balancedIp());
+    String entry = Command.run(lab.cluster().network().client().command(show));
+    return lab.plan().nodes().stream()
+        .filter(node -> entry.contains(Plan.macOf(node)))
+        .findFirst()
+        .orElse("");
   }
 }

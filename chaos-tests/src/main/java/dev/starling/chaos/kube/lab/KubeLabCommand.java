@@ -42,9 +42,12 @@ public final class KubeLabCommand implements Callable<Integer> {
   @Option(
       names = "--dead-node",
       description =
-          "Instead: with Kubernetes' default timers and the component dead-nodes, measure the last"
+          "Instead: with Kubernetes' default timers and the README's install, measure the last"
               + " failed connection after a power cut. At most three runs, each on another node.")
   private boolean deadNode;
+
+  @Option(names = "--metallb", description = "With --dead-node: measure MetalLB instead.")
+  private boolean metalLb;
 
   @Option(
       names = "--runs",
@@ -78,6 +81,10 @@ public final class KubeLabCommand implements Callable<Integer> {
       System.err.println("--dead-node takes at most --runs 3, and no --json");
       return 2;
     }
+    if (metalLb && !deadNode) {
+      System.err.println("--metallb needs --dead-node");
+      return 2;
+    }
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     boolean colours = System.getenv("NO_COLOR") == null;
     try (Screen screen = new Screen(out, Posix.standardOutputIsTerminal(), colours)) {
@@ -106,7 +113,7 @@ public final class KubeLabCommand implements Callable<Integer> {
       Runtime.getRuntime().addShutdownHook(hook);
       try {
         if (deadNode) {
-          new DeadNodeLab(lab).measure(runs, screen::say);
+          new DeadNodeLab(lab).measure(metalLb, runs, screen::say);
           return;
         }
         double cluster = Millis.between(begin, System.nanoTime());

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steps;
+import dev.starling.chaos.kube.Helm;
+import dev.starling.chaos.kube.Images;
 import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.Outcome;
@@ -26,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Marking on real kubelets, with Kubernetes' default of 50 s. The power cut is last: it is final.
+ * Marking on real kubelets, with the README's install and Kubernetes' default of 50 s. The power
+ * cut is last: it is final.
  */
 @Steps
 class DeadNodesIT {
@@ -35,6 +38,26 @@ class DeadNodesIT {
       "--as=system:serviceaccount:starling-system:starling-speaker";
   private static final String MARK =
       "{\"type\":\"Ready\",\"status\":\"False\",\"reason\":\"StarlingDeadNode\"}";
+
+  private static final String ROLE = "starling-speaker-dead-nodes";
+
+  /** A Pod on each node, behind a Service that wants marks and one that opts out. */
+  private static final String OPTED_OUT =
+      """
+      {apiVersion: v1, kind: Namespace, metadata: {name: spared}}
+      ---
+      apiVersion: apps/v1
+      kind: DaemonSet
+      metadata: {name: db, namespace: spared}
+      spec:
+        selector: {matchLabels: {app: db}}
+        template:
+          metadata: {labels: {app: db}}
+          spec: {containers: [{name: db, image: "%s"}]}
+      """
+              .formatted(Images.PAUSE)
+          + serviceOfDb("true")
+          + serviceOfDb("false");
 
   private @Nullable KubeLab started;
 
@@ -49,11 +72,15 @@ class DeadNodesIT {
   @BeforeAll
   void install() throws IOException, InterruptedException {
     KubeNeeds.assumeNodes();
+    Helm.assume(4);
     SpeakerImage.assumeMade();
     lab = DeadNodeLab.start(KubeLabSetup.find(Needs.home()));
     started = lab;
     marking = new DeadNodeLab(lab);
-    marking.install();
+    marking.installChart();
+    lab.kubectl().run("delete", "clusterrolebinding", ROLE);
+    lab.kubectl().apply(OPTED_OUT);
+    marking.deploy();
     bystander = marking.others(lab.plan().firstOwner()).getLast();
   }
 
@@ -67,15 +94,14 @@ class DeadNodesIT {
   @Test
   @Order(1)
   void aMissingRightIsReportedBeforeANodeDies() {
-    String missing = "may not patch pods/status in default";
     try {
-      awaitLog(lab.plan().nodes(), Instant.EPOCH, missing);
+      awaitLog(lab.plan().nodes(), Instant.EPOCH, "may not patch pods/status in default");
       String doctor = "exec -n starling-system ds/starling-speaker -- starling doctor";
       assertThat(lab.kubectl().attempt(List.of(doctor.split(" ", -1)), "").output())
-          .containsIgnoringWhitespaces(missing)
-          .containsIgnoringWhitespaces("--clusterrole=starling-speaker-dead-nodes");
+          .containsIgnoringWhitespaces("may not patch pods/status in all namespaces")
+          .containsIgnoringWhitespaces("clusterrolebinding " + ROLE + " --clusterrole=" + ROLE);
     } finally {
-      marking.bindRole();
+      bindRole("rolebinding");
     }
   }
 
@@ -125,10 +151,40 @@ class DeadNodesIT {
         List.of(
             "auth", "can-i", "patch", "pods", "--subresource=status", "-n", "kube-system", ACCOUNT);
     assertThat(lab.kubectl().attempt(elsewhere, "").output()).startsWith("no");
+    lab.kubectl().run("delete", "rolebinding", ROLE);
+    bindRole("clusterrolebinding");
+  }
+
+  /** The kernel ends each fault, so a busy machine cannot prolong it. */
+  @Test
+  @Order(3)
+  void aFirewallReloadOrAPauseOfTheSwitchLeadsToNoMark() {
+    Network network = lab.cluster().network();
+    String owner = lab.plan().firstOwner();
+    Duration second = Duration.ofSeconds(1);
+    Instant before = Instant.now();
+    List<Runnable> faults =
+        List.of(
+            () -> network.reloadFirewall(owner, second),
+            () -> network.pauseSwitch(second),
+            () -> pausePort(owner, second.dividedBy(2)),
+            () -> pausePort(bystander, second));
+    for (Runnable fault : faults) {
+      awaitSteady();
+      fault.run();
+      // A mark would follow within this time.
+      Patience.pause(1_000);
+    }
+    awaitSteady();
+
+    List<String> log = marking.log(lab.plan().nodes(), before);
+    System.out.println(String.join("\n", log));
+    assertThat(log).noneMatch(line -> line.contains("two speakers find"));
+    assertThat(podsWith("DeadNodeMarked")).isEmpty();
   }
 
   @Test
-  @Order(3)
+  @Order(4)
   @Tag("long")
   void aReplacedKilledOrFrozenSpeakerOnALivingHostLeadsToNoMark() {
     awaitSteady();
@@ -161,7 +217,7 @@ class DeadNodesIT {
 
   /** The node keeps the API server, so it could mark the others, and its kubelet objects. */
   @Test
-  @Order(4)
+  @Order(5)
   @Tag("long")
   void onlyTheMajorityMarksAndAMarkThatIsTakenBackPausesTheNode() {
     String pod = podOn(bystander);
@@ -190,7 +246,7 @@ class DeadNodesIT {
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   void connectionsStopFailingLongBeforeKubernetesMissesTheNode() {
     String victim = lab.plan().firstOwner();
     String pod = podOn(victim);
@@ -206,6 +262,46 @@ class DeadNodesIT {
     assertThat(cut.nodeStillReady()).isTrue();
     assertThat(readiness(pod)).isEqualTo("False StarlingDeadNode");
     assertThat(podsWith("DeadNodeMarked")).contains(pod);
+    String ready = "-o=jsonpath={.items[*].status.conditions[?(@.type==\"Ready\")].status}";
+    assertThat(lab.kubectl().run("get", "pods", "-n", "spared", ready)).isEqualTo("True True True");
+  }
+
+  /** Its class is another, so it needs no IP of the lab's pool. */
+  private static String serviceOfDb(String marks) {
+    return """
+        ---
+        apiVersion: v1
+        kind: Service
+        metadata:
+          name: db-%1$s
+          namespace: spared
+          annotations: {starling.dev/mark-dead-pods: "%1$s"}
+        spec:
+          type: LoadBalancer
+          loadBalancerClass: example.com/other
+          selector: {app: db}
+          ports: [{port: 80}]
+        """
+        .formatted(marks);
+  }
+
+  private void bindRole(String kind) {
+    String account = "--serviceaccount=" + Installation.NAMESPACE + ":starling-speaker";
+    lab.kubectl().run("create", kind, ROLE, "--clusterrole=" + ROLE, account);
+  }
+
+  private void pausePort(String node, Duration time) {
+    String rules =
+        """
+        table bridge paused {
+          set ports { type ifname; flags timeout; elements = { "%s" timeout %sms }; }
+          chain in { type filter hook prerouting priority 0; iifname @ports drop; }
+          chain out { type filter hook postrouting priority 0; oifname @ports drop; }
+        }
+        """;
+    lab.cluster().network().rule(rules.formatted(node, time.toMillis()));
+    Patience.pause(time.toMillis());
+    lab.cluster().network().rule("delete table bridge paused\n");
   }
 
   private void awaitSteady() {

@@ -23,7 +23,17 @@ class KubeLabCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--runs=0", "--fault=kill", "--nodes=5"})
+  @ValueSource(strings = {"README.md", "docs/getting-started/kubernetes.md"})
+  void thePowerCutIsMeasuredWithTheValuesThatANewUserSets(String page) throws IOException {
+    String text = Files.readString(Path.of("..", page));
+    String install = text.substring(text.indexOf("helm install starling"));
+
+    assertThat(install.substring(0, install.indexOf("```")))
+        .contains(DeadNodeLab.VALUES.stream().map(value -> "--set " + value).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--runs=0", "--fault=kill", "--nodes=5", "--metallb"})
   void refusesWhatItDoesNotKnow(String option) {
     assertThat(command.execute("--kubernetes", option)).isEqualTo(2);
   }
