@@ -24,6 +24,9 @@ public final class ApiHealth {
   /** The kinds that were refused when the server last answered. */
   private final TreeSet<String> refused = new TreeSet<>();
 
+  /** The kinds whose last answer is not believed yet. */
+  private final TreeSet<String> doubted = new TreeSet<>();
+
   private long lostNanos;
 
   /** {@code meanwhile} says what becomes of all that hangs on the news. */
@@ -48,8 +51,17 @@ public final class ApiHealth {
     }
   }
 
+  /** The server answers on {@code kind}, but with something unlikely. */
+  synchronized void doubted(String kind, String why, long nowNanos) {
+    answered(kind, nowNanos);
+    if (doubted.add(kind)) {
+      LOG.warn("confirming an unlikely answer on {}: {}; {}", kind, why, meanwhile.get());
+    }
+  }
+
   /** All is well with {@code kind}. */
   synchronized void heard(String kind, long nowNanos) {
+    doubted.remove(kind);
     if (refused.remove(kind)) {
       LOG.info("the Kubernetes API refuses {} no longer", kind);
     }

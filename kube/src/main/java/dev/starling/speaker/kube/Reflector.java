@@ -40,6 +40,9 @@ public final class Reflector<T> implements Runnable {
   /** So many failures without an event between them, and the version is at fault. */
   private static final int SETBACKS = 2;
 
+  /** A restore is believed after this part of the usual doubt. */
+  private static final int RESTORE_DOUBT_DIVISOR = 20;
+
   private final KubeResource<T> resource;
   private final ObjectReader<T> reader;
   private final Listing<T> listing;
@@ -70,6 +73,9 @@ public final class Reflector<T> implements Runnable {
 
   /** Since when nothing has been answered; null if something was. */
   private @Nullable Long awayNanos;
+
+  /** Whether the server was away since the last watch began, as it is for a restore. */
+  private boolean wasAway;
 
   /** Watches that failed or were refused since there was an event. */
   private int setbacks;
@@ -178,8 +184,10 @@ public final class Reflector<T> implements Runnable {
       ObjectList<T> all = listing.all();
       awayNanos = null;
       String doubt = sink.doubt(all);
-      if (doubt != null && isDoubtful()) {
-        return failed(doubt);
+      // A list is a consistent read. Only a proxy's cache gives an old one without an outage.
+      boolean restored = wasAway && ObjectSink.OLDER.equals(doubt);
+      if (doubt != null && isDoubtful(times.doubt() / (restored ? RESTORE_DOUBT_DIVISOR : 1))) {
+        return doubted(doubt);
       }
       unsure = false;
       sink.replaced(all.objects(), all.version());
@@ -193,14 +201,15 @@ public final class Reflector<T> implements Runnable {
   }
 
   /** Whether something unlikely has not been the case for long enough to be believed. */
-  private boolean isDoubtful() {
+  private boolean isDoubtful(long millis) {
     long now = System.nanoTime();
     Long since = doubtedNanos;
     if (since == null) {
       since = now;
       doubtedNanos = since;
+      backoff.reset();
     }
-    return now - since < times.doubt() * NANOS_PER_MILLI;
+    return now - since < millis * NANOS_PER_MILLI;
   }
 
   /** Watches until the server ends it, or a list is due. */
@@ -214,6 +223,7 @@ public final class Reflector<T> implements Runnable {
     try (InputStream in = api.get(resource.watchPath(version, jittered), silence, 0)) {
       stage = Stage.WATCHING;
       awayNanos = null;
+      wasAway = false;
       record.watched();
       if (failures < SETBACKS) {
         become(State.WATCHING);
@@ -346,6 +356,7 @@ public final class Reflector<T> implements Runnable {
       since = now;
       awayNanos = since;
     }
+    wasAway = true;
     unsure = true;
     if (now - since >= times.doubt() * NANOS_PER_MILLI) {
       version = "";
@@ -365,7 +376,7 @@ public final class Reflector<T> implements Runnable {
       return backoff.nextMillis();
     }
     if (status.code() == ApiStatus.NOT_FOUND && resource.optional()) {
-      return missing(refusal);
+      return missing();
     }
     doubtedNanos = null;
     if (stage == Stage.WATCHING
@@ -399,16 +410,27 @@ public final class Reflector<T> implements Runnable {
   }
 
   /** A kind that was there is believed to be gone only when that has been so for a while. */
-  private long missing(RefusedException refusal) {
+  private long missing() {
     version = "";
-    if (present && isDoubtful()) {
-      return failed(ApiConnection.reason(refusal));
+    if (present && isDoubtful(times.doubt())) {
+      if (sink.count() > 0) {
+        return doubted("the API server does not know this kind; its CRD may have been deleted");
+      }
+      // A CRD is deleted after its objects, so nothing that is known is out of date.
+      become(State.ABSENT);
+      return backoff.nextMillis();
     }
     present = false;
     doubtedNanos = null;
     sink.absent();
     become(State.ABSENT);
     return times.absent();
+  }
+
+  private long doubted(String why) {
+    record.lose(why);
+    health.doubted(resource.name(), why, System.nanoTime());
+    return backoff.nextMillis();
   }
 
   private long failed(RefusedException refusal) {

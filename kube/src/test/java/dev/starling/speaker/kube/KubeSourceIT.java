@@ -274,7 +274,26 @@ class KubeSourceIT {
     server.end(ADS);
     await().until(() -> server.requests(POOLS).size() > 4);
     assertThat(snapshots).hasSize(known);
+    await().until(() -> source.status().kinds().toString().contains("CRD may have been deleted"));
     await().until(() -> metalLb() == null);
+  }
+
+  @Test
+  void aKindThatGoesAfterItsObjectsIsNoLostConnection() {
+    server.list(POOLS, 70, "{'metadata':{'name':'main'},'spec':{'addresses':['192.0.2.0/24']}}");
+    server.list(ADS, 70);
+    source.start();
+    await().until(() -> server.watched().size() == 6 && !snapshots.isEmpty());
+    int before = server.requests(ADS).size();
+
+    server.answer(ADS, exchange -> gone(exchange));
+    server.end(ADS);
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> server.requests(ADS).size() > before + 1);
+
+    assertThat(source.status().connected()).isTrue();
+    assertThat(metalLb()).as("one 404 takes no pool away").isNotNull();
   }
 
   @Test

@@ -79,7 +79,7 @@ final class Names implements ObjectSink<String>, ObjectReader<String> {
 
   @Override
   public @Nullable String doubt(ObjectList<String> list) {
-    return ApiObject.placeOf(list.version()) < newest ? "older" : null;
+    return ApiObject.placeOf(list.version()) < newest ? OLDER : null;
   }
 
   @Override

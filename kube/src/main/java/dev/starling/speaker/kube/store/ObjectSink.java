@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives the results of a list and watch. One thread calls it. */
 public interface ObjectSink<T> {
+  /** The doubt about a list whose version is behind what was known. */
+  String OLDER = "the API server is back at an older state, as after a restore of etcd";
+
   /**
    * What is kept of a list until it is whole.
    *

@@ -212,11 +212,11 @@ public final class ObjectStore<T> implements ObjectSink<T> {
       }
       long place = ApiObject.placeOf(list.version());
       if (place != ApiObject.NO_PLACE && place < newest) {
-        return "the list is older than what was known";
+        return OLDER;
       }
       boolean empty = list.objects().stream().allMatch(object -> object.kept() == null);
       return empty && !objects.all().isEmpty()
-          ? "the list has none of the " + objects.all().size() + " that were known"
+          ? "the API server lists none of the " + objects.all().size() + " that were known"
           : null;
     } finally {
       lock.unlock();

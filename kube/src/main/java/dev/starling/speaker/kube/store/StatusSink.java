@@ -24,9 +24,7 @@ public final class StatusSink implements ObjectSink<SeenStatus> {
   @Override
   public @Nullable String doubt(ObjectList<SeenStatus> list) {
     long place = ApiObject.placeOf(list.version());
-    return place != ApiObject.NO_PLACE && place < newest
-        ? "the list is older than what was known"
-        : null;
+    return place != ApiObject.NO_PLACE && place < newest ? OLDER : null;
   }
 
   @Override

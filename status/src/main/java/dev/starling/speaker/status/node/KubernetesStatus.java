@@ -37,10 +37,17 @@ public record KubernetesStatus(
             .orElse("");
   }
 
-  /** Like {@link #obstacle}, and also reports a connection that was lost later. */
+  /** Like {@link #obstacle}, and also reports a later loss of the connection or of one kind. */
   public String trouble() {
     boolean lost = synced && !connected && problem.isEmpty();
-    return lost ? "the connection to the API server is lost" : obstacle();
+    if (!lost) {
+      return obstacle();
+    }
+    return kinds.stream()
+        .filter(Kind::isAnsweredBadly)
+        .map(kind -> kind.name() + ": " + kind.lastError())
+        .findFirst()
+        .orElse("the connection to the API server is lost");
   }
 
   /** The watch of one kind of object; {@code leftOut} counts from the start. */
@@ -57,6 +64,12 @@ public record KubernetesStatus(
 
     public boolean isWatched() {
       return state.equals("watching");
+    }
+
+    /** Whether the server responds, with a refusal or with something unlikely. */
+    boolean isAnsweredBadly() {
+      return state.equals("lost")
+          && lastError.matches("(4\\d\\d|the API server (is back|lists none|does not know)) .*");
     }
   }
 
