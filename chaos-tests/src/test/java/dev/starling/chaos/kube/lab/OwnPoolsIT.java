@@ -38,6 +38,18 @@ class OwnPoolsIT extends SpeakersCase {
   }
 
   @Test
+  void aServiceThatNothingAssignsToGetsAWarning() {
+    undo.add(() -> cluster.removeServices("pending"));
+    cluster.addServiceToAssign("pending", "SingleStack", "{}");
+    Supplier<String> events = () -> cluster.events("pending").toString();
+    Patience.await(
+        "a Warning",
+        LIMIT.multipliedBy(3),
+        () -> events.get().contains("Turn on kubernetes.assign"),
+        events);
+  }
+
+  @Test
   void aNodeThatIsNotReadyOwnsNothing() {
     undo.add(() -> cluster.condition(owner, "Ready", "True"));
     cluster.condition(owner, "Ready", "False");

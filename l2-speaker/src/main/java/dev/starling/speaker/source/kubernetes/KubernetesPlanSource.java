@@ -12,6 +12,7 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.kube.KubeAccess;
+import dev.starling.speaker.kube.assign.Assigner;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.WithheldReason;
@@ -27,6 +28,7 @@ import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.source.deadnode.DeadNodes;
 import dev.starling.speaker.status.node.KubernetesStatus;
+import dev.starling.speaker.status.why.Suspect;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -209,7 +211,19 @@ public final class KubernetesPlanSource implements PlanSource {
       // MetalLB's speaker may announce them by BGP.
       reasons.values().removeIf(WithheldReason.NO_MATCHING_ADVERTISEMENT.word()::equals);
     }
+    if (assignsNothing()) {
+      String pending = WithheldReason.NO_IP_ALLOCATED.word();
+      reasons.replaceAll((_, reason) -> reason.equals(pending) ? Suspect.NO_ALLOCATOR : reason);
+    }
     return reasons;
+  }
+
+  private boolean assignsNothing() {
+    if (assign == null) {
+      return true;
+    }
+    String waitingFor = assign.status().waitingFor();
+    return !waitingFor.isEmpty() && !Assigner.isTransient(waitingFor);
   }
 
   @Internal

@@ -102,6 +102,13 @@ class ServiceWarningsTest {
   }
 
   @Test
+  void aPendingServiceIsWarnedOfWithinSecondsIfThisSpeakerAssignsNothing() {
+    var pending = Map.of(WEB, new Suspect(Suspect.NO_ALLOCATOR, false));
+    assertThat(schedule.update(pending, (_, _) -> "why", 0)).isEmpty();
+    assertThat(schedule.update(pending, (_, _) -> "why", 6_000_000_000L)).containsOnlyKeys(WEB);
+  }
+
+  @Test
   void aServiceWhoseIpIsAnnouncedForAnotherIsNotAnnounced() {
     elect(null);
     withheld = "ipTaken";

@@ -12,9 +12,14 @@ public record Suspect(String code, boolean routed) {
   /** No router has a route to an IP of the Service. */
   public static final Suspect NO_ROUTE = new Suspect("noRoute", true);
 
+  /** The code of a Service without an IP while this speaker assigns none. */
+  public static final String NO_ALLOCATOR = "noAllocator";
+
   /** Whether every new Service passes through this state. */
   boolean isWaiting() {
-    return code.equals("noIPAllocated") || code.equals("noServableEndpoint");
+    return code.equals("noIPAllocated")
+        || code.equals(NO_ALLOCATOR)
+        || code.equals("noServableEndpoint");
   }
 
   public boolean needsPeers() {
@@ -39,6 +44,8 @@ public record Suspect(String code, boolean routed) {
           "LOCAL_STALL",
           "SETTLING" ->
           Duration.ofSeconds(30);
+      // Another allocator has assigned by then, if there is one.
+      case NO_ALLOCATOR -> Duration.ofSeconds(5);
       default -> isWaiting() ? Duration.ofMinutes(2) : Duration.ZERO;
     };
   }
