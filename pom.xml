@@ -52,7 +52,7 @@
       The profile "basic" excludes this pattern and "system" includes it, so each *IT runs in one.
       Failsafe refuses "!" in an exclusion, so a possessive group stands for "not LabIT".
     -->
-    <tests.system>%regex[(dev/starling/chaos/(LabIT)?+.*IT|.*/RealApiIT|.*/KubeWritesIT|.*/AssignerIT)\.class]</tests.system>
+    <tests.system>%regex[(dev/starling/chaos/(LabIT)?+.*IT|.*/RealApiIT|.*/KubeWritesIT|.*/AssignerIT|.*/RecoveryIT)\.class]</tests.system>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <jmh.version>1.37</jmh.version>

@@ -176,4 +176,4 @@ namespaceOverride: ""
 # Any other setting of docs/reference/settings.md, copied into starling.yaml.
 settings: {}
 #  failback: 30s
-#  kubernetes: {cordoned: true}
+#  kubernetes: {cordoned: true, externalIPs: true}

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The Services that await a decision, now or later. */
 final class Agenda {
-  /** Services that have IPs go first, then those that request one, and the rest by age. */
+  /** Services that have IPs go first, then those that request one, then restored ones. */
   private static final Comparator<Service> ORDER =
       Comparator.comparing((Service service) -> service.ips().isEmpty())
-          .thenComparing(s -> s.requestedIps().isEmpty() && s.spec().loadBalancerIp().isEmpty())
+          .thenComparing(service -> !service.requestsIps())
+          .thenComparing(service -> service.recordedPool().isEmpty())
           .thenComparing(Service.BY_AGE);
 
   private final AddressBook book;

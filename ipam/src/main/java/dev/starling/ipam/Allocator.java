@@ -42,7 +42,7 @@ public final class Allocator {
    */
   public Allocator(List<String> classes, boolean probing) {
     this.probing = probing;
-    responsibility = new Responsibility(classes, Map.of());
+    responsibility = new Responsibility(classes, Map.of(), false);
   }
 
   /** Takes in one input. Call {@link #poll} after a batch of them. */
@@ -55,8 +55,9 @@ public final class Allocator {
           namespaces = replaced(namespaces, new Namespaces(Map.copyOf(labels)));
       case Input.ReservedChanged(var next) -> reserved = replaced(reserved, Set.copyOf(next));
       case Input.OthersChanged(var others) ->
-          responsibility =
-              replaced(responsibility, new Responsibility(responsibility.classes(), others));
+          responsibility = replaced(responsibility, responsibility.withOthers(others));
+      case Input.ExternalIpsAllowed(boolean allowed) ->
+          responsibility = replaced(responsibility, responsibility.withExternalIps(allowed));
       case Input.Suspended(String reason) -> suspend(reason);
       case Input.ServicesListed(List<Service> services) -> listed(services);
       case Input.ServiceChanged(Service service) -> inTerm(current -> current.changed(service));

@@ -14,10 +14,10 @@ final class History {
   /** Two undone writes within this time stop the allocator for as long. */
   static final Duration CONTEST = Duration.ofMinutes(10);
 
-  /** So many removals of the pool annotation, each soon after the last, are a program's work. */
-  private static final int REMOVALS_MAX = 10;
+  /** So many removals of the annotations, each soon after their write, are a program's work. */
+  private static final int REMOVALS_MAX = 5;
 
-  private static final long REMOVAL_GAP_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long REMOVAL_GAP_NANOS = Duration.ofSeconds(30).toNanos();
 
   private int attempts;
   private @Nullable Long waitingSinceNanos;
@@ -25,7 +25,8 @@ final class History {
   private int undone;
   private long undoneNanos;
   private int removals;
-  private long removedNanos;
+  private long writtenNanos;
+  private boolean stripped;
 
   /** Returns the pause before the next decision; it grows until the Service needs no write. */
   long attempted() {
@@ -51,7 +52,8 @@ final class History {
     waitingSinceNanos = null;
   }
 
-  void wrote(Decision.Write write) {
+  void wrote(Decision.Write write, long nowNanos) {
+    writtenNanos = nowNanos;
     written = write;
     restartWait();
   }
@@ -76,24 +78,36 @@ final class History {
       undone = 0;
     }
     Decision.Write last = written;
-    if (last != null
-        && !(last.ips().equals(service.ips()) && last.pool().equals(service.recordedPool()))) {
+    if (last != null && !last.ips().equals(service.ips())) {
       written = null;
-      if (!isReplaced(last, service, nowNanos)) {
-        undone++;
-        undoneNanos = nowNanos;
-      }
+      undone++;
+      undoneNanos = nowNanos;
     }
     return undone < 2 ? null : undoneNanos + CONTEST.toNanos();
   }
 
-  /** {@code kubectl replace} keeps the IPs and removes the annotation, which is no contest. */
-  private boolean isReplaced(Decision.Write last, Service service, long nowNanos) {
-    if (!last.ips().equals(service.ips()) || !service.recordedPool().isEmpty()) {
-      return false;
+  /**
+   * Call it after {@link #contestedUntil}. Returns until when to do without a write that would only
+   * put the annotations back, or null. {@code kubectl replace} removes them once, but a controller
+   * that owns the Service does so after each write.
+   */
+  @Nullable Long strippedUntil(Service service, Decision.Write write, long nowNanos) {
+    if (!write.ips().equals(service.ips())) {
+      return null;
     }
-    removals = nowNanos - removedNanos < REMOVAL_GAP_NANOS ? removals + 1 : 1;
-    removedNanos = nowNanos;
-    return removals < REMOVALS_MAX;
+    if (written != null && written.pool().equals(write.pool())) {
+      written = null;
+      boolean prompt = nowNanos - writtenNanos < REMOVAL_GAP_NANOS;
+      removals = prompt ? Math.min(removals + 1, REMOVALS_MAX) : 0;
+    }
+    long until = writtenNanos + CONTEST.toNanos();
+    return removals < REMOVALS_MAX || until - nowNanos <= 0 ? null : until;
+  }
+
+  /** Returns true for the first call only. */
+  boolean isFirstStrip() {
+    boolean first = !stripped;
+    stripped = true;
+    return first;
   }
 }

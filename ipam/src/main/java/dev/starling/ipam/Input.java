@@ -27,15 +27,16 @@ public sealed interface Input {
   record Suspended(String reason) implements Input {}
 
   /**
-   * All Services of type LoadBalancer, of every class, from a consistent list that began after any
-   * other allocator had ended. Never from the cache file, and never with Services left out.
+   * All Services of type LoadBalancer or with external IPs, of every class, from a consistent list
+   * that began after any other allocator had ended. Never from the cache file, and never with
+   * Services left out.
    */
   record ServicesListed(List<Service> services) implements Input {}
 
   /** A watch event, in the order of the watch. */
   record ServiceChanged(Service service) implements Input {}
 
-  /** A Service was deleted, or is of another type now. Harmless for an unknown one. */
+  /** A Service was deleted, or has ceased to be one of those. Harmless for an unknown one. */
   record ServiceRemoved(ServiceKey key) implements Input {}
 
   record PoolsChanged(Pools pools) implements Input {}
@@ -48,6 +49,9 @@ public sealed interface Input {
 
   /** Whether kube-vip and Cilium still run, as {@link Responsibility#others}. */
   record OthersChanged(Map<Origin, String> others) implements Input {}
+
+  /** The setting {@code kubernetes.externalIPs}, which is off until this input. */
+  record ExternalIpsAllowed(boolean allowed) implements Input {}
 
   /** Every {@link Call} gets exactly one, within a deadline. */
   record Answered(long id, Reply reply) implements Input {}

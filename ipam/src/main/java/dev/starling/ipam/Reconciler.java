@@ -8,6 +8,7 @@ import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.model.Finding.Cause;
 import dev.starling.ipam.model.Leftovers;
+import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Service;
 import dev.starling.ipam.model.ServiceKey;
 import dev.starling.ipam.rules.AddressBook;
@@ -41,7 +42,7 @@ final class Reconciler {
       new Decision.Refuse(
           Cause.CONTESTED,
           "OtherAllocator",
-          "Another writer has twice changed the IPs or the pool annotation that Starling set."
+          "Another writer has twice changed the IPs that Starling set."
               + " Starling leaves the Service alone for "
               + History.CONTEST.toMinutes()
               + " minutes, or until it is edited");
@@ -50,6 +51,7 @@ final class Reconciler {
   private final Agenda agenda;
   private final IpLocks locks;
   private final Probes probes;
+  private final Restores restores;
   private final Reports reports;
   private final Api api;
   private final Supplier<Rules> rules;
@@ -66,6 +68,7 @@ final class Reconciler {
       Agenda agenda,
       IpLocks locks,
       Probes probes,
+      Restores restores,
       Reports reports,
       Api api,
       Supplier<Rules> rules,
@@ -74,6 +77,7 @@ final class Reconciler {
     this.agenda = agenda;
     this.locks = locks;
     this.probes = probes;
+    this.restores = restores;
     this.reports = reports;
     this.api = api;
     this.rules = rules;
@@ -139,7 +143,7 @@ final class Reconciler {
     }
     Decision decision = rules.get().decide(service);
     if (decision instanceof Decision.Write write) {
-      if (isDue(service, write)) {
+      if (isDue(service, write) && !restores.await(service)) {
         start(service, write);
       } else {
         book.plan(key, List.of());
@@ -202,10 +206,14 @@ final class Reconciler {
     History history = historyOf(service.key());
     Decision.Withdrawal withdrawal = write.withdrawal();
     Long contestedUntil = history.contestedUntil(service, now);
+    Long strippedUntil = history.strippedUntil(service, write, now);
     long due = now;
     if (contestedUntil != null) {
       due = contestedUntil;
       report(service, CONTESTED);
+    } else if (strippedUntil != null) {
+      due = strippedUntil;
+      leaveAnnotations(service, history);
     } else if (!leader) {
       long since = history.waitingSince(now);
       due = (since - progressNanos > 0 ? since : progressNanos) + STANDBY_NANOS;
@@ -221,6 +229,24 @@ final class Reconciler {
       agenda.at(service.key(), due);
     }
     return due - now <= 0;
+  }
+
+  /* The IPs need no annotation, so the Service is as good as one that needs no write. */
+  private void leaveAnnotations(Service service, History history) {
+    if (history.isFirstStrip()) {
+      String text =
+          "A controller keeps removing or changing Starling's annotations. The Service keeps"
+              + " its IPs, and Starling tries again every "
+              + History.CONTEST.toMinutes()
+              + " minutes";
+      reports.post(Notice.about(service, false, "AnnotationsRemoved", text));
+    }
+    if (rules.get().reportExternalIps(service) instanceof Decision.Refuse refusal) {
+      report(service, refusal);
+    } else {
+      reports.resolved(service.key());
+    }
+    agenda.whenAddressesChange(service.key());
   }
 
   private void start(Service service, Decision.Write write) {
@@ -253,7 +279,7 @@ final class Reconciler {
     long pauseNanos = historyOf(key).attempted();
     switch (outcome) {
       case Outcome.Succeeded _ -> {
-        historyOf(key).wrote(write);
+        historyOf(key).wrote(write, clock.getAsLong());
         reports.written(service, write);
         for (ServiceIp ip : StatusWrite.gained(service, write)) {
           String host = book.otherHost(ip);

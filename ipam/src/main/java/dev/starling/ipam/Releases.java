@@ -9,6 +9,7 @@ import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
 import dev.starling.ipam.rules.AddressBook;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +28,7 @@ final class Releases {
   private final IpLocks locks;
   private final LongSupplier clock;
   private final Set<ServiceIp> queue = new LinkedHashSet<>();
+  private final Set<ServiceIp> running = new HashSet<>();
   private boolean sweepIsDue;
   private long sweepNanos = Long.MAX_VALUE;
 
@@ -43,6 +45,11 @@ final class Releases {
     } else {
       sweepLater();
     }
+  }
+
+  /** Returns whether the claim of {@code ip} is about to be reviewed. */
+  boolean isDue(ServiceIp ip) {
+    return queue.contains(ip) || running.contains(ip);
   }
 
   /** Lists all claims once, for the entries that an earlier leader left. */
@@ -65,8 +72,11 @@ final class Releases {
     }
     for (var each = queue.iterator(); each.hasNext() && calls.hasRoomInBackground(); ) {
       ServiceIp ip = each.next();
-      if (locks.tryLock(List.of(ip))) {
+      if (book.holds().has(ip)) {
+        each.remove(); // The end of the hold queues it again.
+      } else if (locks.tryLock(List.of(ip))) {
         each.remove();
+        running.add(ip);
         new Claims(api).release(ip, entry -> explains(ip, entry), outcome -> ended(ip, outcome));
       }
     }
@@ -79,6 +89,7 @@ final class Releases {
     }
     for (Claim claim : claims) {
       List<Claim.Holder> entries = claim.holders();
+
       if (entries.isEmpty() || !entries.stream().allMatch(each -> explains(claim.ip(), each))) {
         vacated(claim.ip());
       }
@@ -86,10 +97,12 @@ final class Releases {
   }
 
   private boolean explains(ServiceIp ip, Claim.Holder entry) {
-    return book.users(ip).stream().anyMatch(service -> service.uid().equals(entry.uid()));
+    return book.holds().has(ip)
+        || book.users(ip).stream().anyMatch(service -> service.uid().equals(entry.uid()));
   }
 
   private void ended(ServiceIp ip, Outcome outcome) {
+    running.remove(ip);
     locks.unlock(List.of(ip));
     if (!(outcome instanceof Outcome.Succeeded)) {
       sweepLater();

@@ -37,7 +37,7 @@ final class Reports {
   long refused(Service service, Decision.Refuse refusal, long nowNanos) {
     String text = refusal.text();
     text = text.length() > MESSAGE_MAX ? text.substring(0, MESSAGE_MAX) + "..." : text;
-    var finding = new Finding(service.key(), refusal.cause(), service.ips().isEmpty(), text);
+    var finding = new Finding(service.key(), refusal.cause(), service.isPending(), text);
     Told told = findings.get(service.key());
     if (told == null || !told.finding.equals(finding) || nowNanos - told.nanos >= REPEAT_NANOS) {
       told = new Told(finding, nowNanos);

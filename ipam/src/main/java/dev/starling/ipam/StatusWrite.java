@@ -26,6 +26,7 @@ final class StatusWrite {
   private final Consumer<Outcome> then;
   private final boolean fromSettings;
   private final String origin;
+  private final List<ServiceIp> heldAtDecision;
 
   StatusWrite(
       Service service,
@@ -41,6 +42,7 @@ final class StatusWrite {
     // The pools may change before the write, which must record those of the decision.
     fromSettings = rules.get().table().pools().fromSettings();
     origin = new Adoption(rules.get()).originToRecord(service, write.ips());
+    heldAtDecision = heldForOthers();
   }
 
   static List<ServiceIp> gained(Service service, Decision.Write write) {
@@ -57,7 +59,7 @@ final class StatusWrite {
       return;
     }
     ServiceIp ip = ips.getFirst();
-    new Claims(api, rules.get()::mayShare)
+    new Claims(this::callUnlessHeld, rules.get()::mayShare)
         .acquire(
             ip,
             service,
@@ -69,6 +71,23 @@ final class StatusWrite {
                 then.accept(outcome);
               }
             });
+  }
+
+  /* A restored claim can show up after the decision, which is then made again. */
+  private void callUnlessHeld(Request request, Consumer<Reply> next) {
+    api.call(
+        request,
+        reply -> {
+          boolean outdated =
+              reply instanceof Reply.Claims && !heldAtDecision.containsAll(heldForOthers());
+          next.accept(outdated ? new Reply.Conflict() : reply);
+        });
+  }
+
+  private List<ServiceIp> heldForOthers() {
+    return gained(service, write).stream()
+        .filter(ip -> rules.get().book().holds().excludes(service.key(), ip))
+        .toList();
   }
 
   /* A cache may be behind by any time, so no IP is taken away on its word alone. */

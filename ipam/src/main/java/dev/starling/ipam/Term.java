@@ -34,6 +34,7 @@ final class Term {
   private final Reports reports = new Reports();
   private final PoolReports poolReports;
   private final Releases releases;
+  private final Restores restores;
   private final Probes probes;
   private final Reconciler reconciler;
   private Rules rules;
@@ -51,8 +52,11 @@ final class Term {
     var locks = new IpLocks(agenda::now);
     poolReports = new PoolReports(clock);
     releases = new Releases(book, this::call, locks, clock);
+    restores = new Restores(book, agenda, releases, reports, clock);
+    services.forEach(restores::appeared);
     probes = new Probes(probing, agenda, () -> rules, clock);
-    reconciler = new Reconciler(agenda, locks, probes, reports, this::call, () -> rules, clock);
+    reconciler =
+        new Reconciler(agenda, locks, probes, restores, reports, this::call, () -> rules, clock);
   }
 
   void configure(
@@ -107,7 +111,10 @@ final class Term {
       old = null;
     }
     book.put(service);
-    if (old != null) {
+    restores.changed(service);
+    if (old == null) {
+      restores.appeared(service);
+    } else {
       reconciler.edited(old, service);
       old.ips().stream().filter(ip -> !service.ips().contains(ip)).forEach(probes::released);
     }
@@ -131,6 +138,7 @@ final class Term {
     }
     book.remove(key);
     reconciler.forget(key);
+    restores.removed(key);
   }
 
   private void vacated(ServiceIp ip) {
@@ -145,11 +153,36 @@ final class Term {
     book.holders(ip).forEach(holder -> agenda.now(holder.key()));
   }
 
+  private void call(Request request, Consumer<Reply> then) {
+    switch (request) {
+      case Request.ListClaims _ -> {
+        long number = restores.listing();
+        calls.call(
+            request,
+            reply -> {
+              restores.listed(number, reply);
+              then.accept(reply);
+            });
+      }
+
+      case Request.ReadClaim _ ->
+          calls.call(
+              request,
+              reply -> {
+                if (reply instanceof Reply.Claims(var claims)) {
+                  claims.forEach(restores::read);
+                }
+                then.accept(reply);
+              });
+      default -> callForService(request, then);
+    }
+  }
+
   /*
    * A reply updates only a Service that the watch has brought. It could otherwise revive one whose
    * deletion overtook it, and no later event would remove that again.
    */
-  private void call(Request request, Consumer<Reply> then) {
+  private void callForService(Request request, Consumer<Reply> then) {
     Service asked = request instanceof Request.ReadService(ServiceKey key) ? book.get(key) : null;
     calls.call(
         request,
@@ -172,18 +205,21 @@ final class Term {
 
   void run() {
     probes.expire(reports::hasShortage);
+    restores.expire();
     reconciler.run(calls);
     probes.send(calls);
     if (leader) {
       poolReports.run(rules, calls);
       releases.run(calls);
     }
+    restores.run(calls, this::call);
     reports.send(calls);
   }
 
   long deadlineNanos() {
     long housekeeping = Timers.earlier(poolReports.deadlineNanos(), releases.deadlineNanos());
     long decisions = Timers.earlier(reconciler.deadlineNanos(), probes.deadlineNanos());
+    decisions = Timers.earlier(decisions, restores.deadlineNanos());
     return Timers.earlier(decisions, leader ? housekeeping : Long.MAX_VALUE);
   }
 

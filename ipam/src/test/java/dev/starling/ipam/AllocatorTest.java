@@ -10,6 +10,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.ipam.claims.Claim;
 import dev.starling.ipam.claims.Reply;
 import dev.starling.ipam.claims.Request;
+import dev.starling.ipam.model.Annotations;
 import dev.starling.ipam.model.Finding;
 import dev.starling.ipam.model.Notice;
 import dev.starling.ipam.model.Pool;
@@ -191,7 +192,7 @@ class AllocatorTest {
   }
 
   @Test
-  void replacingAServiceIsNoContestButAProgramThatStripsItsAnnotationIs() {
+  void aReplacedServiceGetsItsAnnotationsBack() {
     Draft web = create(service("web"));
     for (int i = 0; i < 30; i++) {
       run(i % 3 == 0 ? 60_000 : 1_000);
@@ -199,11 +200,36 @@ class AllocatorTest {
       assertThat(causes()).isEmpty();
       server.touch(web.with(s -> s.annotations.clear()));
     }
-    for (int i = 0; i < 12; i++) {
-      run(1_000);
-      server.touch(web.with(s -> s.annotations.clear()));
-    }
-    assertThat(causes()).containsExactly(Finding.Cause.CONTESTED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"all", "source", "stale"})
+  void aControllerThatOwnsTheAnnotationsIsNeitherFoughtNorBlamed(String removes) {
+    server.poolLog.add(new Pools(List.of(LAN), true));
+    Draft web = create(service("web"));
+    serve =
+        request -> {
+          Reply reply = server.serve(request);
+          if (request instanceof Request.WriteStatus) {
+            switch (removes) {
+              case "all" ->
+                  web.annotations.keySet().removeIf(name -> !name.endsWith(Annotations.IPS));
+              case "source" -> web.annotations.remove(Annotations.POOL_SOURCE);
+              default -> web.annotated(Annotations.FROM_POOL, "old");
+            }
+            server.touch(web);
+          }
+          return reply;
+        };
+    run(Duration.ofMinutes(35).toMillis());
+    assertThat(server.requests).filteredOn(Request.WriteStatus.class::isInstance).hasSize(5 + 3);
+    assertThat(web.ips).isEqualTo(ips("10.0.0.1"));
+    assertThat(causes()).isEmpty();
+    assertThat(reasons()).containsExactly("IPAllocated", "AnnotationsRemoved");
+
+    server.touch(web.requesting("10.0.0.3"));
+    run(0);
+    assertThat(web.ips).isEqualTo(ips("10.0.0.3"));
   }
 
   @Test

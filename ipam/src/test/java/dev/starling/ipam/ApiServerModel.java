@@ -41,6 +41,8 @@ final class ApiServerModel {
 
   Map<Origin, String> others = Map.of(Origin.KUBE_VIP, "", Origin.CILIUM, "");
 
+  boolean externalIps;
+
   private long version;
 
   void create(Draft service) {
@@ -114,11 +116,15 @@ final class ApiServerModel {
         Annotations.ORIGIN, (_, _) -> write.origin().isEmpty() ? null : write.origin());
     service.annotations.remove(Annotations.PREFIX + Annotations.FROM_POOL);
     service.annotations.remove(Annotations.POOL_SOURCE);
+    service.annotations.remove(Annotations.ASSIGNED);
     if (write.fromSettings() && !write.ips().isEmpty()) {
       service.annotations.put(Annotations.POOL_SOURCE, Annotations.SETTINGS);
     }
     if (!write.ips().isEmpty()) {
       service.annotated(Annotations.FROM_POOL, write.pool());
+      service.noted(
+          Annotations.ASSIGNED,
+          String.join(",", write.ips().stream().map(ServiceIp::text).toList()));
     }
   }
 

@@ -32,6 +32,8 @@ public final class Draft {
   public Set<String> ports = Set.of("TCP/80");
   public Map<String, String> localSelector = Map.of();
   public List<ServiceIp> ips = List.of();
+  public boolean loadBalancer = true;
+  public List<ServiceIp> externalIps = List.of();
   public String foreignMark = "";
   public Leftovers leftovers = Leftovers.NONE;
 
@@ -81,6 +83,14 @@ public final class Draft {
     return annotated(Annotations.IPS, text);
   }
 
+  public Draft external(String... texts) {
+    return with(_ -> externalIps = ips(texts));
+  }
+
+  public Draft ofAnotherType() {
+    return with(_ -> loadBalancer = false);
+  }
+
   public Draft fromPool(String pool) {
     return annotated(Annotations.POOL, pool);
   }
@@ -114,7 +124,15 @@ public final class Draft {
         Long.toString(1_000_000_000 + created),
         new TreeMap<>(labels),
         Map.copyOf(annotations),
-        new Service.Spec(loadBalancerClass, loadBalancerIp, families, policy, ports, localSelector),
+        new Service.Spec(
+            loadBalancerClass,
+            loadBalancerIp,
+            families,
+            policy,
+            ports,
+            localSelector,
+            loadBalancer,
+            externalIps),
         ips,
         foreignMark,
         leftovers);

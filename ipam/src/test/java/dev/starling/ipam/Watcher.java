@@ -54,6 +54,7 @@ final class Watcher {
 
   void watchPools(int events, long now) {
     allocator.accept(new Input.OthersChanged(server.others), now);
+    allocator.accept(new Input.ExternalIpsAllowed(server.externalIps), now);
     for (int i = 0; i < events && poolsSeen < server.poolLog.size(); i++) {
       allocator.accept(new Input.PoolsChanged(server.poolLog.get(poolsSeen++)), now);
     }

@@ -31,14 +31,14 @@ public sealed interface Request {
 
   /**
    * Answered by {@link Reply.Found}, or by {@link Reply.NotFound} if the Service is gone or of
-   * another type than LoadBalancer.
+   * another type than LoadBalancer and without external IPs.
    */
   record ReadService(ServiceKey key) implements Request {}
 
   /**
-   * Sets the IPs of the status and the annotations with the pool in one write, on condition of the
-   * Service's uid and version. Without IPs it removes all. Answered by {@link Reply.Found} with the
-   * new Service, {@link Reply.Conflict} or {@link Reply.NotFound}.
+   * Sets the IPs of the status and the annotations with them and the pool in one write, on
+   * condition of the Service's uid and version. Without IPs it removes all. Answered by {@link
+   * Reply.Found} with the new Service, {@link Reply.Conflict} or {@link Reply.NotFound}.
    *
    * @param origin the value of {@link Annotations#ORIGIN}; empty for none
    */

@@ -23,6 +23,9 @@ public final class Annotations {
 
   public static final String SETTINGS = "settings";
 
+  /** Repeats the IPs of the status, which a backup leaves out. */
+  public static final String ASSIGNED = "starling.dev/assigned-ips";
+
   /** Names the {@link Origin} of a Service, and the IPs with which Starling has accepted it. */
   public static final String ORIGIN = "starling.dev/origin";
 
@@ -48,7 +51,8 @@ public final class Annotations {
   public static final Set<String> READ =
       Stream.concat(
               Stream.concat(
-                  Stream.of(POOL_SOURCE, ORIGIN, KUBE_VIP_IPS, KUBE_VIP_HOST, KUBE_VIP_LEASE),
+                  Stream.of(
+                      POOL_SOURCE, ASSIGNED, ORIGIN, KUBE_VIP_IPS, KUBE_VIP_HOST, KUBE_VIP_LEASE),
                   CILIUM_READ.stream()),
               Stream.of(POOL, IPS, SHARING_KEY, FROM_POOL)
                   .flatMap(name -> Stream.of(PREFIX + name, OLD_PREFIX + name)))

@@ -24,6 +24,10 @@ public record Finding(ServiceKey service, Cause cause, boolean pending, String t
     FOREIGN("foreign"),
     /** Another writer has undone two assignments. */
     CONTESTED("contested"),
+    /** A pool has an address of {@code spec.externalIPs}, but the Service does not get it. */
+    EXTERNAL_IP("externalIP"),
+    /** No pool has an address of {@code spec.externalIPs}. Something else may deliver it. */
+    EXTERNAL_IP_OUTSIDE_POOLS("externalIPOutsidePools"),
     /** The API server refuses or does not answer. */
     REQUEST_FAILED("requestFailed");
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * A Service of type LoadBalancer, of any class.
+ * A Service of type LoadBalancer, of any class; or one of another type that has external IPs.
  *
  * @param version {@code metadata.resourceVersion}
  * @param created {@code metadata.creationTimestamp}; the order of the texts is that of the times
@@ -44,6 +44,8 @@ public record Service(
    * @param families those of {@code clusterIPs}, in order
    * @param ports each as protocol, slash and number, such as {@code TCP/80}
    * @param localSelector the selector with {@code externalTrafficPolicy: Local}, otherwise empty
+   * @param loadBalancer whether the type is LoadBalancer
+   * @param externalIps {@code spec.externalIPs}, each once
    */
   public record Spec(
       String loadBalancerClass,
@@ -51,13 +53,30 @@ public record Service(
       List<Family> families,
       FamilyPolicy familyPolicy,
       Set<String> ports,
-      Map<String, String> localSelector) {}
+      Map<String, String> localSelector,
+      boolean loadBalancer,
+      List<ServiceIp> externalIps) {}
 
   /** {@code spec.ipFamilyPolicy}. */
   public enum FamilyPolicy {
     SINGLE_STACK,
     PREFER_DUAL_STACK,
     REQUIRE_DUAL_STACK
+  }
+
+  /** Returns whether the Service waits for an IP. */
+  public boolean isPending() {
+    return spec.loadBalancer && ips.isEmpty();
+  }
+
+  /** Returns whether the Service requests IPs, well-formed or not. */
+  public boolean requestsIps() {
+    return !requestedIps().isEmpty() || !spec.loadBalancerIp.isEmpty();
+  }
+
+  /** Returns the value of {@link Annotations#ASSIGNED}; empty for none. */
+  public String recordedIps() {
+    return annotations.getOrDefault(Annotations.ASSIGNED, "");
   }
 
   /** Returns the name of the requested pool; empty for none. */

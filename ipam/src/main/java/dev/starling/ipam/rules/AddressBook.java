@@ -29,6 +29,8 @@ public final class AddressBook {
   private final Map<ServiceKey, Entry> entries = new HashMap<>();
   private final SortedMap<ServiceIp, SortedSet<ServiceKey>> users = new TreeMap<>();
   private final Map<String, Set<ServiceKey>> bySharingKey = new HashMap<>();
+  private final Map<ServiceIp, SortedSet<ServiceKey>> byExternalIp = new HashMap<>();
+  private final Holds holds = new Holds(this::searchAgainFrom);
   private final Set<ServiceIp> blocked = new HashSet<>();
   private final SortedMap<ServiceIp, String> inUse = new TreeMap<>();
   private final Consumer<ServiceIp> vacated;
@@ -53,7 +55,7 @@ public final class AddressBook {
   /**
    * Creates an empty book.
    *
-   * @param vacated hears of each IP that a Service has stopped holding or planning
+   * @param vacated hears of each IP that a Service has stopped holding, planning or naming
    */
   public AddressBook(Consumer<ServiceIp> vacated) {
     this.vacated = vacated;
@@ -102,9 +104,13 @@ public final class AddressBook {
     if (old != null) {
       old.ips().forEach(ip -> unindex(users, ip, key));
       unindex(bySharingKey, old.service.sharingKey(), key);
+      old.service.spec().externalIps().forEach(ip -> unindex(byExternalIp, ip, key));
     }
     if (next != null) {
       next.ips().forEach(ip -> users.computeIfAbsent(ip, _ -> new TreeSet<>()).add(key));
+      for (ServiceIp ip : next.service.spec().externalIps()) {
+        byExternalIp.computeIfAbsent(ip, _ -> new TreeSet<>()).add(key);
+      }
       if (!next.service.sharingKey().isEmpty()) {
         bySharingKey.computeIfAbsent(next.service.sharingKey(), _ -> new HashSet<>()).add(key);
       }
@@ -114,6 +120,12 @@ public final class AddressBook {
       List<ServiceIp> kept = next != null && same ? next.ips() : List.of();
       for (ServiceIp ip : old.ips()) {
         if (!kept.contains(ip)) {
+          searchAgainFrom(ip);
+          vacated.accept(ip);
+        }
+      }
+      for (ServiceIp ip : old.service.spec().externalIps()) {
+        if (!byExternalIp.getOrDefault(ip, Collections.emptySortedSet()).contains(key)) {
           searchAgainFrom(ip);
           vacated.accept(ip);
         }
@@ -174,6 +186,17 @@ public final class AddressBook {
   /** Returns the host outside the cluster that answers for {@code ip}, or null. */
   public @Nullable String otherHost(ServiceIp ip) {
     return inUse.get(ip);
+  }
+
+  public Holds holds() {
+    return holds;
+  }
+
+  /** Returns the Services that have {@code ip} in {@code spec.externalIPs}, by name. */
+  List<Service> naming(ServiceIp ip) {
+    return byExternalIp.getOrDefault(ip, Collections.emptySortedSet()).stream()
+        .map(key -> entry(key).service)
+        .toList();
   }
 
   boolean isBlocked(ServiceIp ip) {
@@ -244,7 +267,9 @@ public final class AddressBook {
     return pool.avoids(ip)
         || reserved.contains(ip)
         || blocked.contains(ip)
-        || inUse.containsKey(ip);
+        || inUse.containsKey(ip)
+        || byExternalIp.containsKey(ip)
+        || holds.has(ip);
   }
 
   private Entry entry(ServiceKey key) {

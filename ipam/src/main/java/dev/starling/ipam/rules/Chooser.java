@@ -25,6 +25,9 @@ final class Chooser {
   private final AddressBook book;
   private final List<ServiceIp> ipsOfPartners;
 
+  /** What the Service gets if it can: its IPs before a restore, and its external IPs. */
+  private final List<ServiceIp> preferred;
+
   Chooser(Service service, Rules rules) {
     this.service = service;
     responsibility = rules.responsibility();
@@ -32,6 +35,21 @@ final class Chooser {
     namespaces = rules.namespaces();
     book = rules.book();
     ipsOfPartners = book.ipsOfPartners(service);
+    preferred = Stream.concat(former(), new ExternalIps(rules).wanted(service).stream()).toList();
+  }
+
+  /* A claim outranks the annotation, which an older release does not update. */
+  private Stream<ServiceIp> former() {
+    if (!service.ips().isEmpty()) {
+      return Stream.empty();
+    }
+    List<ServiceIp> claimed = book.holds().of(service.key());
+    List<ServiceIp> recorded =
+        RequestedIps.split(service.recordedIps()).stream()
+            .flatMap(text -> Stream.ofNullable(ServiceIp.parse(text)))
+            .toList();
+    return Stream.concat(recorded.stream(), claimed.stream())
+        .sorted(Comparator.comparing(ip -> !claimed.contains(ip)));
   }
 
   Decision choose(List<ServiceIp> requested) {
@@ -48,7 +66,33 @@ final class Chooser {
     if (!cleared.isEmpty() && requestedIps(cleared) instanceof Decision.Write write) {
       return write;
     }
-    return service.requestedPool().isEmpty() ? automatic() : requestedPool();
+    if (book.holds().of(service.key()).stream().anyMatch(this::isUnsettled)) {
+      return new Decision.Wait();
+    }
+    if (!service.requestedPool().isEmpty()) {
+      return requestedPool();
+    }
+    Decision.Write write = withPreferred();
+    return write != null ? write : automatic();
+  }
+
+  /** Returns whether another Service's attempt is in the way. It will meet the claim and end. */
+  private boolean isUnsettled(ServiceIp ip) {
+    return book.holders(ip).isEmpty()
+        && (book.isBlocked(ip)
+            || book.users(ip).stream().anyMatch(other -> book.holds().excludes(other.key(), ip)));
+  }
+
+  /** A preferred IP selects its pool, as a requested one does. */
+  private Decision.@Nullable Write withPreferred() {
+    for (ServiceIp ip : preferred) {
+      Pool pool = table.having(List.of(ip));
+      Decision.Write write = pool == null || closure(pool) != null ? null : bestOf(List.of(pool));
+      if (write != null && write.ips().contains(ip)) {
+        return write;
+      }
+    }
+    return null;
   }
 
   private Decision requestedIps(List<ServiceIp> ips) {
@@ -168,11 +212,13 @@ final class Chooser {
   }
 
   /**
-   * Returns an address of a pool, or null. The Service's own comes first, then that of an earlier
-   * attempt, whose claim may exist, then a sharing partner's, then the first free one.
+   * Returns an address of a pool, or null. The Service's own comes first, then a preferred one,
+   * then that of an earlier attempt, whose claim may exist, then a sharing partner's, then the
+   * first free one. One that is held for a restore comes last.
    */
   @Nullable ServiceIp pick(Pool pool, Family family) {
-    for (List<ServiceIp> ips : List.of(service.ips(), book.planned(service.key()), ipsOfPartners)) {
+    for (List<ServiceIp> ips :
+        List.of(service.ips(), preferred, book.planned(service.key()), ipsOfPartners)) {
       ServiceIp ip = firstUsable(ips, pool, family);
       if (ip != null) {
         return ip;
@@ -184,16 +230,47 @@ final class Chooser {
         return ip;
       }
     }
-    return null;
+    return book.holds()
+        .ips()
+        .filter(ip -> fits(ip, pool, family) && book.holders(ip).isEmpty())
+        .findFirst()
+        .orElse(null);
   }
 
   private @Nullable ServiceIp firstUsable(List<ServiceIp> ips, Pool pool, Family family) {
     return ips.stream()
-        .filter(ip -> Family.of(ip) == family && pool.contains(ip))
-        .filter(ip -> !book.isBlocked(ip) && obstacle(ip) == null)
-        .filter(ip -> book.otherHost(ip) == null || !book.holders(ip).isEmpty())
+        .filter(ip -> fits(ip, pool, family) && !isHeldForAnother(ip))
         .findFirst()
         .orElse(null);
+  }
+
+  private boolean fits(ServiceIp ip, Pool pool, Family family) {
+    return Family.of(ip) == family
+        && pool.contains(ip)
+        && !book.isBlocked(ip)
+        && obstacle(ip) == null
+        && !isInUse(ip);
+  }
+
+  private boolean isInUse(ServiceIp ip) {
+    return book.otherHost(ip) != null && book.holders(ip).isEmpty();
+  }
+
+  private boolean isHeldForAnother(ServiceIp ip) {
+    return book.holds().excludes(service.key(), ip) && book.holders(ip).isEmpty();
+  }
+
+  /** Returns why the Service cannot have {@code ip} of {@code pool}, or null if it can. */
+  @Nullable String refusal(ServiceIp ip, Pool pool) {
+    String closed = closure(pool);
+    String why = closed != null ? closed : obstacle(ip);
+    if (why != null) {
+      return why;
+    }
+    if (isInUse(ip)) {
+      return "another host answers for it: " + book.otherHost(ip);
+    }
+    return book.isBlocked(ip) || isHeldForAnother(ip) ? "its claim names another Service" : null;
   }
 
   private @Nullable String obstacle(ServiceIp ip) {
@@ -208,9 +285,21 @@ final class Chooser {
         return "Service " + other.key() + " has " + ip + ", and " + conflict;
       }
     }
+    for (Service other : book.naming(ip)) {
+      if (yieldsTo(other, ip)) {
+        return "Service " + other.key() + " has " + ip + " in spec.externalIPs";
+      }
+    }
     return others.size() < Sharing.HOLDERS_MAX
         ? null
         : Sharing.HOLDERS_MAX + " Services share " + ip + ", which is the limit";
+  }
+
+  /* Any user can name any address, so that takes it from no holder and no older Service. */
+  private boolean yieldsTo(Service naming, ServiceIp ip) {
+    boolean first =
+        service.spec().externalIps().contains(ip) && Service.BY_AGE.compare(service, naming) <= 0;
+    return !first && !service.ips().contains(ip) && !naming.ips().contains(ip);
   }
 
   private @Nullable String closure(Pool pool) {

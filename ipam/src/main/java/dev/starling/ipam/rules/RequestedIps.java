@@ -23,7 +23,7 @@ record RequestedIps(List<ServiceIp> ips, @Nullable String error) {
   private static final String FIELD = "spec.loadBalancerIP";
 
   /** The speakers announce no Service with more. */
-  private static final int IPS_MAX = 16;
+  static final int IPS_MAX = 16;
 
   private static final Set<String> DHCP = Set.of("0.0.0.0", "::");
 

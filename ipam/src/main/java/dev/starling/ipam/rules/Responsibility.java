@@ -13,12 +13,22 @@ import org.jspecify.annotations.Nullable;
  * @param classes the values of {@code loadBalancerClass}; an empty text stands for none
  * @param others for each load balancer, a clause that says why it may still run, or an empty text
  *     if it is gone. It has no entry until that is known
+ * @param externalIps whether a Service also gets the addresses of its {@code spec.externalIPs}
  */
-public record Responsibility(List<String> classes, Map<Origin, String> others) {
+public record Responsibility(
+    List<String> classes, Map<Origin, String> others, boolean externalIps) {
 
   /** Returns the responsibility in a cluster where no other load balancer runs. */
   public static Responsibility alone(List<String> classes) {
-    return new Responsibility(classes, Map.of(Origin.KUBE_VIP, "", Origin.CILIUM, ""));
+    return new Responsibility(classes, Map.of(Origin.KUBE_VIP, "", Origin.CILIUM, ""), false);
+  }
+
+  public Responsibility withOthers(Map<Origin, String> next) {
+    return new Responsibility(classes, next, externalIps);
+  }
+
+  public Responsibility withExternalIps(boolean allowed) {
+    return new Responsibility(classes, others, allowed);
   }
 
   boolean covers(Service service) {
@@ -26,7 +36,7 @@ public record Responsibility(List<String> classes, Map<Origin, String> others) {
   }
 
   boolean coversClass(Service service) {
-    return classes.contains(service.spec().loadBalancerClass());
+    return service.spec().loadBalancer() && classes.contains(service.spec().loadBalancerClass());
   }
 
   boolean isKnown(Service service) {

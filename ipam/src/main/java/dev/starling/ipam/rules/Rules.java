@@ -22,6 +22,9 @@ public record Rules(
 
   /** Returns the decision for a Service that is in the book. */
   public Decision decide(Service service) {
+    if (!service.spec().loadBalancer()) {
+      return reportExternalIps(service);
+    }
     if (!responsibility.coversClass(service)) {
       return otherClass(service);
     }
@@ -31,7 +34,9 @@ public record Rules(
     String mark = foreignMark(service);
     if (mark != null) {
       return new Refuse(
-          Cause.FOREIGN, "OtherAllocator", "Starling leaves this Service alone: it has " + mark);
+          Cause.FOREIGN,
+          "OtherAllocator",
+          "Starling leaves this Service alone: it has " + mark + takeover(service));
     }
     RequestedIps requested = RequestedIps.of(service);
     String error = requested.error() != null ? requested.error() : familyError(service);
@@ -45,7 +50,25 @@ public record Rules(
     if (service.ips().isEmpty()) {
       return chooser.choose(requested.ips());
     }
-    return new Adoption(this).temper(service, review(service, requested.ips(), chooser));
+    Decision decision =
+        new Adoption(this).temper(service, review(service, requested.ips(), chooser));
+    return decision instanceof Decision.Leave ? reportExternalIps(service) : decision;
+  }
+
+  /* An allocator that is removed leaves its status behind, and nothing shows that it is gone. */
+  private String takeover(Service service) {
+    String mark = responsibility.foreignMark(service);
+    if (mark != null && !mark.endsWith("in its status")) {
+      return "";
+    }
+    return (". Once that allocator is off, run: kubectl -n %s patch service %s --subresource=status"
+            + " --type=merge -p '{\"status\":{\"loadBalancer\":null}}'")
+        .formatted(service.key().namespace(), service.key().name());
+  }
+
+  /** Returns the Warning about an external IP that the Service does not get, or else no action. */
+  public Decision reportExternalIps(Service service) {
+    return new ExternalIps(this).report(service);
   }
 
   /** Returns whether the Service is this allocator's. */
@@ -71,6 +94,9 @@ public record Rules(
             service,
             RequestedIps.isFreeForm(service) ? service.ips() : List.of(),
             new Chooser(service, this));
+    if (review.equals(new ExternalIps(this).trimmed(service, List.of()))) {
+      return review;
+    }
     return review instanceof Decision.Write write && write.withdrawal() != null
         ? new Decision.Write(List.of(), "", write.withdrawal())
         : invalid(error);
@@ -106,7 +132,8 @@ public record Rules(
       return mark;
     }
     List<ServiceIp> ips = service.ips();
-    if (ips.isEmpty() || !service.recordedPool().isEmpty()) {
+    // A controller may have removed the annotation from IPs that Starling gave.
+    if (ips.isEmpty() || !service.recordedPool().isEmpty() || !book.tenure(service).inherited()) {
       return null;
     }
     if (ips.stream().anyMatch(book::isReserved)) {
@@ -133,8 +160,13 @@ public record Rules(
   }
 
   private Decision review(Service service, List<ServiceIp> requested, Chooser chooser) {
+    var external = new ExternalIps(this);
+    Decision.Write trimmed = external.trimmed(service, requested);
+    if (trimmed != null && trimmed.withdrawal() != null && !book.tenure(service).inherited()) {
+      return replace(service, trimmed.withdrawal(), trimmed);
+    }
     Pool pool = table.having(service.ips());
-    Withdrawal withdrawal = ownCause(service, requested, pool);
+    Withdrawal withdrawal = ownCause(service, external.own(service, requested), requested, pool);
     if (withdrawal == null) {
       var adoption = new Adoption(this);
       withdrawal =
@@ -166,8 +198,8 @@ public record Rules(
 
   /** Returns what the user has changed on the Service that its IPs do not fit, or null. */
   private static @Nullable Withdrawal ownCause(
-      Service service, List<ServiceIp> requested, @Nullable Pool pool) {
-    List<Family> held = service.ips().stream().map(Family::of).sorted().toList();
+      Service service, List<ServiceIp> own, List<ServiceIp> requested, @Nullable Pool pool) {
+    List<Family> held = own.stream().map(Family::of).sorted().toList();
     List<Family> families = service.spec().families().stream().sorted().toList();
     String wanted = service.requestedPool();
     boolean anyFamilies = !requested.isEmpty() && RequestedIps.isFreeForm(service);
@@ -176,7 +208,7 @@ public record Rules(
         && !held.equals(families)
         && !(held.size() == 1 && prefersDualStack(service))) {
       why = "the Service's IP families are " + families;
-    } else if (!requested.isEmpty() && !Set.copyOf(requested).equals(Set.copyOf(service.ips()))) {
+    } else if (!requested.isEmpty() && !Set.copyOf(requested).equals(Set.copyOf(own))) {
       why = "the Service requests " + requested;
     } else if (!wanted.isEmpty()
         && !wanted.equals(service.recordedPool())
@@ -218,6 +250,13 @@ public record Rules(
 
   /* A deleted pool can be created again, but a renumbered Service does not get its IP back. */
   private Decision keptWithoutPool(Service service, @Nullable Pool having) {
+    if (service.recordedPool().isEmpty() && having == null) {
+      return kept(
+          "The Service keeps "
+              + service.ips()
+              + ", which is not announced: no pool has it."
+              + " Extend a pool, or request an IP of one");
+    }
     String pool = RequestedIps.quoted(service.recordedPool());
     boolean replaced = service.recordedInSettings() && !table.pools().fromSettings();
     String cause =
@@ -242,7 +281,7 @@ public record Rules(
     return new Refuse(Cause.KEPT, "IPKept", text);
   }
 
-  /** Adds a missing family from the same pool, and records the pool's name. */
+  /** Adds a missing family or an external IP from the same pool, and records the pool's name. */
   private Decision complete(Service service, Pool pool, boolean mayAdd, Chooser chooser) {
     List<ServiceIp> ips = service.ips();
     if (table.faultOf(pool.name()) != null) {
@@ -251,13 +290,17 @@ public record Rules(
     Family missing = ips.getFirst().isIpv6() ? Family.IPV4 : Family.IPV6;
     boolean incomplete =
         mayAdd
-            && ips.size() == 1
+            && ips.stream().map(Family::of).noneMatch(missing::equals)
             && prefersDualStack(service)
             && namespaces.exclusion(pool, service) == null;
     ServiceIp added = incomplete ? chooser.pick(pool, missing) : null;
+    if (added == null) {
+      added = new ExternalIps(this).next(service, chooser);
+    }
     if (added != null) {
       // The election hashes the first IP, so it stays first.
-      return new Decision.Write(List.of(ips.getFirst(), added), pool.name(), null);
+      return new Decision.Write(
+          Stream.concat(ips.stream(), Stream.of(added)).toList(), pool.name(), null);
     }
     if (!pool.name().equals(service.recordedPool())
         || !isFromCurrentSource(service)

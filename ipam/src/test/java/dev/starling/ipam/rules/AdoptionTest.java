@@ -89,15 +89,15 @@ class AdoptionTest extends RulesCase {
         .startsWith("kept")
         .contains("not announced");
     assertThat(decide(web.servedBy(origin, "10.0.0.2"))).isEqualTo("lan [10.0.0.2]");
-    responsibility = new Responsibility(List.of(""), Map.of());
+    responsibility = responsibility.withOthers(Map.of());
     assertThat(decide(web)).isEqualTo("wait");
-    responsibility = new Responsibility(List.of(""), Map.of(origin, "it runs"));
+    responsibility = responsibility.withOthers(Map.of(origin, "it runs"));
     assertThat(decide(web)).startsWith("foreign").endsWith(", and it runs");
   }
 
   @Test
   void aServiceThatKubeVipOnlyAnnouncesStaysStarlings() {
-    responsibility = new Responsibility(List.of(""), Map.of(KUBE_VIP, "it runs"));
+    responsibility = responsibility.withOthers(Map.of(KUBE_VIP, "it runs"));
     assertThat(decide(web.servedBy(KUBE_VIP).holding("lan", "10.0.0.1"))).isEqualTo("leave");
     assertThat(decide(web.requesting("10.0.0.2"))).startsWith("lan [10.0.0.2] since");
   }

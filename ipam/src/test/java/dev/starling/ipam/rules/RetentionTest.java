@@ -129,7 +129,9 @@ class RetentionTest extends RulesCase {
   void aServiceOfAnotherAllocatorIsLeftAlone() {
     assertThat(decide(service("a").holding("", "10.9.9.9").requesting("10.0.0.1")))
         .isEqualTo(
-            "foreign: Starling leaves this Service alone: it has [10.9.9.9] from outside the pools");
+            "foreign: Starling leaves this Service alone: it has [10.9.9.9] from outside the pools."
+                + " Once that allocator is off, run: kubectl -n default patch service a"
+                + " --subresource=status --type=merge -p '{\"status\":{\"loadBalancer\":null}}'");
     assertThat(decide(service("a").with(s -> s.foreignMark = "a label"))).endsWith("has a label");
     assertThat(decide(service("a").holding("", "10.0.0.1"))).isEqualTo("lan [10.0.0.1]");
     book.reserve(Set.copyOf(ips("10.0.0.1", "10.0.0.2")));

@@ -172,6 +172,36 @@ public final class RealApi {
     running.remove(process);
   }
 
+  /** Copies etcd's data, as a snapshot of its disk would. */
+  public void backUp() throws IOException, InterruptedException {
+    String etcd = Long.toString(running.getFirst().pid());
+    command("kill", "-STOP", etcd);
+    try {
+      command("cp", "-a", "etcd", "backup");
+    } finally {
+      command("kill", "-CONT", etcd);
+    }
+  }
+
+  /** Returns to the state of {@link #backUp}, with its resource versions. */
+  public void restore() throws IOException, InterruptedException {
+    endAll();
+    for (Process process : running) {
+      process.waitFor();
+    }
+    running.clear();
+    command("rm", "-r", "etcd");
+    command("mv", "backup", "etcd");
+    startEtcd();
+    startServer();
+  }
+
+  private void command(String... words) throws IOException, InterruptedException {
+    if (new ProcessBuilder(words).directory(folder.toFile()).start().waitFor() != 0) {
+      throw new IOException(String.join(" ", words) + " has failed");
+    }
+  }
+
   /** Stops or continues the API server: its sockets stay open. */
   void signalServer(String signal) throws IOException, InterruptedException {
     String pid = Long.toString(Objects.requireNonNull(server).pid());

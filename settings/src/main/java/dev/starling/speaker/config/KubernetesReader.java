@@ -75,9 +75,21 @@ final class KubernetesReader {
         text(section.get(KubernetesSettings.CACHE_FILE)),
         isOff(autoRotate) ? null : autoRotate.duration(),
         assign,
+        externalIps(section, assign),
         generateKey,
         deadNodes,
         allServices);
+  }
+
+  private static boolean externalIps(Section section, boolean assign) {
+    boolean allowed = section.isSet(AssignTable.EXTERNAL_IPS);
+    if (allowed && !assign) {
+      section.fault(
+          AssignTable.EXTERNAL_IPS,
+          "needs kubernetes.assign",
+          "turn that on, or remove this setting");
+    }
+    return allowed;
   }
 
   private static List<String> classes(Section section) {

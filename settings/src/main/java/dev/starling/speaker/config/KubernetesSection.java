@@ -33,6 +33,7 @@ public record KubernetesSection(
     @Nullable String cacheFile,
     @Nullable Duration autoRotate,
     boolean assign,
+    boolean externalIps,
     boolean generateKey,
     DeadNodeMode deadNodes,
     boolean deadNodesAllServices) {

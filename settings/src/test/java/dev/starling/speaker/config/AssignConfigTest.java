@@ -39,6 +39,7 @@ class AssignConfigTest {
               serviceSelectors:
                 - matchExpressions:
                     - {key: tier, operator: In, values: [edge, ""]}
+        externalIPs: false
       """;
 
   private static final Map<String, String> ALL_SET =
@@ -109,6 +110,15 @@ class AssignConfigTest {
     assertThat(good(file, Map.of()).restartGrace()).isZero();
     assertThat(good(file + line, Map.of("STARLING_RESTART_GRACE", "30s")).restartGrace())
         .hasSeconds(seconds);
+  }
+
+  @Test
+  void externalIpsAreOffByDefaultAndNeedTheAllocator() {
+    String file = "keyFile: key\nkubernetes: {externalIPs: true}";
+
+    assertThat(kubernetes(good(FULL, Map.of())).externalIps()).isFalse();
+    assertThat(kubernetes(good(file, ALL_SET)).externalIps()).isTrue();
+    assertThat(faults(file, Map.of()).toString()).contains("needs kubernetes.assign");
   }
 
   @Test

@@ -61,6 +61,7 @@ public final class Assigner implements AutoCloseable {
   private final Semaphore wakeUps = new Semaphore(0);
   private volatile Role role = Role.NONE;
   private volatile List<PoolSpec> settingsPools = List.of();
+  private volatile boolean externalIps;
   private volatile @Nullable ClusterFacts cluster;
   private volatile AllocatorStatus status;
 
@@ -117,6 +118,12 @@ public final class Assigner implements AutoCloseable {
 
   public void setSettingsPools(List<PoolSpec> pools) {
     settingsPools = List.copyOf(pools);
+    wakeUps.release();
+  }
+
+  /** Sets whether Services get the addresses of their {@code spec.externalIPs}. */
+  public void allowExternalIps(boolean allowed) {
+    externalIps = allowed;
     wakeUps.release();
   }
 
@@ -191,6 +198,7 @@ public final class Assigner implements AutoCloseable {
       List<Input> inputs = new ArrayList<>();
       ClusterFacts facts = cluster;
       followRole(inputs);
+      inputs.add(new Input.ExternalIpsAllowed(externalIps));
       Watches open = watches;
       if (open != null && facts != null) {
         checkCluster();

@@ -241,23 +241,6 @@ class AssignerIT {
   }
 
   @Test
-  void aRestartWritesToNoServiceAndReleasesWhatWasDeletedMeanwhile() throws IOException {
-    cluster.createPool("lan", "{'addresses':['192.0.2.10-192.0.2.12']}");
-    TestSpeaker first = leader();
-    cluster.createService("gone");
-    cluster.awaitIps("gone", "192.0.2.10");
-    cluster.createService("stays");
-    cluster.awaitIps("stays", "192.0.2.11");
-    first.close();
-    cluster.server.delete(SERVICES + "/gone");
-    Service before = cluster.service("stays");
-
-    leader();
-    await().until(() -> cluster.claims().size() == 1);
-    assertThat(cluster.service("stays")).isEqualTo(before);
-  }
-
-  @Test
   void aFaultyOrDeletedPoolTakesNoIpAway() throws IOException {
     cluster.createPool("spare", "{'addresses':['192.0.2.20/32'],'autoAssign':false}");
     cluster.createPool("typo", "{'addresses':['192.0.2.10/31']}");

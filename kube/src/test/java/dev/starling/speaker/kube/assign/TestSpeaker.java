@@ -11,8 +11,10 @@ import dev.starling.speaker.kube.ApiConnection;
 import dev.starling.speaker.kube.KubeAccess;
 import dev.starling.speaker.kube.KubeSettings;
 import dev.starling.speaker.kube.KubeSource;
+import dev.starling.speaker.kube.KubeTimes;
 import dev.starling.speaker.kube.model.Snapshot;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,20 +34,26 @@ final class TestSpeaker implements AutoCloseable {
   /** Starts one. The assigner has a connection of its own, so that its requests can be counted. */
   TestSpeaker(KubeAccess access, Role role, UnaryOperator<Function<Request, Reply>> decorator)
       throws IOException {
+    this(access, role, decorator, AssignCluster.TIMES);
+  }
+
+  TestSpeaker(
+      KubeAccess access,
+      Role role,
+      UnaryOperator<Function<Request, Reply>> decorator,
+      KubeTimes times)
+      throws IOException {
     api = new ApiConnection(access, AssignCluster.TIMES);
     sourceApi = new ApiConnection(access, AssignCluster.TIMES);
     var settings =
         new KubeSettings(
-            AssignCluster.HOME,
-            AssignCluster.HOME,
-            "app=none",
-            new TreeSet<>(),
-            AssignCluster.TIMES);
+            AssignCluster.HOME, AssignCluster.HOME, "app=none", new TreeSet<>(), times);
     source = new KubeSource(sourceApi, settings, this::accept, Throwable::printStackTrace);
     assigner =
         new Assigner(
             api,
-            AssignCluster.options("n1"),
+            new AssignOptions(
+                "n1", AssignCluster.HOME, AssignCluster.HOME, List.of(""), true, times),
             () -> source.status().kinds(),
             () -> Set.of(ServiceIp.of(GATEWAY)),
             null,
@@ -57,6 +65,10 @@ final class TestSpeaker implements AutoCloseable {
 
   private void accept(Snapshot snapshot) {
     assigner.setCluster(ClusterFacts.of(snapshot));
+  }
+
+  boolean isConnected() {
+    return source.status().connected();
   }
 
   void awaitActive() {

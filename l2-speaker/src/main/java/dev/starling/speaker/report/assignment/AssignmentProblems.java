@@ -3,6 +3,7 @@ package dev.starling.speaker.report.assignment;
 import dev.starling.ipam.AllocatorStatus;
 import dev.starling.ipam.model.Finding;
 import dev.starling.membership.Problem;
+import dev.starling.speaker.status.why.KubernetesReasons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -45,7 +46,11 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
     UNMET(
         "request_invalid",
         "keeps its IP, but its request is invalid",
-        "Correct what the Service requests.");
+        "Correct what the Service requests."),
+    EXTERNAL(
+        "external_ip",
+        "has an external IP in a pool that is not announced",
+        KubernetesReasons.finding(Finding.Cause.EXTERNAL_IP.word()).remedy());
 
     private final String cause;
     private final String predicate;
@@ -116,7 +121,8 @@ public final class AssignmentProblems implements Supplier<List<Problem>> {
       case REQUEST_FAILED -> Kind.FAILING;
       case CONTESTED -> Kind.CONTESTED;
       case KEPT -> Kind.KEPT;
-      case FAMILY_MISSING, FOREIGN -> null;
+      case EXTERNAL_IP -> Kind.EXTERNAL;
+      case FAMILY_MISSING, FOREIGN, EXTERNAL_IP_OUTSIDE_POOLS -> null;
     };
   }
 

@@ -33,6 +33,7 @@ final class AssignFeed implements AutoCloseable {
   private final long nodeHash;
   private final Supplier<Set<ServiceIp>> gateways;
   private List<PoolSpec> pools;
+  private boolean externalIps;
   private List<MemberId> members = List.of();
   private Set<String> nodes = Set.of();
   private boolean leader;
@@ -43,6 +44,12 @@ final class AssignFeed implements AutoCloseable {
     node = config.node();
     nodeHash = MemberId.hash(node);
     pools = ClusterRules.pools(config);
+    externalIps = allowsExternalIps(config);
+  }
+
+  private static boolean allowsExternalIps(SpeakerSettings config) {
+    KubernetesSection kubernetes = config.kubernetes();
+    return kubernetes != null && kubernetes.externalIps();
   }
 
   static Set<ServiceIp> hostGateways() {
@@ -67,6 +74,7 @@ final class AssignFeed implements AutoCloseable {
     synchronized (this) {
       assigner = started;
       started.setSettingsPools(pools);
+      started.allowExternalIps(externalIps);
       started.setRole(role());
     }
     started.start();
@@ -84,8 +92,10 @@ final class AssignFeed implements AutoCloseable {
     List<PoolSpec> next = ClusterRules.pools(config);
     synchronized (this) {
       pools = next;
+      externalIps = allowsExternalIps(config);
       if (assigner != null) {
         assigner.setSettingsPools(next);
+        assigner.allowExternalIps(externalIps);
       }
     }
   }

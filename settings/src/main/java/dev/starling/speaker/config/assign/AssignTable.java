@@ -49,6 +49,11 @@ public final class AssignTable {
           .doc(
               "Assign IPs from the pools to Services of type LoadBalancer. Needs the rights of the"
                   + " kustomize component `assign`.");
+  public static final Setting EXTERNAL_IPS =
+      ROWS.flag("externalIPs")
+          .doc(
+              "Assign and announce the `spec.externalIPs` of a Service of type LoadBalancer, if a"
+                  + " pool has them. Needs `assign`.");
   public static final Setting GENERATE_KEY =
       ROWS.flag("generateKey")
           .fromVariable(Variables.GENERATE_KEY, "false")

@@ -2,6 +2,10 @@ package dev.starling.speaker.status.why;
 
 /** The reasons why a Service has no IP or is not announced, and why a Node is no candidate. */
 public final class KubernetesReasons {
+  private static final String CLEAR_STATUS =
+      "clear the status: kubectl -n NAMESPACE patch service NAME --subresource=status --type=merge"
+          + " -p '{\"status\":{\"loadBalancer\":null}}'.";
+
   private KubernetesReasons() {}
 
   /** Explains a state of a Node, as the election or a route spells it. */
@@ -77,18 +81,21 @@ public final class KubernetesReasons {
       case "noIPAllocated" ->
           new Reason(
               "no allocator has given it an IP",
-              "Turn on kubernetes.assign, or read the Service's Events.");
+              "Turn on kubernetes.assign (Helm: assign=true; kustomize: the component assign), or"
+                  + " check the allocator that should assign it.");
       case "tooManyIPs" -> new Reason("it has more than 16 IPs", "Split the Service.");
       case "invalidIP" ->
           new Reason(
               "an entry of its status is no IP",
               "Remove the controller that writes this status, or give it its own"
-                  + " loadBalancerClass.");
+                  + " loadBalancerClass. Then "
+                  + CLEAR_STATUS);
       case "ipNotAllowed" ->
           new Reason(
               "no single pool has all of its IPs",
-              "Add the range to a pool. If these are node addresses on k3s, use --disable"
-                  + " servicelb.");
+              "Add the range to a pool. If another allocator wrote them, turn it off (on k3s:"
+                  + " --disable servicelb), and "
+                  + CLEAR_STATUS);
       case "unusableIP" ->
           new Reason(
               "its IP is a loopback, multicast, unspecified or broadcast address",
@@ -163,12 +170,24 @@ public final class KubernetesReasons {
       case "foreign" ->
           new Reason(
               "another allocator manages it",
-              "If Starling should assign its IP, remove that allocator, and then any mark that"
-                  + " the Event names.");
+              "If Starling should assign its IP, remove that allocator and any mark that the Event"
+                  + " names. If the mark is in the status, "
+                  + CLEAR_STATUS);
       case "contested" ->
           new Reason(
               "another allocator overwrites its IPs",
               "Remove the other allocator, or give each its own loadBalancerClass.");
+      case "externalIP" ->
+          new Reason(
+              "an address of its spec.externalIPs is not announced",
+              "Give the Service type: LoadBalancer and a free address, and set"
+                  + " kubernetes.externalIPs: true. Or remove the address from the Service or"
+                  + " the pool.");
+      case "externalIPOutsidePools" ->
+          new Reason(
+              "no pool has an address of its spec.externalIPs",
+              "Add the address to the Service's pool, and set kubernetes.externalIPs: true, unless"
+                  + " something else delivers it to the nodes.");
       case "requestFailed" ->
           new Reason(
               "the API server refuses a request, or does not answer",

@@ -9,6 +9,7 @@ import dev.starling.ipam.model.Usage;
 import dev.starling.speaker.kube.inputs.JsonBody;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The bodies of the allocator's writes. Every patch is a JSON merge patch. */
 public final class Bodies {
@@ -48,6 +49,11 @@ public final class Bodies {
         JsonBody.of(Annotations.PREFIX + Annotations.FROM_POOL, pool)
             .with(Annotations.OLD_PREFIX + Annotations.FROM_POOL, null)
             .with(Annotations.POOL_SOURCE, source)
+            .with(
+                Annotations.ASSIGNED,
+                ips.isEmpty()
+                    ? null
+                    : ips.stream().map(ServiceIp::text).collect(Collectors.joining(",")))
             .with(Annotations.ORIGIN, write.origin().isEmpty() ? null : write.origin())
             .with(Annotations.FENCE, null);
     List<JsonBody> ingress = ips.stream().map(ip -> JsonBody.of("ip", ip.text())).toList();

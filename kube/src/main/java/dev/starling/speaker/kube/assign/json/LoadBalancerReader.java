@@ -26,12 +26,20 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads Services for the allocator. Only those of type LoadBalancer are kept. For one thread. */
+/**
+ * Reads Services for the allocator. It keeps those of type LoadBalancer, and of the others only
+ * their external IPs. For one thread.
+ */
 public final class LoadBalancerReader implements ObjectReader<Service> {
   private static final String PURELB = "purelb.io/allocated-by";
 
   /** The spec, and the allocator's own entries for a Service. */
   private static final int EXTRA_BYTES = 500;
+
+  /** Without a limit, one Service could fill the memory and stop assigning for the cluster. */
+  private static final int EXTERNAL_IPS_MAX = 256;
+
+  private static final int EXTERNAL_IP_BYTES = 250;
 
   private final Shared<String> shared = new Shared<>();
 
@@ -44,14 +52,17 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
       return null;
     }
     var bare = new ApiObject<Service>(metadata.name(), metadata.version(), null);
-    if (!draft.type.equals("LoadBalancer")) {
+    boolean loadBalancer = draft.type.equals("LoadBalancer");
+    if (!loadBalancer && draft.externalIps.isEmpty()) {
       return bare;
     }
     // A write on condition of version 0 is unconditional.
     if (ApiObject.placeOf(metadata.version()) <= 0 || metadata.uid().isEmpty()) {
       return bare.without(ReadFault.UNREADABLE);
     }
-    return new ApiObject<>(bare.name(), bare.version(), draft.service(), draft.bytes(), null);
+    return loadBalancer
+        ? new ApiObject<>(bare.name(), bare.version(), draft.service(), draft.bytes(), null)
+        : new ApiObject<>(bare.name(), bare.version(), draft.otherType(), draft.leastBytes(), null);
   }
 
   private final class Draft {
@@ -64,6 +75,7 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
     private boolean local;
     private String clusterIp = "";
     private List<String> clusterIps = List.of();
+    private List<ServiceIp> externalIps = List.of();
     private List<String> ports = List.of();
     private SortedMap<String, String> selector = Collections.emptySortedMap();
     private List<SortedMap<String, String>> ingress = List.of();
@@ -85,6 +97,9 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
         case "externalTrafficPolicy" -> local = Json.textOrEmpty(json).equals("Local");
         case "clusterIP" -> clusterIp = Json.textOrEmpty(json);
         case "clusterIPs" -> clusterIps = Json.texts(json);
+        case "externalIPs" ->
+            externalIps =
+                parse(Json.texts(json)).stream().distinct().limit(EXTERNAL_IPS_MAX).toList();
         case "ports" -> ports = Json.list(json, Draft::port);
         case "selector" -> selector = Json.map(json, _ -> true);
         default -> {}
@@ -146,7 +161,9 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
                 default -> Service.FamilyPolicy.SINGLE_STACK;
               },
               Set.copyOf(ports),
-              local ? Map.copyOf(selector) : Map.of());
+              local ? Map.copyOf(selector) : Map.of(),
+              true,
+              externalIps);
       return new Service(
           new ServiceKey(metadata.name().namespace(), metadata.name().name()),
           metadata.uid(),
@@ -160,6 +177,34 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
           new Leftovers(
               conditions.stream().filter(Leftovers.CONDITIONS::contains).distinct().toList(),
               metadata.awaitedFinalizers()));
+    }
+
+    Service otherType() {
+      var spec =
+          new Service.Spec(
+              "",
+              "",
+              List.of(),
+              Service.FamilyPolicy.SINGLE_STACK,
+              Set.of(),
+              Map.of(),
+              false,
+              externalIps);
+      return new Service(
+          new ServiceKey(metadata.name().namespace(), metadata.name().name()),
+          metadata.uid(),
+          ApiObject.placeOf(metadata.version()),
+          metadata.created(),
+          Collections.emptySortedMap(),
+          Map.of(),
+          spec,
+          List.of(),
+          "",
+          Leftovers.NONE);
+    }
+
+    long leastBytes() {
+      return EXTRA_BYTES + (long) EXTERNAL_IP_BYTES * externalIps.size();
     }
 
     private static List<ServiceIp> parse(List<String> texts) {
@@ -186,7 +231,7 @@ public final class LoadBalancerReader implements ObjectReader<Service> {
 
     long bytes() {
       return metadata.bytes()
-          + EXTRA_BYTES
+          + leastBytes()
           + Weight.of(List.of(loadBalancerClass, loadBalancerIp))
           + Weight.of(ports)
           + Weight.of(unknown)

@@ -58,7 +58,9 @@ class ReadersTest {
                     List.of(Family.IPV6, Family.IPV4),
                     Service.FamilyPolicy.PREFER_DUAL_STACK,
                     Set.of("TCP/80", "UDP/53"),
-                    Map.of("app", "web")),
+                    Map.of("app", "web"),
+                    true,
+                    List.of()),
                 List.of(ServiceIp.of("2001:db8::1"), ServiceIp.of("192.0.2.1")),
                 "",
                 Leftovers.NONE));
@@ -106,6 +108,19 @@ class ReadersTest {
         "{'metadata':{'name':'a'},'spec':{'containers':[{%s}]},'status':{'phase':'%s'}}"
             .formatted(container, phase);
     assertThat(kept(new KubeVipPodReader(), pod) != null).isEqualTo(counts);
+  }
+
+  @Test
+  void aServiceOfAnotherTypeKeepsOnlyItsExternalIps() throws IOException {
+    String json =
+        seed("service")
+            .replace("LoadBalancer'", "NodePort','externalIPs':['192.0.2.7','x','192.0.2.7']");
+    Service service = service(json);
+    assertThat(service.spec().externalIps()).containsExactly(ServiceIp.of("192.0.2.7"));
+    assertThat(service.isPending()).isFalse();
+    assertThat(service.ips()).isEmpty();
+    assertThat(service.annotations()).isEmpty();
+    AssignCheck.check(json.replace('\'', '"'));
   }
 
   @Test
