@@ -45,6 +45,9 @@ final class Workload {
         ports: [{name: connections, port: 7777, protocol: TCP}, {name: streams, port: 7778}]
       """;
 
+  /** Where the echo's class lies on a class path. */
+  static final String ECHO_PATH = Echo.class.getName().replace('.', '/') + ".class";
+
   private Workload() {}
 
   /** A Pod of the echo on each node, and both Services. */
@@ -54,11 +57,20 @@ final class Workload {
 
   /** A Pod of the echo on each node. */
   static String echoPods() {
-    String path = Echo.class.getName().replace('.', '/') + ".class";
-    try (InputStream in = Echo.class.getResourceAsStream("/" + path)) {
+    return echoClass() + "---\n" + daemonSet();
+  }
+
+  /** The ConfigMap from which a Pod gets the echo's class. */
+  static String echoClass() {
+    try (InputStream in = Echo.class.getResourceAsStream("/" + ECHO_PATH)) {
       byte[] bytes = Objects.requireNonNull(in).readAllBytes();
-      String code = Base64.getEncoder().encodeToString(bytes);
-      return objects(code, Echo.class.getName(), path);
+      return """
+          apiVersion: v1
+          kind: ConfigMap
+          metadata: {name: echo, namespace: default}
+          binaryData: {class: %s}
+          """
+          .formatted(Base64.getEncoder().encodeToString(bytes));
     } catch (IOException e) {
       throw new LabException("cannot read the echo's class", e);
     }
@@ -103,13 +115,8 @@ final class Workload {
         .collect(Collectors.joining(",", "{\"status\":{\"loadBalancer\":{\"ingress\":[", "]}}}"));
   }
 
-  private static String objects(String code, String type, String path) {
+  private static String daemonSet() {
     return """
-        apiVersion: v1
-        kind: ConfigMap
-        metadata: {name: echo, namespace: default}
-        binaryData: {class: %1$s}
-        ---
         apiVersion: apps/v1
         kind: DaemonSet
         metadata: {name: echo, namespace: default}
@@ -125,7 +132,7 @@ final class Workload {
                   image: localhost/starling:dev
                   imagePullPolicy: Never
                   command: [/opt/java/bin/java, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -Xmx16m]
-                  args: [-XX:-UsePerfData, -cp, /echo, %2$s, $(NODE)]
+                  args: [-XX:-UsePerfData, -cp, /echo, %s, $(NODE)]
                   env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
                   # Without a request the Pod gets almost no CPU time on a busy node.
                   resources: {requests: {cpu: 250m}}
@@ -133,8 +140,8 @@ final class Workload {
                   volumeMounts: [{name: echo, mountPath: /echo}]
               volumes:
                 - name: echo
-                  configMap: {name: echo, items: [{key: class, path: %3$s}]}
+                  configMap: {name: echo, items: [{key: class, path: %s}]}
         """
-        .formatted(code, type, path);
+        .formatted(Echo.class.getName(), ECHO_PATH);
   }
 }

@@ -169,6 +169,7 @@ class KubeLabIT {
   }
 
   @Test
+  @Tag("long")
   @Order(Integer.MAX_VALUE)
   void aRolloutMovesNoIpAndBreaksNoConnectionThoughTheKeyChanges() {
     List<String> before = keys();

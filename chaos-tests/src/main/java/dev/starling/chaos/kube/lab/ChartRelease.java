@@ -1,0 +1,120 @@
+package dev.starling.chaos.kube.lab;
+
+import dev.starling.chaos.kube.ControlPlane;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.LabException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The speakers as a Helm release, with the values of the README's install. */
+final class ChartRelease {
+  private static final Pattern INSTALL = Pattern.compile("(?m)^helm install (.*\\\\\\n)*.*");
+  private static final Pattern VALUE = Pattern.compile("--set '?([^\\s']+)");
+
+  private final ControlPlane plane;
+  private final Path helm;
+  private final Path home;
+
+  ChartRelease(ControlPlane plane, Path helm) {
+    this.plane = plane;
+    this.helm = helm;
+    home = plane.setup().tools().home();
+  }
+
+  /** Returns the values that a README sets, without its example's addresses and image. */
+  static List<String> valuesIn(String readme) {
+    Matcher command = INSTALL.matcher(readme);
+    if (!command.find()) {
+      throw new LabException("the README has no line that starts with 'helm install'");
+    }
+    return VALUE
+        .matcher(command.group())
+        .results()
+        .map(value -> value.group(1))
+        .filter(value -> !value.startsWith("addresses=") && !value.startsWith("image."))
+        .toList();
+  }
+
+  /** Installs the chart with a pool of these ranges, and returns the README's other values. */
+  List<String> install(List<String> ranges) {
+    List<String> values;
+    try {
+      values = valuesIn(Files.readString(home.resolve("README.md")));
+    } catch (IOException e) {
+      throw new LabException("cannot read the README", e);
+    }
+    List<String> flags = new ArrayList<>();
+    flags.add("--create-namespace");
+    flags.add("--set=addresses={" + String.join(",", ranges) + "}");
+    values.forEach(value -> flags.add("--set=" + value));
+    run("install", flags);
+    return values;
+  }
+
+  /** Changes the Pod template, as a new image does, which starts a rollout. */
+  void upgrade() {
+    run("upgrade", List.of("--reuse-values", "--set-string=podAnnotations.at=" + Instant.now()));
+  }
+
+  void awaitRollout() {
+    kubectl("rollout", "status", "daemonset/starling-speaker", "--timeout=170s");
+  }
+
+  /** Returns the UIDs of the speakers' Pods. */
+  List<String> pods() {
+    return List.of(
+        kubectl("get", "pods", "--output=jsonpath={.items[*].metadata.uid}").split(" ", -1));
+  }
+
+  /** Returns what the present Pods have logged since a moment, also before a reboot. */
+  List<String> log(Instant since) {
+    String pods = kubectl("get", "pods", "--output=jsonpath={.items[*].metadata.name}");
+    return Stream.of(pods.split(" ", -1))
+        .flatMap(pod -> Stream.concat(log(pod, since, true), log(pod, since, false)))
+        .sorted()
+        .toList();
+  }
+
+  private Stream<String> log(String pod, Instant since, boolean previous) {
+    String node = kubectl("get", "pod", pod, "--output=jsonpath={.spec.nodeName}");
+    List<String> words =
+        List.of(
+            "logs",
+            "--namespace=" + Installation.NAMESPACE,
+            pod,
+            "--previous=" + previous,
+            "--since-time=" + Instant.ofEpochSecond(since.getEpochSecond()));
+    return plane
+        .kubectl()
+        .attempt(words, "")
+        .output()
+        .lines()
+        .map(line -> line.replaceFirst(" ", " " + node + " "));
+  }
+
+  private String kubectl(String... words) {
+    return plane
+        .kubectl()
+        .run(
+            Stream.concat(Stream.of("--namespace=" + Installation.NAMESPACE), Stream.of(words))
+                .toList(),
+            "");
+  }
+
+  private void run(String verb, List<String> flags) {
+    List<String> words = new ArrayList<>();
+    words.addAll(List.of(helm.toString(), verb, "starling", home + "/charts/starling"));
+    words.add("--namespace=" + Installation.NAMESPACE);
+    words.add("--kubeconfig=" + plane.kubeconfig());
+    words.addAll(flags);
+    Command.run(Objects.requireNonNull(plane.setup().namespace()).command(words));
+  }
+}

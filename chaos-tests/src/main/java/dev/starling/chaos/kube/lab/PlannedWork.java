@@ -1,0 +1,226 @@
+package dev.starling.chaos.kube.lab;
+
+import dev.starling.chaos.kube.KubeCluster;
+import dev.starling.chaos.kube.KubeClusterSetup;
+import dev.starling.chaos.kube.Kubectl;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.nodes.NodeStatus;
+import dev.starling.chaos.nodes.StatusPage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lab of {@code bin/lab --kubernetes --planned}: an operator's ordinary work under a steady
+ * client, with the README's install and Kubernetes' default timers. Needs root.
+ */
+final class PlannedWork implements AutoCloseable {
+  private static final List<String> POOL = List.of("10.77.0.128/31", "fd77::80/127");
+  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final int STATUS_PERIOD_MILLIS = 250;
+  private static final long QUIET_MILLIS = 1_000;
+  private static final int STREAMS_PER_IP = 50;
+
+  /**
+   * A {@code helm upgrade}.
+   *
+   * @param replaced how many speakers are new
+   * @param streams how many connections were open throughout
+   */
+  record Upgrade(PlannedPhase phase, int replaced, int streams, int broken) {}
+
+  private final KubeCluster cluster;
+  private final Kubectl kubectl;
+  private final ChartRelease release;
+  private final WebApplication application;
+  private final List<StatusPage> pages = new ArrayList<>();
+  private final Map<String, String> policies = new LinkedHashMap<>();
+  private volatile @Nullable PlannedRecorder recorder;
+
+  /** Starts the cluster. */
+  PlannedWork(KubeLabSetup setup, Path helm) {
+    cluster =
+        KubeCluster.start(
+            KubeClusterSetup.withDefaultTimers(
+                KubeLabSetup.NODES, setup.tools(), List.of(setup.image())));
+    kubectl = cluster.plane().kubectl();
+    release = new ChartRelease(cluster.plane(), helm);
+    application = new WebApplication(kubectl);
+    for (String node : cluster.plan().nodes()) {
+      pages.add(new StatusPage(cluster.network().node(node), STATUS_PERIOD_MILLIS));
+    }
+  }
+
+  KubeCluster cluster() {
+    return cluster;
+  }
+
+  /** Installs the speakers and the application, starts the client, and returns the values. */
+  List<String> install() {
+    List<String> values = release.install(POOL);
+    application.deploy();
+    for (String policy : WebApplication.POLICIES) {
+      application.awaitIps(policy).forEach(ip -> policies.put(ip, policy));
+    }
+    application.awaitNodes();
+    cluster.favourPods();
+    awaitSpeakers();
+    recorder = new PlannedRecorder(cluster, policies);
+    PlannedPhase[] last = new PlannedPhase[1];
+    Patience.await(
+        "a second without a failed request or a move",
+        LIMIT,
+        () -> {
+          Patience.pause(QUIET_MILLIS);
+          last[0] = recorder().end("start", _ -> List.of());
+          return last[0].failures().isEmpty() && last[0].moves().isEmpty();
+        },
+        () -> last[0].describe());
+    return values;
+  }
+
+  /** Replaces each Pod of the application. */
+  PlannedPhase updateApplication() {
+    recorder().step("kubectl rollout restart");
+    application.update();
+    recorder().step("the old Pods are gone");
+    return end("Rolling update of the application");
+  }
+
+  /** Drains and reboots each node in turn, always one that runs a Pod of the application. */
+  List<PlannedPhase> rebootNodes(Consumer<PlannedPhase> progress) {
+    List<String> left = new ArrayList<>(cluster.plan().nodes());
+    List<PlannedPhase> phases = new ArrayList<>();
+    while (!left.isEmpty()) {
+      String node =
+          application.awaitNodes().stream()
+              .filter(left::contains)
+              .findFirst()
+              .orElseThrow(() -> new LabException("no Pod runs on any of " + left));
+      left.remove(node);
+      phases.add(reboot(node));
+      progress.accept(phases.getLast());
+    }
+    return phases;
+  }
+
+  /** The speaker gets no SIGTERM, and the node is uncordoned before its speaker is back. */
+  private PlannedPhase reboot(String node) {
+    recorder().step("kubectl drain");
+    kubectl.run("drain", node, "--ignore-daemonsets", "--timeout=120s");
+    recorder().step("power off");
+    cluster.powerOff(node);
+    // The node's network namespace outlives it, with the speaker's forwarding rules.
+    Command.run(cluster.network().node(node).command(List.of("nft", "flush", "ruleset")));
+    Patience.await(
+        "a view without " + node,
+        LIMIT,
+        () -> statuses().stream().noneMatch(status -> status.members().contains(node)),
+        this::describe);
+    recorder().step("power on");
+    cluster.boot(node);
+    cluster.node(node).awaitReady();
+    recorder().step("kubectl uncordon");
+    kubectl.run("uncordon", node);
+    cluster.favourPods();
+    awaitSpeakers();
+    recorder().step("the speaker is back");
+    return end("Drain and reboot of " + node);
+  }
+
+  /** Replaces each speaker, while further connections stay open. {@code meanwhile} runs once. */
+  Upgrade upgradeSpeakers(Runnable meanwhile) {
+    List<String> before = release.pods();
+    List<String> ips = List.copyOf(policies.keySet());
+    try (var streams = new EchoStreams(cluster.network().client(), ips, STREAMS_PER_IP)) {
+      recorder().step("helm upgrade");
+      release.upgrade();
+      meanwhile.run();
+      release.awaitRollout();
+      recorder().step("the rollout has ended");
+      PlannedPhase phase = end("Upgrade of the speakers");
+      int replaced = (int) release.pods().stream().filter(pod -> !before.contains(pod)).count();
+      return new Upgrade(phase, replaced, streams.size(), streams.finish());
+    }
+  }
+
+  /** Runs all three kinds of work, and returns whether the client noticed none of it. */
+  boolean measure(int runs, Consumer<String> say) {
+    say.accept("The chart is installed with " + String.join(" and ", install()) + ".");
+    say.accept(
+        "The client opens a connection to each of %s every %s ms."
+            .formatted(policies.keySet(), SteadyClient.INTERVAL_MILLIS));
+    List<PlannedPhase> phases = new ArrayList<>();
+    Consumer<PlannedPhase> tell =
+        phase -> {
+          phases.add(phase);
+          say.accept("\n" + phase.describe());
+        };
+    int broken = 0;
+    for (int run = 0; run < runs; run++) {
+      tell.accept(updateApplication());
+      rebootNodes(tell);
+      Upgrade upgrade = upgradeSpeakers(() -> {});
+      tell.accept(upgrade.phase);
+      say.accept("  %s of %s open connections broke".formatted(upgrade.broken, upgrade.streams));
+      broken += upgrade.broken;
+    }
+    int failed = phases.stream().mapToInt(phase -> phase.failures().size()).sum();
+    int requests = phases.stream().mapToInt(PlannedPhase::requests).sum();
+    say.accept("%nIn all, %s of %s requests failed.".formatted(failed, requests));
+    return failed == 0 && broken == 0;
+  }
+
+  private PlannedPhase end(String name) {
+    awaitSpeakers();
+    Patience.pause(QUIET_MILLIS);
+    return recorder().end(name, release::log);
+  }
+
+  private void awaitSpeakers() {
+    Patience.await("one view, and one owner of each IP", LIMIT, this::agree, this::describe);
+  }
+
+  private boolean agree() {
+    List<NodeStatus> all = statuses();
+    return all.size() == pages.size()
+        && all.stream().allMatch(it -> it.isServing() && it.members().size() == pages.size())
+        && policies.keySet().stream()
+            .allMatch(
+                ip ->
+                    all.stream().map(it -> it.ownerOf(ip)).distinct().count() == 1
+                        && all.stream().filter(it -> it.answersFor(ip)).count() == 1);
+  }
+
+  /** Returns the status of each speaker that answers. */
+  List<NodeStatus> statuses() {
+    return pages.stream().map(StatusPage::last).flatMap(Optional::stream).toList();
+  }
+
+  private String describe() {
+    return statuses().toString();
+  }
+
+  private PlannedRecorder recorder() {
+    return Objects.requireNonNull(recorder, "nothing is installed");
+  }
+
+  @Override
+  public void close() {
+    try {
+      Optional.ofNullable(recorder).ifPresent(PlannedRecorder::close);
+      pages.forEach(StatusPage::close);
+    } finally {
+      cluster.close();
+    }
+  }
+}

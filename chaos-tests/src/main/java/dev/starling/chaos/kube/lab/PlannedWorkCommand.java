@@ -1,0 +1,59 @@
+package dev.starling.chaos.kube.lab;
+
+import dev.starling.chaos.netns.LabException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code bin/lab --kubernetes --planned}. */
+@Command(
+    name = "bin/lab --kubernetes --planned",
+    sortOptions = false,
+    description = {
+      "Counts the requests that fail during a rolling update of an application, a drain and reboot"
+          + " of each node, and a helm upgrade, on a real Kubernetes of three nodes.",
+      "Needs root (it asks for it) and leaves nothing behind."
+    },
+    footer = {"", "Exit code: 0 no request failed, 1 one did or the lab failed, 2 wrong options."})
+public final class PlannedWorkCommand implements Callable<Integer> {
+  @Option(names = "--kubernetes", required = true, description = "A lab on Kubernetes.")
+  private boolean kubernetes;
+
+  @Option(names = "--planned", required = true, description = "This lab.")
+  private boolean planned;
+
+  @Option(
+      names = "--runs",
+      defaultValue = "1",
+      paramLabel = "N",
+      description = "How often all three (default: ${DEFAULT-VALUE}).")
+  private int runs;
+
+  /** Runs the command; the exit code is the process's. */
+  public static void main(String[] arguments) {
+    System.exit(new CommandLine(new PlannedWorkCommand()).execute(arguments));
+  }
+
+  @Override
+  public Integer call() {
+    if (!kubernetes || !planned || runs < 1) {
+      System.err.println("--runs is at least 1; see bin/lab --help");
+      return 2;
+    }
+    String helm = System.getenv("STARLING_HELM");
+    if (helm == null) {
+      System.err.println("STARLING_HELM names no Helm program; bin/lab sets it");
+      return 2;
+    }
+    Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
+    System.out.println("Starting a Kubernetes of three nodes on this machine.");
+    try (var lab = new PlannedWork(KubeLabSetup.find(home), Path.of(helm))) {
+      return lab.measure(runs, System.out::println) ? 0 : 1;
+    } catch (LabException e) {
+      System.err.println("bin/lab: " + e.getMessage());
+      return 1;
+    }
+  }
+}

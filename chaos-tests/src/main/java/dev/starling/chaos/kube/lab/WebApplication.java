@@ -1,0 +1,124 @@
+package dev.starling.chaos.kube.lab;
+
+import dev.starling.chaos.kube.Kubectl;
+import dev.starling.chaos.netns.Patience;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * An {@link Echo} that is deployed as a careful user would: two replicas on different nodes, a
+ * readiness probe, a pause before SIGTERM and a disruption budget. It has a dual-stack Service of
+ * each {@code externalTrafficPolicy}.
+ */
+final class WebApplication {
+  /** The policies, which in lower case also name the Services. */
+  static final List<String> POLICIES = List.of("Cluster", "Local");
+
+  private static final int REPLICAS = 2;
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final long POLL_MILLIS = 500;
+
+  private static final String SERVICE =
+      """
+      apiVersion: v1
+      kind: Service
+      metadata: {name: %s, namespace: default}
+      spec:
+        type: LoadBalancer
+        externalTrafficPolicy: %s
+        ipFamilyPolicy: RequireDualStack
+        selector: {app: web}
+        ports: [{port: %s}]
+      """;
+
+  private static final String PODS =
+      """
+      apiVersion: policy/v1
+      kind: PodDisruptionBudget
+      metadata: {name: web, namespace: default}
+      spec: {minAvailable: 1, selector: {matchLabels: {app: web}}}
+      ---
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: {name: web, namespace: default}
+      spec:
+        replicas: %s
+        selector: {matchLabels: {app: web}}
+        template:
+          metadata: {labels: {app: web}}
+          spec:
+            affinity:
+              podAntiAffinity:
+                requiredDuringSchedulingIgnoredDuringExecution:
+                  - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}}
+            containers:
+              - name: web
+                image: localhost/starling:dev
+                imagePullPolicy: Never
+                command: [/opt/java/bin/java, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -Xmx16m]
+                args: [-XX:-UsePerfData, -cp, /echo, %s, web]
+                resources: {requests: {cpu: 250m}}
+                readinessProbe: {tcpSocket: {port: 7777}, periodSeconds: 1}
+                # Covers the second that kube-proxy may take to stop sending requests here.
+                lifecycle: {preStop: {sleep: {seconds: 3}}}
+                volumeMounts: [{name: echo, mountPath: /echo}]
+            volumes:
+              - name: echo
+                configMap: {name: echo, items: [{key: class, path: %s}]}
+      """;
+
+  private final Kubectl kubectl;
+
+  WebApplication(Kubectl kubectl) {
+    this.kubectl = kubectl;
+  }
+
+  void deploy() {
+    Stream<String> pods =
+        Stream.of(
+            Workload.echoClass(),
+            PODS.formatted(REPLICAS, Echo.class.getName(), Workload.ECHO_PATH));
+    Stream<String> services =
+        POLICIES.stream().map(it -> SERVICE.formatted(service(it), it, Echo.STREAM_PORT));
+    kubectl.apply(String.join("---\n", Stream.concat(pods, services).toList()));
+  }
+
+  /** Waits until the Service of a policy has both IPs, and returns them. */
+  List<String> awaitIps(String policy) {
+    String path = "--output=jsonpath={.status.loadBalancer.ingress[*].ip}";
+    return awaitWords(2, "get", "service", service(policy), path);
+  }
+
+  /** Replaces every Pod, and waits until the old ones are gone. */
+  void update() {
+    kubectl.run("rollout", "restart", "deployment/web");
+    awaitNodes();
+  }
+
+  /** Waits until all replicas are ready and no other Pod is left, and returns their nodes. */
+  List<String> awaitNodes() {
+    kubectl.run("rollout", "status", "deployment/web", "--timeout=120s");
+    return awaitWords(REPLICAS, "get", "pods", "--output=jsonpath={.items[*].spec.nodeName}");
+  }
+
+  private List<String> awaitWords(int count, String... command) {
+    String[] printed = {""};
+    Patience.await(
+        count + " words from kubectl " + String.join(" ", command),
+        LIMIT,
+        () -> {
+          printed[0] = kubectl.run(command).strip();
+          boolean reached = printed[0].split(" ", -1).length == count;
+          Patience.pause(reached ? 0 : POLL_MILLIS);
+          return reached;
+        },
+        () -> printed[0]);
+    return List.of(printed[0].split(" ", -1));
+  }
+
+  private static String service(String policy) {
+    return policy.toLowerCase(Locale.ROOT);
+  }
+}

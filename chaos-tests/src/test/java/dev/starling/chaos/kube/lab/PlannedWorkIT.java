@@ -1,0 +1,102 @@
+package dev.starling.chaos.kube.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.kube.Helm;
+import dev.starling.chaos.kube.KubeEvidence;
+import dev.starling.chaos.kube.KubeNeeds;
+import dev.starling.chaos.kube.SpeakerImage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** With the README's install on real kubelets, an operator's ordinary work fails no request. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PlannedWorkIT {
+  private @Nullable PlannedWork started;
+
+  @RegisterExtension
+  final KubeEvidence evidence =
+      new KubeEvidence(() -> started == null ? null : started.cluster().plane());
+
+  private PlannedWork lab;
+
+  @BeforeAll
+  void install() {
+    KubeNeeds.assumeNodes();
+    SpeakerImage.assumeMade();
+    lab = new PlannedWork(KubeLabSetup.find(Needs.home()), Helm.assume(3).program());
+    started = lab;
+    lab.install();
+  }
+
+  @AfterAll
+  void remove() {
+    if (started != null) {
+      started.close();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void aRollingUpdateFailsNoRequestAndMovesOnlyTheIpsOfTheLocalService() {
+    PlannedPhase phase = lab.updateApplication();
+    print(phase);
+
+    assertUnnoticed(phase);
+    assertThat(phase.moves("Local")).isNotEmpty();
+    assertThat(phase.moves("Cluster")).isEmpty();
+  }
+
+  @Test
+  @Order(2)
+  void aDrainAndRebootOfEachNodeFailsNoRequest() {
+    List<PlannedPhase> phases = lab.rebootNodes(PlannedWorkIT::print);
+
+    assertThat(phases).hasSize(KubeLabSetup.NODES).allSatisfy(PlannedWorkIT::assertUnnoticed);
+    for (String policy : WebApplication.POLICIES) {
+      assertThat(phases).flatMap(phase -> phase.moves(policy)).isNotEmpty();
+    }
+  }
+
+  @Test
+  @Order(3)
+  void aHelmUpgradeFailsNoRequestAndMovesNoIpThoughTheKeyChanges() {
+    var secret = new Installation(lab.cluster().plane());
+    String key = secret.newKey();
+    List<String> keysBefore = keys();
+    PlannedWork.Upgrade upgrade = lab.upgradeSpeakers(() -> secret.replaceKey(key));
+    print(upgrade.phase());
+
+    assertUnnoticed(upgrade.phase());
+    assertThat(upgrade.phase().moves()).isEmpty();
+    assertThat(upgrade.replaced()).isEqualTo(KubeLabSetup.NODES);
+    assertThat(upgrade.streams()).isEqualTo(200);
+    assertThat(upgrade.broken()).isZero();
+    assertThat(keys()).hasSize(1).isNotEqualTo(keysBefore);
+  }
+
+  private List<String> keys() {
+    return lab.statuses().stream().map(status -> status.newestKey().id()).distinct().toList();
+  }
+
+  private static void print(PlannedPhase phase) {
+    System.out.println(phase.describe());
+  }
+
+  private static void assertUnnoticed(PlannedPhase phase) {
+    assertThat(phase.failures()).as(phase.name()).isEmpty();
+    // Four IPs are asked; a client that fell far behind that rate would prove little.
+    assertThat(phase.requests())
+        .isGreaterThan((int) (2 * phase.millis() / SteadyClient.INTERVAL_MILLIS));
+  }
+}
