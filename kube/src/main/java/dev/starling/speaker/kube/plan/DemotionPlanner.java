@@ -10,10 +10,13 @@ import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.Verdict;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the IPs for which this node should rank after others. Each node declares that itself, so
@@ -82,19 +85,40 @@ public final class DemotionPlanner {
         }
       }
     }
+    List<ServiceIp> own = internalIps(snapshot.nodes().get(self));
     Map<ObjectName, ProxyWaits.Pods> local = new HashMap<>();
     for (KubeService service : snapshot.services().values()) {
       ObjectName name = service.name();
-      if (service.isLocal() && planned.verdicts().get(name) instanceof Verdict.Announced) {
+      if (service.isLocal()
+          && planned.verdicts().get(name) instanceof Verdict.Announced announced) {
         ClusterDemotion unready =
             serving.contains(name)
                 ? ClusterDemotion.PODS_TERMINATING
                 : ClusterDemotion.PROXY_NOT_READY;
+        List<Boolean> families =
+            announced.ips().stream().map(ServiceIp::isIpv6).distinct().toList();
+        List<ServiceIp> addresses =
+            families.stream()
+                .flatMap(ipv6 -> own.stream().filter(ip -> ipv6.equals(ip.isIpv6())).limit(1))
+                .toList();
         local.put(
             name,
-            new ProxyWaits.Pods(ready.contains(name) ? null : unready, service.healthCheckPort()));
+            new ProxyWaits.Pods(
+                ready.contains(name) ? null : unready,
+                service.healthCheckPort(),
+                addresses,
+                families.size() > 1));
       }
     }
     return local;
+  }
+
+  private static List<ServiceIp> internalIps(@Nullable KubeNode node) {
+    return node == null
+        ? List.of()
+        : node.addresses().stream()
+            .filter(KubeNode.Address::isInternal)
+            .flatMap(address -> Stream.ofNullable(ServiceIp.parse(address.text())))
+            .toList();
   }
 }

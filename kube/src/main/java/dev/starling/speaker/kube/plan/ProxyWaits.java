@@ -1,8 +1,10 @@
 package dev.starling.speaker.kube.plan;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.kube.model.ObjectName;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,12 +23,23 @@ public final class ProxyWaits {
   /** For a proxy that answers, and goes on saying that it has no endpoint. */
   static final long REFUSED_NANOS = 30_000_000_000L;
 
+  /**
+   * The shortest wait of a dual-stack Service. kube-proxy applies each family at its own time, and
+   * in mode iptables one family may answer for both.
+   */
+  static final long DUAL_STACK_NANOS = 1_500_000_000L;
+
   /** The result of one request to a health check port. */
   @Internal
   public enum Answer {
     READY,
     NOT_READY,
-    NONE
+    NONE;
+
+    /** Combines the answers at two addresses. A proxy may listen on only one of them. */
+    public Answer and(Answer other) {
+      return this == NONE || other == NOT_READY ? other : this;
+    }
   }
 
   /**
@@ -34,10 +47,18 @@ public final class ProxyWaits {
    *
    * @param demotion by its Pods alone; null if one is ready
    * @param port 0 if it has none
+   * @param addresses the node's address in each family of the Service, where it has one
    */
-  record Pods(@Nullable ClusterDemotion demotion, int port) {}
+  record Pods(
+      @Nullable ClusterDemotion demotion, int port, List<ServiceIp> addresses, boolean dualStack) {}
 
-  private record Wait(int port, long sinceNanos, boolean answered) {}
+  private record Wait(Pods pods, long sinceNanos, boolean answered) {
+    boolean isOver(boolean ready, long nowNanos) {
+      long limit = answered ? REFUSED_NANOS : UNANSWERED_NANOS;
+      long shortest = pods.dualStack ? DUAL_STACK_NANOS : 0;
+      return nowNanos - sinceNanos >= (ready ? shortest : limit);
+    }
+  }
 
   private Map<ObjectName, ClusterDemotion> demotions = Map.of();
   private final Map<ObjectName, Wait> waits = new HashMap<>();
@@ -55,7 +76,7 @@ public final class ProxyWaits {
             waiting.remove(name);
           } else if (before != null) {
             waiting.put(name, before);
-            waits.put(name, new Wait(pods.port(), nowNanos, false));
+            waits.put(name, new Wait(pods, nowNanos, false));
           }
         });
     waits.keySet().retainAll(waiting.keySet());
@@ -74,21 +95,27 @@ public final class ProxyWaits {
 
   /** Returns the ports to ask; 0 stands for a Service without one. */
   public Set<Integer> ports() {
-    return waits.values().stream().map(Wait::port).collect(Collectors.toSet());
+    return waits.values().stream().map(it -> it.pods.port).collect(Collectors.toSet());
+  }
+
+  /** Returns the addresses at which to ask a port; empty if the Node lists none that fits. */
+  public List<ServiceIp> addresses(int port) {
+    return waits.values().stream()
+        .filter(it -> it.pods.port == port)
+        .flatMap(it -> it.pods.addresses.stream())
+        .distinct()
+        .toList();
   }
 
   /** Takes the result of a request, and returns whether a wait has ended. */
   public boolean answered(int port, Answer answer, long nowNanos) {
     if (answer == Answer.NOT_READY) {
-      waits.replaceAll((_, it) -> it.port == port ? new Wait(port, it.sinceNanos, true) : it);
+      waits.replaceAll(
+          (_, it) -> it.pods.port == port ? new Wait(it.pods, it.sinceNanos, true) : it);
     }
     waits
         .values()
-        .removeIf(
-            it ->
-                (it.port == port && answer == Answer.READY)
-                    || nowNanos - it.sinceNanos
-                        >= (it.answered ? REFUSED_NANOS : UNANSWERED_NANOS));
+        .removeIf(it -> it.isOver(it.pods.port == port && answer == Answer.READY, nowNanos));
     return waiting.keySet().retainAll(waits.keySet());
   }
 }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DemotionPlannerTest {
@@ -83,6 +84,29 @@ class DemotionPlannerTest {
     assertThat(waits.answered(PORT, Answer.READY, ProxyWaits.UNANSWERED_NANOS)).isTrue();
     assertThat(plan(READY, ELSEWHERE)).isEmpty();
     assertThat(waits.ports()).isEmpty();
+  }
+
+  @Test
+  void aDualStackServiceWaitsForBothFamilies() {
+    plan(ELSEWHERE);
+    plan(READY, ELSEWHERE);
+    assertThat(waits.addresses(PORT))
+        .containsExactly(ServiceIp.of("192.0.2.1"), ServiceIp.of("2001:db8:1::1"));
+    long shortest = ProxyWaits.DUAL_STACK_NANOS;
+    assertThat(waits.answered(PORT, Answer.READY, shortest - 1)).isFalse();
+    assertThat(waits.answered(PORT, Answer.READY.and(Answer.NOT_READY), shortest)).isFalse();
+    assertThat(waits.answered(PORT, Answer.NOT_READY.and(Answer.READY), shortest)).isFalse();
+    assertThat(Answer.NONE.and(Answer.READY)).isEqualTo(Answer.READY);
+    assertThat(waits.answered(PORT, Answer.READY.and(Answer.NONE), shortest)).isTrue();
+  }
+
+  @Test
+  void aServiceOfOneFamilyIsAskedInThatFamilyAndWaitsNoLonger() {
+    services.set(0, service("web", "Local", V6));
+    plan(ELSEWHERE);
+    plan(READY, ELSEWHERE);
+    assertThat(waits.addresses(PORT)).containsExactly(ServiceIp.of("2001:db8:1::1"));
+    assertThat(waits.answered(PORT, Answer.READY, 0)).isTrue();
   }
 
   @Test
@@ -156,7 +180,11 @@ class DemotionPlannerTest {
 
   private static KubeNode node(String name, boolean cordoned) {
     var none = new TreeMap<String, String>();
-    return new KubeNode(name, none, none, none, new TreeSet<>(), cordoned, List.of());
+    List<KubeNode.Address> addresses =
+        Stream.of("192.0.2.", "198.51.100.", "2001:db8:1::")
+            .map(prefix -> new KubeNode.Address(KubeNode.INTERNAL_IP, prefix + name.substring(1)))
+            .toList();
+    return new KubeNode(name, none, none, none, new TreeSet<>(), cordoned, addresses);
   }
 
   private static KubeService service(String name, String policy, ServiceIp... ips) {

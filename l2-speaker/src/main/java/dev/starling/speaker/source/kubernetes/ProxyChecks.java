@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -85,7 +86,19 @@ final class ProxyChecks implements AutoCloseable {
     askLater();
   }
 
+  /** kube-proxy has its own rules and its own listener for each address family. */
   private Answer ask(int port) {
+    List<ServiceIp> addresses;
+    synchronized (this) {
+      addresses = waits.addresses(port);
+    }
+    return addresses.stream()
+        .map(each -> ask(each.address(), port))
+        .reduce(Answer::and)
+        .orElseGet(() -> ask(address, port));
+  }
+
+  private static Answer ask(InetAddress address, int port) {
     try {
       var uri = new URI("http", null, address.getHostAddress(), port, "/healthz", null, null);
       var request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
