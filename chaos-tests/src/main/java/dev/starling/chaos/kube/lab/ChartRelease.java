@@ -22,11 +22,13 @@ final class ChartRelease {
   private final ControlPlane plane;
   private final Path helm;
   private final Path home;
+  private final Path cache;
 
   ChartRelease(ControlPlane plane, Path helm) {
     this.plane = plane;
     this.helm = helm;
     home = plane.setup().tools().home();
+    cache = plane.newFolder("helm-cache");
   }
 
   /** Returns the values that a README sets, without its example's addresses and image. */
@@ -110,7 +112,7 @@ final class ChartRelease {
   }
 
   private void run(String verb, List<String> flags) {
-    List<String> words = new ArrayList<>();
+    List<String> words = new ArrayList<>(List.of("env", "KUBECACHEDIR=" + cache));
     words.addAll(List.of(helm.toString(), verb, "starling", home + "/charts/starling"));
     words.add("--namespace=" + Installation.NAMESPACE);
     words.add("--kubeconfig=" + plane.kubeconfig());

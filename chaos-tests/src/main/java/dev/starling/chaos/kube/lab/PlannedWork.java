@@ -137,6 +137,16 @@ final class PlannedWork implements AutoCloseable {
     return end("Drain and reboot of " + node);
   }
 
+  /** Cordons all nodes and then uncordons them, which moves the IPs in quick succession. */
+  PlannedPhase cordonAll() {
+    for (String verb : List.of("cordon", "uncordon")) {
+      recorder().step("kubectl " + verb + " of all nodes");
+      kubectl.run(verb, "--selector=kubernetes.io/os=linux");
+      Patience.pause(QUIET_MILLIS);
+    }
+    return end("Cordon of all nodes");
+  }
+
   /** Replaces each speaker, while further connections stay open. {@code meanwhile} runs once. */
   Upgrade upgradeSpeakers(Runnable meanwhile) {
     List<String> before = release.pods();
@@ -153,7 +163,7 @@ final class PlannedWork implements AutoCloseable {
     }
   }
 
-  /** Runs all three kinds of work, and returns whether the client noticed none of it. */
+  /** Runs each kind of work, and returns whether the client noticed none of it. */
   boolean measure(int runs, Consumer<String> say) {
     say.accept("The chart is installed with " + String.join(" and ", install()) + ".");
     say.accept(
@@ -169,6 +179,7 @@ final class PlannedWork implements AutoCloseable {
     for (int run = 0; run < runs; run++) {
       tell.accept(updateApplication());
       rebootNodes(tell);
+      tell.accept(cordonAll());
       Upgrade upgrade = upgradeSpeakers(() -> {});
       tell.accept(upgrade.phase);
       say.accept("  %s of %s open connections broke".formatted(upgrade.broken, upgrade.streams));

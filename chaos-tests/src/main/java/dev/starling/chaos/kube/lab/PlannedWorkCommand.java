@@ -28,7 +28,7 @@ public final class PlannedWorkCommand implements Callable<Integer> {
       names = "--runs",
       defaultValue = "1",
       paramLabel = "N",
-      description = "How often all three (default: ${DEFAULT-VALUE}).")
+      description = "How often all of it (default: ${DEFAULT-VALUE}).")
   private int runs;
 
   /** Runs the command; the exit code is the process's. */

@@ -70,6 +70,15 @@ class PlannedWorkIT {
 
   @Test
   @Order(3)
+  void aCordonOfAllNodesFailsNoRequest() {
+    PlannedPhase phase = lab.cordonAll();
+    print(phase);
+
+    assertUnnoticed(phase);
+  }
+
+  @Test
+  @Order(4)
   void aHelmUpgradeFailsNoRequestAndMovesNoIpThoughTheKeyChanges() {
     var secret = new Installation(lab.cluster().plane());
     String key = secret.newKey();
