@@ -88,6 +88,14 @@ class ExplanationTest {
   }
 
   @Test
+  void aServiceThatOnlyTheAllocatorReadsBlamesNoConnection() {
+    String leader = "{'services':[{'name':'a/db','finding':'externalIP','message':'Its type.'}]}";
+    Explanation answer = ask("db", List.of(), Map.of("n3", leader.replace('\'', '"')));
+    assertThat(answer.sentences()).containsExactly("Its type.");
+    assertThat(answer.remedies()).singleElement().asString().contains("type: LoadBalancer");
+  }
+
+  @Test
   void aPrefixAMalformedIpAndANodeAreNoMissingServices() {
     assertThat(ask("10.0.0.80/24", List.of(), Map.of()).announced()).isTrue();
     for (String typed : List.of("192.0.2.300", "192.0.2/24", "2001:db8::g")) {

@@ -202,7 +202,7 @@ public final class Explainer {
     sentences.remove(summary);
     List<String> unaware =
         answers.keySet().stream().filter(node -> !matches.containsKey(node)).toList();
-    if (!unaware.isEmpty()) {
+    if (!unaware.isEmpty() && !isOnlyTheAllocators()) {
       sentences.add(Prose.subject(unaware, "does", "do") + " not know " + subject.text() + ".");
       remedies.add("Give all hosts the same services; on Kubernetes, check their API connection.");
     }
@@ -211,6 +211,13 @@ public final class Explainer {
       sentences.add(
           "This covers " + ips.size() + " of its " + count + " IPs; ask for others by IP.");
     }
+  }
+
+  /** Only the allocator reads a Service of another type, for its external IPs. */
+  private boolean isOnlyTheAllocators() {
+    return matches.values().stream()
+        .flatMap(match -> match.services().stream())
+        .allMatch(service -> service.plan() == null && service.finding() != null);
   }
 
   private String summarize(SortedSet<String> names) {
