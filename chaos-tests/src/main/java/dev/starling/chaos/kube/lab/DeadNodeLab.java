@@ -34,13 +34,22 @@ final class DeadNodeLab {
   private static final long ARMED_MILLIS = 300;
   private static final long POLL_MILLIS = 100;
 
+  /** MetalLB's speaker is ready before it has joined the others. */
+  private static final long REJOIN_MILLIS = 15_000;
+
   /**
    * What the client saw after a power cut.
    *
    * @param lastFailed milliseconds from the cut to the start of the last failed connection
+   * @param failedBySecond the failed connections in each second after the cut
    * @param nodeStillReady whether Kubernetes still trusted the node when the failures had ended
    */
-  record Cut(String victim, double lastFailed, int failed, boolean nodeStillReady) {}
+  record Cut(
+      String victim,
+      double lastFailed,
+      int failed,
+      List<Integer> failedBySecond,
+      boolean nodeStillReady) {}
 
   private final KubeLab lab;
 
@@ -120,7 +129,20 @@ final class DeadNodeLab {
         victim,
         Millis.between(fault, lastFailure(fault)),
         failures(fault).size(),
+        failedBySecond(fault),
         lab.cluster().node(victim).isMarkedReady());
+  }
+
+  private List<Integer> failedBySecond(long since) {
+    List<Integer> counts = new ArrayList<>();
+    for (Probe failed : failures(since)) {
+      int second = (int) Duration.ofNanos(failed.sentNanos() - since).toSeconds();
+      while (counts.size() <= second) {
+        counts.add(0);
+      }
+      counts.set(second, counts.get(second) + 1);
+    }
+    return counts;
   }
 
   private long lastFailure(long since) {
@@ -196,6 +218,7 @@ final class DeadNodeLab {
       if (run < runs) {
         boot(victim);
         metalLb.awaitSpeakers();
+        Patience.pause(REJOIN_MILLIS);
       }
     }
   }
@@ -214,6 +237,8 @@ final class DeadNodeLab {
             cut.failed(),
             cut.lastFailed(),
             cut.nodeStillReady() ? "still takes" : "no longer takes"));
+    int perSecond = 1_000 / Connections.INTERVAL_MILLIS;
+    say.accept("  failed in each second, of " + perSecond + ": " + cut.failedBySecond());
     return cut.victim();
   }
 
