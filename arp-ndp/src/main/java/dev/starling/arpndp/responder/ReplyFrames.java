@@ -38,11 +38,16 @@ final class ReplyFrames {
 
   /**
    * The answer to the solicitation whose IPv6 header is at {@code ip} (RFC 4861 section 7.2.4).
-   * With the O flag, unlike a host's usual answer to a unicast question: after a failover the asker
-   * remembers the last owner's MAC address, and only O replaces it.
+   *
+   * <p>The first answer to a multicast solicitation lacks the Override flag, as a proxy's does
+   * (section 7.2.8). A client without an entry accepts it anyway, and one that another host has
+   * just answered stays with that host. All other answers replace what the client remembers.
+   *
+   * @param repeated whether the client has ignored an earlier answer
    */
   static int advertisement(
-      byte[] question, int ip, boolean probe, AnswerTable table, int target, byte[] out) {
+      byte[] question, int ip, boolean repeated, AnswerTable table, int target, byte[] out) {
+    boolean probe = Solicited.isProbe(question, ip);
     int to = Ethernet.HEADER;
     long destination =
         probe
@@ -51,9 +56,10 @@ final class ReplyFrames {
     writeAdvertisement(out, destination, table.macValue(), table.macOf(target));
     System.arraycopy(question, ip + Icmpv6.TARGET, out, to + Icmpv6.SOURCE, 16);
     System.arraycopy(question, ip + Icmpv6.TARGET, out, to + Icmpv6.TARGET, 16);
-    int flags =
-        NeighborAdvertisement.OVERRIDE
-            | (table.isRouter(target) ? NeighborAdvertisement.ROUTER : 0);
+    int flags = table.isRouter(target) ? NeighborAdvertisement.ROUTER : 0;
+    if (probe || repeated || !Solicited.isMulticast(question, ip)) {
+      flags |= NeighborAdvertisement.OVERRIDE;
+    }
     if (probe) {
       Octets.put64(out, to + Icmpv6.DESTINATION, IpAddresses.SOLICITED_NODE_HIGH);
       Octets.put64(out, to + Icmpv6.DESTINATION + 8, IpAddresses.ALL_NODES_LOW);

@@ -40,6 +40,7 @@ public final class Responder {
   private final Counters counters = new Counters();
   private final RadarGate radar;
   private final UnansweredRequests unanswered = new UnansweredRequests();
+  private final RepeatedSolicitations repeats = new RepeatedSolicitations();
   private final byte[] captureScratch = new byte[UnansweredRequests.KEPT_BYTES];
 
   private final ProbeReplies replies;
@@ -274,7 +275,11 @@ public final class Responder {
     }
     boolean probe = (high | low) == 0;
     counters.countAnswer(probe ? AnswerKind.DUPLICATE_ADDRESS_PROBE : AnswerKind.SOLICITATION);
-    return ReplyFrames.advertisement(frame, ip, probe, table, target, out);
+    boolean repeated =
+        !probe
+            && Solicited.isMulticast(frame, ip)
+            && repeats.record(sourceMac, targetHigh, targetLow, clock.getAsLong());
+    return ReplyFrames.advertisement(frame, ip, repeated, table, target, out);
   }
 
   private int judgeAdvertisement(AnswerTable table, byte[] frame, int length) {

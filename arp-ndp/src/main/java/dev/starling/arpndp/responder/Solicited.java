@@ -14,6 +14,15 @@ final class Solicited {
         Octets.i64(frame, ip + Icmpv6.TARGET), Octets.i64(frame, ip + Icmpv6.TARGET + 8));
   }
 
+  /** Whether the source is the unspecified address, as in duplicate address detection. */
+  static boolean isProbe(byte[] frame, int ip) {
+    return (Octets.i64(frame, ip + Icmpv6.SOURCE) | Octets.i64(frame, ip + Icmpv6.SOURCE + 8)) == 0;
+  }
+
+  static boolean isMulticast(byte[] frame, int ip) {
+    return frame[ip + Icmpv6.DESTINATION] == (byte) 0xff;
+  }
+
   /**
    * Whether the destination is the target or its solicited-node group, as RFC 4861 section 7.2.2
    * sends solicitations; the Linux kernel also takes those to all nodes, which nobody sends.

@@ -2,7 +2,6 @@ package dev.starling.arpndp.responder;
 
 import dev.starling.arpndp.wire.ArpPacket;
 import dev.starling.arpndp.wire.Ethernet;
-import dev.starling.arpndp.wire.Icmpv6;
 import dev.starling.arpndp.wire.Octets;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,8 +79,6 @@ final class UnansweredRequests {
     if (arp) {
       return ReplyFrames.arpReply(frame, at, table.macValue(), table.macOf(target), out);
     }
-    int source = at + Icmpv6.SOURCE;
-    boolean probe = (Octets.i64(frame, source) | Octets.i64(frame, source + 8)) == 0;
-    return ReplyFrames.advertisement(frame, at, probe, table, target, out);
+    return ReplyFrames.advertisement(frame, at, /* repeated= */ false, table, target, out);
   }
 }

@@ -147,7 +147,8 @@ final class ExpectedAnswer {
     boolean service = sourceIp.equals(OWNED_V6) || sourceIp.equals(OTHER_V6);
     hear(service && !named.equals(OWN) ? sourceIp : "", claimantOf(named), false);
     String head = probe ? "333300000001" : frame.source();
-    answer = advertisement(head + OWN + "86dd", probe ? ALL_NODES : sourceIp, probe ? "20" : "60");
+    String flags = probe ? "20" : to.equals(target) ? "60" : "40";
+    answer = advertisement(head + OWN + "86dd", probe ? ALL_NODES : sourceIp, flags);
   }
 
   /** The answer of RFC 4861 section 7.2.4, with its checksum. */

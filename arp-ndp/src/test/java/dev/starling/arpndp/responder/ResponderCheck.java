@@ -34,7 +34,7 @@ final class ResponderCheck {
    * written beside it; and what the radar is told is what the frame says.
    */
   void check(byte[] frame) {
-    nowNanos += 1_000_000_000L; // So that the radar tells all, and no limit is met.
+    nowNanos += 5_000_000_000L; // The radar tells all, and no limit or retransmission is met.
     heard.clear();
     Arrays.fill(out, UNTOUCHED);
     ExpectedAnswer expected = new ExpectedAnswer(frame);

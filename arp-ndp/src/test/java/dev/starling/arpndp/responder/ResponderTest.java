@@ -99,6 +99,29 @@ class ResponderTest {
   }
 
   @Test
+  void aMulticastSolicitationIsAnsweredWithOverrideOnlyIfItIsRetransmitted() {
+    assertThat(overrides(ReferenceTable.ASKER)).as("a new client").isFalse();
+    now += SECOND / 2;
+    assertThat(overrides(ReferenceTable.ASKER)).as("after a flush of its cache").isFalse();
+    now += SECOND;
+    assertThat(overrides(ReferenceTable.STRANGER)).as("another client").isFalse();
+    assertThat(overrides(ReferenceTable.ASKER)).as("a retransmission").isTrue();
+    now += 3 * SECOND;
+    assertThat(overrides(ReferenceTable.ASKER)).as("after a back-off").isTrue();
+    now += 5 * SECOND;
+    assertThat(overrides(ReferenceTable.ASKER)).as("a new resolution").isFalse();
+  }
+
+  private boolean overrides(MacAddress asker) {
+    byte[] question =
+        ReferenceTable.solicitation(
+            ReferenceTable.V6_ASKER, ReferenceTable.group(ReferenceTable.V6), true);
+    Octets.put48(question, Ethernet.SOURCE, asker.value());
+    int length = responder.respond(question, question.length, out);
+    return ok(NeighborAdvertisement.parse(out, length)).flags().override();
+  }
+
+  @Test
   void aProxyDoesNotTellAHostItsOwnMacAddress() {
     proxyFor(ReferenceTable.ASKER);
     assertThat(reason(ReferenceTable.request(f -> {}))).isEqualTo(DropReason.NOT_OWNED);
@@ -144,10 +167,8 @@ class ResponderTest {
   }
 
   @Test
-  void advertisesSolicitedAndOverriding() {
-    byte[] question =
-        ReferenceTable.solicitation(
-            ReferenceTable.V6_ASKER, ReferenceTable.group(ReferenceTable.V6), true);
+  void answersAUnicastSolicitationSolicitedAndOverriding() {
+    byte[] question = ReferenceTable.solicitation(ReferenceTable.V6_ASKER, ReferenceTable.V6, true);
 
     int length = responder.respond(question, question.length, out);
 
