@@ -102,13 +102,15 @@ final class NodeFiles {
           sandbox_image = "%2$s"
           disable_apparmor = true
           restrict_oom_score_adj = true
+        [plugins."io.containerd.grpc.v1.cri".registry]
+          config_path = "%4$s"
         [plugins."io.containerd.grpc.v1.cri".cni]
           bin_dir = "%3$s"
           conf_dir = "%1$s/cni"
         [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
           runtime_type = "io.containerd.runc.v2"
         """
-        .formatted(folder, Images.PAUSE, plugins());
+        .formatted(folder, Images.PAUSE, plugins(), plane.folder().file(Registry.TRUST));
   }
 
   private static Path plugins() {
