@@ -352,6 +352,8 @@ class HostPackagesIT {
   void removalAndPurgeHandOverAndKeepTheFiles() {
     String files = deb.run(FILES);
     deb.run("dpkg --install /tmp/next.deb; nft add table ip starling-of-the-operator");
+    // What a crashed speaker of another cluster has left.
+    deb.run("nft 'table ip starling-old { chain unknown { counter; counter; }; }'");
     assertThat(deb.attempt("starling cleanup").output()).contains("a speaker runs");
     assertThat(deb.run("dpkg --remove starling")).contains("removed the nftables table");
     assertThat(deb.run("nft list tables")).isEqualTo("table ip starling-of-the-operator");

@@ -156,6 +156,32 @@ class KernelWorkerIT {
   }
 
   @Test
+  void aStopRemovesTheTableUnlessOnlyThatKeepsOpenConnectionsTracked()
+      throws IOException, InterruptedException {
+    KernelHost idle = start("n1");
+    KernelHost serving = start("n2");
+    KernelHost kubernetes = start("n3", true);
+    List<Stream> streams = connect(serving);
+    connect(kubernetes);
+    idle.run("nft", "add table ip starling-other");
+    for (KernelHost host : List.of(idle, serving, kubernetes)) {
+      host.worker.ask(new KernelRequest.RemoveTable(IPS));
+      host.worker.close();
+    }
+    soon().until(() -> !(idle.ruleset() + kubernetes.ruleset()).contains("starling-lab"));
+    assertThat(idle.ruleset()).contains("starling-other");
+    assertThat(serving.ruleset()).contains("ip starling-lab", "ip6 starling-lab");
+    routeTo(serving);
+    assertAlive(streams);
+
+    KernelHost last = start("n2");
+    last.forward(last.hops(0, null, idle));
+    last.worker.removeTableAtClose();
+    last.worker.close();
+    soon().untilAsserted(() -> assertThat(last.ruleset()).isEmpty());
+  }
+
+  @Test
   void itCountsRemoteOpenConnectionsAndDeletesClosedOnes() throws IOException {
     KernelHost host = start("n1");
     connect(host);
@@ -263,7 +289,11 @@ class KernelWorkerIT {
   }
 
   private KernelHost start(String node) {
-    KernelHost host = withoutPort(node, false);
+    return start(node, false);
+  }
+
+  private KernelHost start(String node, boolean kubernetes) {
+    KernelHost host = withoutPort(node, kubernetes);
     host.namespace.ip("addr replace %s dev lo%naddr replace %s dev lo nodad".formatted(IPV4, IPV6));
     host.worker.begin();
     soon().untilAsserted(() -> assertThat(host.ruleset()).contains("ip6 starling-lab"));

@@ -15,7 +15,7 @@ import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Outcome;
 import dev.starling.chaos.kube.SpeakerImage;
-import dev.starling.chaos.kube.lab.KubeLabSetup;
+import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's commands with real Helm and real Pods, the plugin, an upgrade and the removal. */
+/** The README's commands with a registry, Helm and Pods, the plugin, an upgrade and the removal. */
 @Tag("parallel")
 final class HelmInstallIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -112,7 +112,7 @@ final class HelmInstallIT {
     start(major);
     run("kubectl create deployment web --image=" + WEB_IMAGE);
 
-    assertThat(run(readme("helm install"))).contains("pod-security.kubernetes.io/enforce");
+    assertThat(run(pushImages())).contains("pod-security.kubernetes.io/enforce");
     run(readme("kubectl expose"));
     run(ROLLOUT);
     awaitServed();
@@ -126,6 +126,31 @@ final class HelmInstallIT {
     awaitServed();
 
     remove();
+  }
+
+  /** Returns the printed command that installs the speaker's image, which no node has yet. */
+  private String pushImages() throws IOException, InterruptedException {
+    var user = new ImagePush(requireNonNull(cluster).plane(), clone);
+    user.prepare();
+
+    String withFrr = user.push(user.repository() + ":1 --frr").output();
+    List<String> images =
+        run(withFrr.replace("helm install", "helm template"))
+            .lines()
+            .filter(line -> line.strip().startsWith("image: "))
+            .map(line -> line.replaceAll(".*image: |\"", ""))
+            .toList();
+    assertThat(images).allMatch(image -> image.contains(":1@sha256:"));
+    assertThat(images.stream().map(user::title))
+        .containsExactlyInAnyOrder("Starling speaker", "Starling FRR");
+
+    Outcome pushed = user.push(user.repository());
+    run(ImagePush.secretCommands(pushed));
+    String install = pushed.output().replace("192.0.2.", SUBNET);
+    assertThat(install.split("\\s+"))
+        .as("bin/lib/push prints the README's install")
+        .contains(readme("helm install").strip().split("\\s+"));
+    return install;
   }
 
   /** The only test of these commands against a real API server and real kubelets. */
@@ -189,8 +214,10 @@ final class HelmInstallIT {
   }
 
   private void remove() throws IOException, InterruptedException {
+    assertThat(tables()).allMatch(tables -> tables.contains("starling-"));
     run(block(KubernetesPages.INSTALL, "helm uninstall"));
     await().atMost(LIMIT).until(() -> run(PODS).isEmpty());
+    assertThat(tables()).noneMatch(tables -> tables.contains("starling-"));
 
     String kinds = "all,configmaps,secrets,serviceaccounts,roles,rolebindings,leases";
     assertThat(run(KUBECTL + "get -o name " + kinds).lines())
@@ -198,9 +225,16 @@ final class HelmInstallIT {
             "configmap/kube-root-ca.crt",
             "serviceaccount/default",
             "secret/memberlist",
+            "secret/registry-login",
             "lease.coordination.k8s.io/starling-ip-0a4d0064");
     assertThat(run("kubectl get clusterroles,clusterrolebindings")).doesNotContain("starling");
     assertThat(run(IP_OF_WEB)).isEqualTo(IP);
+  }
+
+  private List<String> tables() {
+    return requireNonNull(cluster).nodes().values().stream()
+        .map(node -> Command.run(node.setup().namespace().command(List.of("nft", "list tables"))))
+        .toList();
   }
 
   private void awaitServed() throws IOException {
@@ -214,10 +248,9 @@ final class HelmInstallIT {
     KubeTools tools = KubeNeeds.assumeNodes();
     Helm helm = Helm.assume(major);
     SpeakerImage.assumeMade();
+    SpeakerImage.assumeFrrMade();
     List<Path> images =
-        List.of(
-            KubeLabSetup.imageIn(PackageFiles.HOME),
-            Images.busybox(tools, clone, WEB_IMAGE, List.of("/bin/sh", "-c", WEB)));
+        List.of(Images.busybox(tools, clone, WEB_IMAGE, List.of("/bin/sh", "-c", WEB)));
     cluster = KubeCluster.start(KubeClusterSetup.of(NODES, tools, images));
 
     // As kubeadm requires. The CNI plugin would enable it only on the node that has the Pod.

@@ -517,6 +517,9 @@ final class RunningSpeaker {
     if (!leaving.join(LEAVE_LIMIT)) {
       LOG.warn("the group did not let this speaker leave in time; it will be found missing");
     }
+    if (plans.mustRemoveRules()) {
+      kernel.removeTableAtClose();
+    }
     kernel.close();
     bgp.awaitStop();
     addresses.close();

@@ -119,6 +119,12 @@ public interface PlanSource extends AutoCloseable {
     return false;
   }
 
+  /** Returns whether no later speaker on this node can remove the forwarding rules. */
+  @Internal
+  default boolean mustRemoveRules() {
+    return false;
+  }
+
   /** Receives each note of the core. */
   default void onNote(Note note) {}
 

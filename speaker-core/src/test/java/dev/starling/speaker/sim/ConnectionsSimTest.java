@@ -263,6 +263,45 @@ class ConnectionsSimTest {
   }
 
   @Test
+  void aStopThatForwardsForNoOtherHostRemovesTheTableAndStillDrains() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.cluster.terminate(run.owner);
+          run.talk(3_000);
+          assertThat(run.tcp.hasTable(run.owner)).isFalse();
+          run.expectDelivered();
+        });
+  }
+
+  @Test
+  void aStopDuringAnotherHostsDrainKeepsItsRulesForClientsThatSwitchLate() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.drainOwner();
+          int heir = Objects.requireNonNull(run.tcp.neighbours.get(run.first.ip()));
+          run.cluster.terminate(heir);
+          run.cluster.runMillis(3_000);
+          assertThat(run.tcp.send(run.first, heir)).isEqualTo(Fate.DELIVERED);
+        });
+  }
+
+  @Test
+  void aRestartKeepsTheTable() {
+    simulate(
+        DRAIN,
+        run -> {
+          SimNode node = run.cluster.nodes.get(run.owner);
+          node.drainUntilNanos = run.cluster.nowNanos() + Handovers.DRAIN_NANOS;
+          run.cluster.step(node, new Event.RestartRequested());
+          run.talk(1_500);
+          assertThat(node.alive).isFalse();
+          assertThat(run.tcp.hasTable(run.owner)).isTrue();
+        });
+  }
+
+  @Test
   void theRulesOfDeadSpeakersExpire() {
     simulate(
         DRAIN,

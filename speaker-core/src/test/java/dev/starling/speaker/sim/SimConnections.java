@@ -128,6 +128,10 @@ final class SimConnections {
           reset(node, Integer.parseInt(dead.substring(1)) - 1, ips);
       case KernelRequest.CancelReset(String alive) -> spared.add(alive);
       case KernelRequest.Wake(var ips) -> ips.forEach(ip -> wake(new Connection(ip, node.index)));
+      case KernelRequest.RemoveTable _ -> {
+        pending.remove(node);
+        rules.remove(node.index);
+      }
       case KernelRequest.KeepAddresses(var seconds) ->
           seconds.forEach(
               (ip, time) -> {
@@ -167,6 +171,10 @@ final class SimConnections {
       cluster.say("wake " + connection);
       woken.add(connection);
     }
+  }
+
+  boolean hasTable(int host) {
+    return rules.containsKey(host);
   }
 
   /** Whether any host has a rule in force. */

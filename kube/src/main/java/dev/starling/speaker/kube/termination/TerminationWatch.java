@@ -41,6 +41,12 @@ public final class TerminationWatch implements AutoCloseable {
     return query.ask(this::watched, TerminationQuery.LIMIT);
   }
 
+  /** Returns whether the DaemonSet, as last seen, starts no speaker with {@code NET_ADMIN}. */
+  public boolean isLastWithNetAdmin() {
+    Watched seen = watched();
+    return NetAdmin.endsWith(seen.pod().object(), seen.daemonSet().object());
+  }
+
   private synchronized Watched watched() {
     return new Watched(
         pod.seen(), node.seen(), daemonSet == null ? Watched.Seen.NEVER : daemonSet.seen());

@@ -2,6 +2,7 @@ package dev.starling.speaker.connections.kernel;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Detour;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
@@ -41,6 +42,7 @@ final class Forwarder {
   private final BooleanSupplier hasPort;
   private volatile @Nullable Setup wanted;
   private volatile @Nullable Wish wish;
+  private volatile @Nullable Set<ServiceIp> removal;
   private volatile List<Problem> problems = List.of();
   private @Nullable Setup written;
   private boolean unconfirmed;
@@ -56,9 +58,41 @@ final class Forwarder {
         "forwarding",
         this::turn,
         () -> {
-          var _ = turn();
+          finish();
           table.close();
         });
+  }
+
+  /** Has the thread remove the table when it ends, unless these IPs have open connections. */
+  void removeAtEnd(Set<ServiceIp> tracked) {
+    removal = tracked;
+  }
+
+  private void finish() {
+    var _ = turn();
+    Set<ServiceIp> tracked = removal;
+    if (tracked == null || !hasPort.getAsBoolean()) {
+      return;
+    }
+    Setup setup = wanted;
+    try {
+      if (!hasOpenConnection(tracked)) {
+        for (Family family : setup == null ? Set.of(Family.values()) : setup.families) {
+          table.remove(family);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot remove the table {}: {}", table.name(), e.getMessage());
+    }
+  }
+
+  private static boolean hasOpenConnection(Set<ServiceIp> ips) throws IOException {
+    if (ips.isEmpty()) {
+      return false;
+    }
+    try (var conntrack = new Conntrack()) {
+      return !conntrack.forEachOpen(ips, _ -> false);
+    }
   }
 
   /** Sets the families that need a table. */

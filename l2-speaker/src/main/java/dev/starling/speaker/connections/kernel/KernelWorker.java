@@ -7,6 +7,7 @@ import dev.starling.speaker.core.connections.KernelRequest;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -87,8 +88,16 @@ public final class KernelWorker {
       } else if (request instanceof KernelRequest.Watch watch) {
         running.inspector.count(watch.counted());
         running.prober.probe(watch.probed());
+      } else if (request instanceof KernelRequest.RemoveTable remove) {
+        // kube-proxy keeps conntrack on.
+        running.forwarder.removeAtEnd(host.kubernetes() ? Set.of() : remove.drained());
       }
     }
+  }
+
+  /** Has {@link #close} remove the table whatever it holds, because no later speaker will. */
+  public void removeTableAtClose() {
+    ask(new KernelRequest.RemoveTable(Set.of()));
   }
 
   private void report(KernelReport report) {
@@ -106,7 +115,7 @@ public final class KernelWorker {
         : List.of();
   }
 
-  /** Applies the last rules, and leaves them to expire. */
+  /** Applies the last rules, and leaves them to expire, unless the table is to be removed. */
   public synchronized void close() throws InterruptedException {
     closed = true;
     Parts running = parts;

@@ -181,6 +181,14 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
         : running.termination.decide();
   }
 
+  /** Returns whether the watches show that no later speaker may change this node's rules. */
+  boolean isLastWithNetAdmin() {
+    Parts running = parts;
+    return running != null
+        && running.termination != null
+        && running.termination.isLastWithNetAdmin();
+  }
+
   /** Also assigns IPs. Call it before {@link #start}. */
   void enableAssign(AssignFeed feed) {
     annotations.addAll(Retention.ANNOTATIONS);

@@ -61,6 +61,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private final @Nullable AssignFeed assign;
   private @Nullable Retention retention;
   private volatile @Nullable ClusterConnection connection;
+  private volatile boolean uninstalled;
   private @Nullable DeadNodes deadNodes;
   private Consumer<Event> events = _ -> {};
 
@@ -257,7 +258,15 @@ public final class KubernetesPlanSource implements PlanSource {
             "SIGTERM is a {}: {}",
             termination.restart() ? "restart" : "stop",
             termination.reason());
+    uninstalled = termination.uninstalled();
     return termination.restart();
+  }
+
+  @Internal
+  @Override
+  public boolean mustRemoveRules() {
+    ClusterConnection open = connection;
+    return uninstalled || (open != null && open.isLastWithNetAdmin());
   }
 
   @Override

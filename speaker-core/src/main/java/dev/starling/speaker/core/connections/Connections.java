@@ -541,6 +541,10 @@ public final class Connections {
       }
     }
     Effect keep = new Effect.AskKernel(new KernelRequest.KeepAddresses(seconds));
+    if (forwarding.isDispensable()) {
+      var remove = new KernelRequest.RemoveTable(Set.copyOf(drains.all().keySet()));
+      return List.of(keep, new Effect.AskKernel(remove));
+    }
     return forwarding.hasTail() ? List.of(keep, forwarding.request(longestNanos)) : List.of(keep);
   }
 

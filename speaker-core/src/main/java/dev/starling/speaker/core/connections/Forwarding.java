@@ -31,6 +31,7 @@ final class Forwarding {
   private long renewNanos = Instants.NEVER;
   private boolean urgent;
   private boolean claiming;
+  private boolean idleAtStop;
   private long restartNanos;
   private long stallNanos;
 
@@ -39,6 +40,7 @@ final class Forwarding {
       case Event.RestartConfigured(long graceNanos, _) -> restartNanos = graceNanos;
       case Event.StallConfigured(long graceNanos) -> stallNanos = graceNanos;
       case Event.KernelReported(KernelReport.Applied(long number)) -> gate.confirmed(number);
+      case Event.DrainRequested _ -> idleAtStop = rules != null && forwarded.isEmpty();
       default -> {}
     }
     gate.expire(nowNanos);
@@ -103,6 +105,14 @@ final class Forwarding {
 
   boolean covers(ServiceIp ip) {
     return forwarded.contains(ip);
+  }
+
+  /**
+   * Whether a stop needs no rules. Those of its own handover lead to the successor, whose clients
+   * send there already.
+   */
+  boolean isDispensable() {
+    return idleAtStop && !hasTail();
   }
 
   boolean hasTail() {

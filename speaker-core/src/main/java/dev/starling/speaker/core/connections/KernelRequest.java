@@ -32,4 +32,10 @@ public sealed interface KernelRequest {
 
   /** The speaker stops. Each managed address with connections stays for so many seconds. */
   record KeepAddresses(Map<ServiceIp, Integer> seconds) implements KernelRequest {}
+
+  /**
+   * The speaker stops, and no other host's connections pass through this one. Remove the table,
+   * unless conntrack needs it to follow this host's connections to the {@code drained} IPs.
+   */
+  record RemoveTable(Set<ServiceIp> drained) implements KernelRequest {}
 }
