@@ -29,7 +29,7 @@ function report(name) {
       establishedCount: ailing ? 0 : 1,
       sessions: [{ ...session, state: ailing ? "Connect" : "Established", established: !ailing }],
     },
-    problems: [],
+    problems: [{ cause: "peer_silent", message: `${DOWN} is silent.`, remedy: "Start it." }],
     warnings: [],
   };
 }

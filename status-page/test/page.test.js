@@ -37,6 +37,15 @@ test("troubled nodes come first, and healthy ones are compact", async () => {
   assert.ok((await page.locator("*").count()) < 2000);
 });
 
+test("a finding with more nodes than it lists marks all that have the problem", async () => {
+  const { findings } = state.cluster.verdict;
+  const shared = { cause: "peer_silent", nodes: ["worker-1"], nodeCount: 98, message: "Many." };
+  findings.push({ level: "warning", remedy: "Look.", ...shared });
+  await sees(page, "#nodes", "100 of 100 to look at");
+  findings.pop();
+  await sees(page, "#nodes", "3 of 100 to look at");
+});
+
 test("a connection drain shows at its node and at its IP", async () => {
   Object.assign(state.cluster.nodes[6] ?? {}, { connections: { ips: 1, open: 1200 } });
   Object.assign(state.cluster.nodes[41] ?? {}, { connections: { ips: 2, open: null } });

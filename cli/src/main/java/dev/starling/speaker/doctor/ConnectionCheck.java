@@ -2,13 +2,12 @@ package dev.starling.speaker.doctor;
 
 import dev.starling.netfilter.Obstacle;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.host.HostFaults;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Judges whether this host can keep connections. Failover works without, so nothing fails. */
 public final class ConnectionCheck {
-  private static final int FULL_PERCENT = 80;
-
   private ConnectionCheck() {}
 
   /** Whether the file asks for a drain or a reset. */
@@ -35,15 +34,9 @@ public final class ConnectionCheck {
 
   /** Warns of a conntrack table that is nearly full. An unknown number is negative. */
   public static List<Finding> ofTable(long entries, long max) {
-    if (max <= 0 || entries * 100 < max * FULL_PERCENT) {
-      return List.of();
-    }
-    return List.of(
-        Topic.CONNECTIONS
-            .warning(
-                "The conntrack table has %s of %s entries. A full table drops new connections."
-                    .formatted(entries, max),
-                "Raise the limit on the host, and keep it in /etc/sysctl.d.")
-            .fixedBy("sysctl -w net.netfilter.nf_conntrack_max=" + 2 * max));
+    String fix = "sysctl -w net.netfilter.nf_conntrack_max=" + 2 * max;
+    return HostFaults.conntrackTable(entries, max).stream()
+        .map(it -> Topic.CONNECTIONS.warning(it.message(), it.remedy()).fixedBy(fix))
+        .toList();
   }
 }

@@ -3,8 +3,10 @@ package dev.starling.speaker.doctor;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.host.ArpRules;
+import dev.starling.speaker.host.HostFaults;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds service IPs for which the kernel answers, whichever node owns them. */
 public final class KernelArpCheck {
-  private static final String IPVS_LINK = "kube-ipvs0";
   private static final String STRICT_ARP =
       "kubectl -n kube-system get configmap kube-proxy -o yaml"
           + " | sed 's/strictARP: false/strictARP: true/' | kubectl apply -f -"
@@ -74,7 +75,7 @@ public final class KernelArpCheck {
   }
 
   private static boolean isIpvs(HostNetwork.Device device) {
-    return device.name().equals(IPVS_LINK);
+    return device.name().equals(HostFaults.IPVS_LINK);
   }
 
   private void examine(Target target) {
@@ -150,15 +151,8 @@ public final class KernelArpCheck {
   }
 
   private static Finding strictArp(String setting) {
-    return Topic.KERNEL_ARP
-        .failure(
-            "kube-proxy puts every service IP on kube-ipvs0, and the kernel uses ARP for them"
-                + " because "
-                + setting
-                + ".",
-            "Set strictARP: true for kube-proxy. If it no longer runs in mode ipvs, delete"
-                + " kube-ipvs0.")
-        .fixedBy(STRICT_ARP);
+    Problem problem = HostFaults.kubeProxyArp(setting);
+    return Topic.KERNEL_ARP.failure(problem.message(), problem.remedy()).fixedBy(STRICT_ARP);
   }
 
   /** Returns the command that stops ARP for addresses on lo. A link's larger value beats all's. */

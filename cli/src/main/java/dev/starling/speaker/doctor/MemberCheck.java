@@ -22,6 +22,10 @@ public final class MemberCheck {
           "address_unsafe",
           "address_missing",
           "address_is_gateway",
+          "address_other_link",
+          "kube_proxy_arp",
+          "rp_filter_strict",
+          "connections_table_full",
           "interface_missing");
 
   /** The problems that leave traffic and failover intact. */
@@ -79,6 +83,8 @@ public final class MemberCheck {
       case "node_name_mismatch", "duplicate_node_name", "unexpected_sender" -> Topic.SETTINGS;
       case "settings_differ", "routes_differ", "placement_differs", "spread_waiting" ->
           Topic.SETTINGS;
+      case "kube_proxy_arp" -> Topic.KERNEL_ARP;
+      case "rp_filter_strict" -> Topic.RP_FILTER;
       case "address_denied" -> Topic.CAPABILITIES;
       case String key when key.startsWith("key_") -> Topic.PEER_KEY;
       case String bgp when bgp.matches("(bgp|bfd|frr|fast_withdrawal)_.*") -> Topic.BGP;

@@ -1,13 +1,13 @@
 package dev.starling.speaker.doctor;
 
+import dev.starling.speaker.host.HostFaults;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds links on which strict reverse-path filtering drops the packets of clients. */
 public final class ReversePathCheck {
-  private static final int STRICT = 1;
-
   private ReversePathCheck() {}
 
   /**
@@ -17,7 +17,7 @@ public final class ReversePathCheck {
    * @param toNeighbours the links by which replies to its own subnet leave
    * @param toRemote the links by which replies to other networks leave
    */
-  public record Ingress(String link, int mode, Set<String> toNeighbours, Set<String> toRemote) {}
+  public record Ingress(String link, long mode, Set<String> toNeighbours, Set<String> toRemote) {}
 
   /** Strict mode is harmless where the replies leave by the same link. */
   public static List<Finding> judge(List<Ingress> links) {
@@ -26,26 +26,19 @@ public final class ReversePathCheck {
     }
     List<Finding> found = new ArrayList<>();
     for (Ingress each : links) {
-      String remedy = "Use loose mode on the link, and keep that in a file of /etc/sysctl.d.";
       String fix = "sysctl -w " + Phrases.sysctl(each.link(), "rp_filter", 2);
-      if (drops(each, each.toNeighbours())) {
-        String message = message(each, "in its own subnet", each.toNeighbours());
-        found.add(Topic.RP_FILTER.failure(message, remedy).fixedBy(fix));
-      } else if (drops(each, each.toRemote())) {
-        String message = message(each, "behind a router", each.toRemote());
-        found.add(Topic.RP_FILTER.warning(message, remedy).fixedBy(fix));
-      }
+      HostFaults.reversePath(each.link(), each.mode(), /* neighbours= */ true, each.toNeighbours())
+          .map(it -> Topic.RP_FILTER.failure(it.message(), it.remedy()))
+          .or(() -> behindRouter(each))
+          .ifPresent(finding -> found.add(finding.fixedBy(fix)));
     }
     String names = Phrases.some(links.stream().map(Ingress::link).toList());
     return Topic.RP_FILTER.orPass(found, "rp_filter lets clients in on " + names + ".");
   }
 
-  private static boolean drops(Ingress ingress, Set<String> egress) {
-    return ingress.mode() == STRICT && !egress.isEmpty() && !egress.contains(ingress.link());
-  }
-
-  private static String message(Ingress ingress, String clients, Set<String> egress) {
-    return "rp_filter is strict on %s and drops clients %s, because the route back uses %s."
-        .formatted(ingress.link(), clients, Phrases.some(egress));
+  private static Optional<Finding> behindRouter(Ingress each) {
+    return HostFaults.reversePath(
+            each.link(), each.mode(), /* neighbours= */ false, each.toRemote())
+        .map(it -> Topic.RP_FILTER.warning(it.message(), it.remedy()));
   }
 }

@@ -18,7 +18,7 @@ public enum Topic {
   CPU,
   API_RIGHTS,
   BGP,
-  /** Listed only where the setting is used. */
+  /** Listed only where the setting is used, or the conntrack table is nearly full. */
   CONNECTIONS;
 
   /** Returns the name of the check, such as {@code kernel-arp}. */

@@ -176,7 +176,7 @@ final class RunningSpeaker {
     groups = new MulticastGroups(fatalErrors);
     Ports.Host host = Ports.Host.real(groups, queue);
     links = new LinkWorker(thread -> new Ports(ports, queue, host, permit, thread), fatalErrors);
-    addresses = new AddressWorker(config, queue::post, this::isSettled);
+    addresses = new AddressWorker(config, queue::post, this::isSettled, ports::addresses);
     reporter = new NoteReporter(identity.executed(), this::warmUp);
     reporter.forwardTo(((Consumer<Note>) plans::onNote).andThen(peers::onNote));
     notifications = new NotificationDispatcher(reporter);

@@ -111,6 +111,18 @@ public final class AddressFindings {
         SYSCTLS);
   }
 
+  static Kind otherLink(String link) {
+    return new Kind(
+        "address_other_link",
+        "Clients ask for ",
+        " on " + link + ", which has the subnet, but the speaker answers on another link.",
+        "Add " + link + " to the service's interfaces.");
+  }
+
+  void clear() {
+    found.clear();
+  }
+
   public void add(Kind kind, ServiceIp ip) {
     found.computeIfAbsent(kind, _ -> new TreeSet<>()).add(ip);
   }

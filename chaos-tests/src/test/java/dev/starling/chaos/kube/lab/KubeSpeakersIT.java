@@ -8,6 +8,7 @@ import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -200,6 +201,23 @@ class KubeSpeakersIT extends SpeakersCase {
     cluster.endpoints(lab.plan().nodes());
     lab.network().heal();
     awaitPage(owner, "/status", "\"owner\":\"" + owner + "\"");
+  }
+
+  @Test
+  void kubeProxyWithoutStrictArpIsAFindingUntilItIsSet() {
+    undo.add(() -> onHeir("ip link delete kube-ipvs0; sysctl -w net.ipv4.conf.all.arp_ignore=1"));
+    onHeir("ip link add kube-ipvs0 type bridge; ip link set kube-ipvs0 arp off");
+    onHeir("ip address add " + lab.plan().ipv4() + "/32 dev kube-ipvs0");
+    onHeir("sysctl -w net.ipv4.conf.all.arp_ignore=0");
+    awaitPage(owner, "/api/cluster", "\"kube_proxy_arp\",\"nodes\":[\"" + heir + "\"]");
+
+    // This is what kube-proxy does with strictARP.
+    onHeir("sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2");
+    awaitPage(owner, "/api/cluster", "\"level\":\"healthy\"");
+  }
+
+  private void onHeir(String script) {
+    Command.run(lab.network().node(heir).command(List.of("sh", "-ec", script)));
   }
 
   private void awaitPage(String node, String path, String text) {

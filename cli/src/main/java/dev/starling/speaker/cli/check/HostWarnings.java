@@ -7,6 +7,7 @@ import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.assign.AssignReview;
 import dev.starling.speaker.host.HostSubnets;
+import dev.starling.speaker.host.LinkSubnets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -104,11 +104,11 @@ public record HostWarnings(
    */
   private Optional<String> misplaced(ServiceSettings service, SpeakerSettings config) {
     for (ServiceIp ip : service.ips()) {
-      List<String> homes = homesOf(ip);
-      if (!homes.isEmpty() && Collections.disjoint(homes, usedBy(service, ip, config))) {
+      Optional<String> home = new LinkSubnets(subnets).unusedHome(ip, usedBy(service, ip, config));
+      if (home.isPresent()) {
         return Optional.of(
             "services: %s (%s) is in a subnet of %s, which the service does not use; add 'interfaces: [%s]'"
-                .formatted(ip, service.name(), homes.getFirst(), homes.getFirst()));
+                .formatted(ip, service.name(), home.get(), home.get()));
       }
     }
     return Optional.empty();
@@ -157,12 +157,7 @@ public record HostWarnings(
   }
 
   private List<String> homesOf(ServiceIp ip) {
-    return subnets.keySet().stream()
-        .filter(
-            name ->
-                subnets.getOrDefault(name, List.of()).stream()
-                    .anyMatch(subnet -> subnet.contains(ip)))
-        .toList();
+    return new LinkSubnets(subnets).homesOf(ip);
   }
 
   private static SortedSet<String> named(SpeakerSettings config) {

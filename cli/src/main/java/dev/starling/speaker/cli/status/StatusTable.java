@@ -2,6 +2,7 @@ package dev.starling.speaker.cli.status;
 
 import dev.starling.membership.DropReason;
 import dev.starling.membership.MembershipStatus;
+import dev.starling.membership.Problem;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.status.cluster.Verdict;
 import dev.starling.speaker.status.node.ConnectionsStatus;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,8 +40,15 @@ public final class StatusTable {
     this.all = all;
   }
 
-  /** Prints the status below the cluster's verdict and its findings. */
-  void print(NodeStatus status, String verdict, List<Verdict.Finding> findings, long omitted) {
+  /**
+   * Prints the status below the cluster's verdict, without the problems that a finding has told.
+   */
+  void print(
+      NodeStatus status,
+      String verdict,
+      List<Verdict.Finding> findings,
+      long omitted,
+      Predicate<Problem> told) {
     line("verdict", verdict);
     for (Verdict.Finding finding : findings) {
       line("finding", nodesOf(finding) + finding.message());
@@ -50,11 +59,15 @@ public final class StatusTable {
     if (omitted > 0) {
       line("finding", "and " + omitted + " more" + (all ? "" : "; see --all"));
     }
-    print(status);
+    print(status, told);
   }
 
   void print(NodeStatus status) {
-    head(status);
+    print(status, _ -> false);
+  }
+
+  private void print(NodeStatus status, Predicate<Problem> told) {
+    head(status, told);
     members(status);
     peers(status.membership());
     links(status);
@@ -110,19 +123,19 @@ public final class StatusTable {
         : "";
   }
 
-  private void head(NodeStatus status) {
+  private void head(NodeStatus status, Predicate<Problem> told) {
     var state = status.state();
     var permit = status.permit();
     var view = status.view();
     String why = state.why().isEmpty() ? "" : " (" + state.why() + ")";
     line("node", status.node() + ", starling " + status.version());
     line("state", state.name() + " for " + age(state.ageMillis()) + why);
-    for (var problem : status.problems()) {
+    for (var problem : status.problems().stream().filter(told.negate()).toList()) {
       line("problem", problem.message());
       line("  remedy", problem.remedy());
     }
     refusal(status.config());
-    for (var warning : status.warnings()) {
+    for (var warning : status.warnings().stream().filter(told.negate()).toList()) {
       line("warning", warning.message());
       line("  remedy", warning.remedy());
     }

@@ -12,6 +12,8 @@ import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What {@code starling status} shows: a speaker's filtered status, and the cluster's verdict. */
@@ -19,6 +21,8 @@ public record StatusView(Parsed<NodeStatus> status, Parsed<Verdict> verdict) {
 
   private static final int WARNING = 4;
   private static final int SHOWN_MAX = 5;
+
+  private static final Set<String> ABSENT = Set.of("node_down", "no_quorum");
 
   private record Cluster(Object verdict) {}
 
@@ -80,7 +84,7 @@ public record StatusView(Parsed<NodeStatus> status, Parsed<Verdict> verdict) {
     return Json.text(json);
   }
 
-  /** Prints the verdict, the findings that {@code status} does not show itself, and the status. */
+  /** Prints the verdict and the status, with each fault once: as a finding, or as a problem. */
   public void print(boolean all, PrintWriter out) {
     NodeStatus node = status.value();
     List<Verdict.Finding> findings = verdict.value().findings();
@@ -95,7 +99,23 @@ public record StatusView(Parsed<NodeStatus> status, Parsed<Verdict> verdict) {
             .toList();
     List<Verdict.Finding> shown = others.stream().limit(all ? others.size() : SHOWN_MAX).toList();
     long omitted = others.size() - shown.size() + verdict.value().findingCount() - findings.size();
-    new StatusTable(out, all).print(node, headline(), shown, omitted);
+    Predicate<Problem> told = problem -> !all && shown.stream().anyMatch(it -> covers(it, problem));
+    new StatusTable(out, all).print(node, headline(), shown, omitted, told);
+  }
+
+  /** Whether the finding quotes the problem, or has the same cause and names its peer. */
+  private static boolean covers(Verdict.Finding finding, Problem problem) {
+    if (!problem.message().isEmpty() && finding.message().contains(problem.message())) {
+      return true;
+    }
+    String peer = problem.peer();
+    boolean sameCause =
+        finding.cause().equals(problem.cause())
+            || (problem.cause().equals("peer_silent") && ABSENT.contains(finding.cause()));
+    return sameCause
+        && (finding.nodes().contains(peer)
+            || List.of(finding.message().split("[,.]?( |$)", -1)).contains(peer))
+        && !peer.isEmpty();
   }
 
   /** Returns the verdict for people. */

@@ -8,9 +8,8 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.doctor.ConnectionCheck;
 import dev.starling.speaker.doctor.Finding;
 import dev.starling.speaker.doctor.Topic;
+import dev.starling.speaker.host.Sysctls;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,12 +21,15 @@ final class ConnectionProbe {
 
   /** A speaker that has {@code reported} lists its obstacles among its problems. */
   static List<Finding> findings(SpeakerSettings config, boolean reported) throws IOException {
-    List<Finding> found = new ArrayList<>(ConnectionCheck.ofTable(sysctl("count"), sysctl("max")));
-    found.add(
+    return List.of(
         reported
             ? Topic.CONNECTIONS.pass("The speaker reports no obstacle to keeping connections.")
             : ConnectionCheck.ofKernel(obstacle(config).orElse(null)));
-    return found;
+  }
+
+  /** A full table drops clients, whichever program has turned conntrack on. */
+  static List<Finding> table() {
+    return ConnectionCheck.ofTable(sysctl("count"), sysctl("max"));
   }
 
   private static Optional<Obstacle> obstacle(SpeakerSettings config) throws IOException {
@@ -44,7 +46,6 @@ final class ConnectionProbe {
   }
 
   private static long sysctl(String name) {
-    return KernelFiles.number(
-        KernelFiles.text(Path.of("/proc/sys/net/netfilter/nf_conntrack_" + name)));
+    return Sysctls.ofThisHost("netfilter/nf_conntrack_" + name);
   }
 }

@@ -103,6 +103,7 @@ public final class Examination {
   }
 
   private void connections() {
+    found.addAll(ConnectionProbe.table());
     try {
       if (ConnectionCheck.applies(config) || (view != null && ConnectionCheck.applies(view))) {
         found.addAll(ConnectionProbe.findings(config, view != null));

@@ -3,6 +3,7 @@ package dev.starling.speaker.doctor.probe;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Interfaces;
 import dev.starling.arpndp.link.Netlink;
+import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.speaker.doctor.AddressCheck;
@@ -11,10 +12,9 @@ import dev.starling.speaker.doctor.ReversePathCheck;
 import dev.starling.speaker.doctor.Target;
 import dev.starling.speaker.host.Gateways;
 import dev.starling.speaker.host.HostSubnets;
+import dev.starling.speaker.host.ReplyRoutes;
+import dev.starling.speaker.host.Sysctls;
 import java.io.IOException;
-import java.net.Inet4Address;
-import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,16 +23,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads this host's links, addresses and routes. It sends no packet. For one thread. */
 final class HostProbe {
   /** Each lookup of a route is a request of its own. */
   private static final int LOOKUPS_MAX = 1_024;
-
-  /** Enough destinations to meet each next hop of a multipath route. */
-  private static final int REMOTE_SAMPLES = 32;
 
   private final Netlink netlink = new Netlink();
   private final HostFacts facts;
@@ -96,68 +92,27 @@ final class HostProbe {
     for (ServiceIp router : routers) {
       links.putIfAbsent(facts.nameOf(netlink.egress(router.address(), null)), Optional.empty());
     }
+    ReplyRoutes routes = new ReplyRoutes(new NetlinkRouting(), facts.addresses());
     List<ReversePathCheck.Ingress> all = new ArrayList<>();
     for (HostNetwork.Device device : facts.devices()) {
       Optional<ServiceIp> ip = links.get(device.name());
       if (ip != null && device.index() != HostNetwork.LOOPBACK) {
-        all.add(ingress(device, ip.orElse(null)));
+        all.add(ingress(routes, device, ip.orElse(null)));
       }
     }
     return all;
   }
 
-  private ReversePathCheck.Ingress ingress(HostNetwork.Device device, @Nullable ServiceIp ip)
-      throws IOException {
-    InetAddress own =
-        facts.addresses().stream()
-            .filter(each -> each.device() == device.index() && each.ip() instanceof Inet4Address)
-            .map(HostNetwork.Address::ip)
-            .findFirst()
-            .orElse(null);
-    // A routing rule for the source may send the replies back, but needs a local source here.
-    InetAddress source = ip != null && netlink.isLocal(ip.address()) ? ip.address() : own;
-    List<InetAddress> neighbours = new ArrayList<>();
-    for (Subnet subnet : facts.subnets().getOrDefault(device.name(), List.of())) {
-      if (ip != null && subnet.contains(ip) && subnet.length() < 30) {
-        neighbours.addAll(following(subnet.first(), 6));
-      }
+  private static ReversePathCheck.Ingress ingress(
+      ReplyRoutes routes, HostNetwork.Device device, @Nullable ServiceIp ip) throws IOException {
+    long mode = ReplyRoutes.filterOf(device.name(), Sysctls::ofThisHost);
+    if (mode < 0) {
+      throw new IOException("cannot read rp_filter of " + device.name());
     }
-    List<InetAddress> remote = following(ServiceIp.of("203.0.113.0"), REMOTE_SAMPLES);
     return new ReversePathCheck.Ingress(
         device.name(),
-        Math.max(rpFilter("all"), rpFilter(device.name())),
-        egress(neighbours, source),
-        egress(remote, source));
-  }
-
-  private static List<InetAddress> following(ServiceIp network, int count) throws IOException {
-    List<InetAddress> addresses = new ArrayList<>();
-    byte[] bytes = network.address().getAddress();
-    for (int i = 0; i < count; i++) {
-      bytes[3]++;
-      addresses.add(InetAddress.getByAddress(bytes));
-    }
-    return addresses;
-  }
-
-  private Set<String> egress(List<InetAddress> destinations, @Nullable InetAddress source)
-      throws IOException {
-    Set<String> links = new TreeSet<>();
-    for (InetAddress destination : destinations) {
-      int index = netlink.egress(destination, source);
-      if (index > HostNetwork.LOOPBACK) {
-        links.add(facts.nameOf(index));
-      }
-    }
-    return links;
-  }
-
-  private static int rpFilter(String link) throws IOException {
-    Path file = Path.of("/proc/sys/net/ipv4/conf", link, "rp_filter");
-    long mode = KernelFiles.number(KernelFiles.text(file));
-    if (mode < 0) {
-      throw new IOException("cannot read " + file);
-    }
-    return (int) mode;
+        mode,
+        ip == null ? Set.of() : routes.toNeighbours(device.index(), ip),
+        routes.toRemote(device.index(), ip));
   }
 }

@@ -25,6 +25,25 @@ class StatusViewTest {
     assertThat(print(false)).containsOnlyOnce("Fault 0.");
   }
 
+  @Test
+  void aProblemThatAFindingExplainsIsPrintedOnlyWithAll() throws IOException {
+    var status =
+        StatusCheck.parsed(
+            "{'node':'n1','problems':[{'cause':'peer_silent','peer':'n3','message':'No n3.'},"
+                + "{'cause':'peer_silent','peer':'n4','message':'No n4.'}]}",
+            NodeStatus.class);
+    var verdict =
+        StatusCheck.parsed(
+            "{'findingCount':1,'findings':[{'cause':'node_down','nodes':['n3'],'message':'Down.'}]}",
+            Verdict.class);
+    for (boolean all : List.of(false, true)) {
+      StringWriter out = new StringWriter();
+      new StatusView(status, verdict).print(all, new PrintWriter(out));
+      assertThat(out.toString()).contains("n3: Down.", "No n4.");
+      assertThat(out.toString().contains("No n3.")).isEqualTo(all);
+    }
+  }
+
   private static String print(boolean all) throws IOException {
     List<String> findings = new ArrayList<>();
     for (int i = 0; i < 8; i++) {

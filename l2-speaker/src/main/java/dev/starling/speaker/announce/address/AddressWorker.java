@@ -3,6 +3,7 @@ package dev.starling.speaker.announce.address;
 import dev.starling.arpndp.link.AddressEvents;
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
+import dev.starling.arpndp.link.NetlinkRouting;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.config.ServiceSettings;
@@ -11,8 +12,11 @@ import dev.starling.speaker.core.Effect.HoldAddresses;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.connections.KernelRequest.KeepAddresses;
+import dev.starling.speaker.core.l2.LinkAddresses;
 import dev.starling.speaker.host.AddressAudit;
+import dev.starling.speaker.host.ClientPathAudit;
 import dev.starling.speaker.host.Gateways;
+import dev.starling.speaker.host.Sysctls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,12 +28,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link AddressKeeper} and {@link AddressAudit} on the address thread. */
+/** Runs {@link AddressKeeper} and the audits of the host on the address thread. */
 public final class AddressWorker {
   private static final Logger LOG = LoggerFactory.getLogger(AddressWorker.class);
 
@@ -52,6 +58,9 @@ public final class AddressWorker {
   private record Request(HoldAddresses wish, long madeNanos) {}
 
   private final HostNetwork host = new Netlink();
+  private final ClientPathAudit.Kernel kernel =
+      new ClientPathAudit.Kernel(host, new NetlinkRouting(), Sysctls::ofThisHost);
+  private final Supplier<Map<String, LinkAddresses>> ipsByLink;
   private final AtomicReference<@Nullable Request> pending = new AtomicReference<>();
   private final AtomicReference<@Nullable KeepAddresses> lastLifetimes = new AtomicReference<>();
   private final AddressKeeper keeper;
@@ -65,12 +74,18 @@ public final class AddressWorker {
   private volatile long auditNanos = System.nanoTime() + FIRST_AUDIT_NANOS;
   private volatile SpeakerSettings config;
   private volatile AddressReport audited = AddressReport.NONE;
+  private volatile List<Problem> pathProblems = List.of();
   private volatile boolean joined;
   private volatile boolean closed;
   private volatile Set<ServiceIp> kept = Set.of();
 
   /** Starts the thread. An uncaught exception there ends the speaker. */
-  public AddressWorker(SpeakerSettings config, Consumer<Event> events, BooleanSupplier settled) {
+  public AddressWorker(
+      SpeakerSettings config,
+      Consumer<Event> events,
+      BooleanSupplier settled,
+      Supplier<Map<String, LinkAddresses>> ipsByLink) {
+    this.ipsByLink = ipsByLink;
     this.settled = settled;
     this.config = config;
     keeper = new AddressKeeper(host, events, System::nanoTime, () -> joined);
@@ -186,14 +201,18 @@ public final class AddressWorker {
 
   private void audit(SpeakerSettings current) {
     AddressReport next = AddressReport.NONE;
+    ClientPathAudit.Result paths = ClientPathAudit.Result.NONE;
     try {
       if (!current.services().isEmpty()) {
         AddressAudit audit = AddressAudit.ofRunning(host, current, Gateways::read);
         next = new AddressReport(Map.of(), audit.links(), audit.problems());
       }
+      paths = ClientPathAudit.of(kernel, ipsByLink.get(), current.kubernetes() != null);
     } catch (IOException e) {
       LOG.debug("cannot read the host's addresses: {}", e.getMessage());
     }
+    pathProblems = paths.problems();
+    next = new AddressReport(Map.of(), next.links(), both(next.warnings(), paths.warnings()));
     for (Problem warning : next.warnings()) {
       if (!audited.warnings().contains(warning)) {
         LOG.atWarn()
@@ -206,9 +225,13 @@ public final class AddressWorker {
     audited = next;
   }
 
-  /** Returns the problems of the managed addresses. */
+  /** Returns the problems of the managed addresses, and of the clients' path to this host. */
   public List<Problem> problems() {
-    return keeper.problems();
+    return both(keeper.problems(), pathProblems);
+  }
+
+  private static List<Problem> both(List<Problem> first, List<Problem> second) {
+    return second.isEmpty() ? first : Stream.concat(first.stream(), second.stream()).toList();
   }
 
   /** Returns how many netlink operations have failed. */

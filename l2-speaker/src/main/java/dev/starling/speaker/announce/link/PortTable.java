@@ -5,6 +5,7 @@ import dev.starling.arpndp.responder.Deferral;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.l2.LinkAddresses;
 import dev.starling.speaker.loop.LinkOutput;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -45,6 +46,13 @@ public final class PortTable implements LinkOutput {
 
   public Collection<Port> all() {
     return Collections.unmodifiableCollection(ports.values());
+  }
+
+  /** Returns the service IPs of each link. */
+  public Map<String, LinkAddresses> addresses() {
+    Map<String, LinkAddresses> byLink = new TreeMap<>();
+    ports.forEach((name, port) -> byLink.put(name, port.addresses()));
+    return byLink;
   }
 
   @Nullable Port find(String name) {

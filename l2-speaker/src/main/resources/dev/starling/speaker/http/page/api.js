@@ -9,7 +9,7 @@
  *   obstacle: string, reaches: string | null, dead: boolean}} Link
  * @typedef {{name: string, address: string, state: string, established: boolean, bfd: string,
  *   lastError: string}} Session
- * @typedef {{message: string, remedy: string}} Problem
+ * @typedef {{cause: string, message: string, remedy: string}} Problem
  *
  * @typedef {object} Report
  * @property {number | null} clockOffsetMillis

@@ -27,9 +27,9 @@ const NATURAL = new Intl.Collator("en", { numeric: true });
  * @param {Set<string>} open
  */
 export function nodesView(cluster, open) {
-  const named = new Set(cluster.verdict.findings.flatMap((finding) => finding.nodes));
+  const { verdict } = cluster;
   const nodes = cluster.nodes
-    .map((node) => ({ node, level: levelOf(node, named), open: open.has(`node ${node.name}`) }))
+    .map((node) => ({ node, level: levelOf(node, verdict), open: open.has(`node ${node.name}`) }))
     .sort(
       (a, b) => SEVERITY[a.level] - SEVERITY[b.level] || NATURAL.compare(a.node.name, b.node.name),
     );
@@ -63,22 +63,37 @@ export function nodesView(cluster, open) {
 
 /**
  * @param {ClusterNode} node
- * @param {Set<string>} named the nodes that the verdict names
+ * @param {import("./api.js").Verdict} verdict
  * @returns {Level}
  */
-function levelOf({ name, member, state, excluded, report }, named) {
+function levelOf({ name, member, state, excluded, report }, verdict) {
   if (state === "RESTARTING") return "warning";
   if (!member || state === "ISOLATED" || state === "LOCAL_STALL") return "critical";
   const troubled =
     (state !== "ACTIVE" && !excluded) ||
-    named.has(name) ||
     !report ||
+    isAtFault(name, report, verdict) ||
     report.strained ||
     report.checks.failing > 0 ||
     report.links.some((link) => link.dead) ||
-    report.problems.length + report.warnings.length + report.settings.faults.length > 0 ||
+    report.settings.faults.length > 0 ||
     (report.bgp && report.bgp.establishedCount < report.bgp.sessionCount);
   return troubled ? "warning" : "healthy";
+}
+
+/**
+ * A node's problem may be another node's fault, so it counts only where the verdict is cut short.
+ * @param {string} name
+ * @param {import("./api.js").Report} report
+ * @param {import("./api.js").Verdict} verdict
+ */
+function isAtFault(name, { problems, warnings }, { findings, findingCount }) {
+  const causes = [...problems, ...warnings].map((problem) => problem.cause);
+  if (findingCount > findings.length && causes.length > 0) return true;
+  return findings.some(
+    ({ cause, nodes, nodeCount }) =>
+      nodes.includes(name) || (nodeCount > nodes.length && causes.includes(cause)),
+  );
 }
 
 /**

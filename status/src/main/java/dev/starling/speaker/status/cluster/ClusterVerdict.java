@@ -1,32 +1,31 @@
 package dev.starling.speaker.status.cluster;
 
+import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Judges the cluster: critical if an IP is not announced, a warning if anything else is wrong. */
 final class ClusterVerdict {
   private static final int FINDINGS_MAX = 50;
-  private static final int NODES_MAX = 20;
   private static final int NAMED_MAX = 3;
-  private static final String CRITICAL = "critical";
-  private static final String WARNING = "warning";
+  private static final String CRITICAL = Findings.CRITICAL;
+  private static final String WARNING = Findings.WARNING;
 
   /** A Service that is new or scaled to zero is no fault, as in the alert StarlingNotAnnounced. */
   private static final Set<String> WAITING = Set.of("noServableEndpoint", "noIPAllocated");
 
-  /** Nodes that report the same finding share it. */
-  private record Finding(String level, String cause, String message, String remedy) {}
-
   private final ClusterState state;
-  private final Map<Finding, List<String>> findings = new LinkedHashMap<>();
+  private final ReportedProblems problems;
+  private final Findings findings = new Findings();
 
   private long waitingServices;
   private long withheldServices;
@@ -35,59 +34,38 @@ final class ClusterVerdict {
 
   private ClusterVerdict(ClusterState state) {
     this.state = state;
+    problems = new ReportedProblems(state);
   }
 
   static Verdict of(ClusterState state) {
     ClusterVerdict verdict = new ClusterVerdict(state);
     if (verdict.isStarting()) {
-      verdict.judgeView();
+      verdict.judgeStart();
     } else {
       verdict.judgeIps();
-      verdict.judgeView();
       verdict.judgeMembers();
       verdict.judgeStates();
       verdict.judgeExclusions();
     }
+    verdict.problems.addTo(verdict.findings);
+    FailedChecks.addTo(verdict.findings, state);
     for (ClusterState.Node node : state.nodes()) {
       verdict.judgeReport(node.name(), node.reported());
     }
+    verdict.judgeClasses();
     return verdict.result();
   }
 
-  /** Says how far this speaker can be trusted: it knows only its side of a partition. */
-  private void judgeView() {
+  private void judgeStart() {
     String self = state.status().node();
-    int expected = state.election().expected().size();
-    if (isStarting()) {
-      add(
-          WARNING,
-          "node_settling",
-          List.of(self),
-          self + " is starting, and cannot tell yet which nodes announce the IPs.",
-          "Wait a few seconds, or ask a speaker on another node.");
-    } else if (lacksQuorum()
-        && 2 * (state.members() + inGrace(/* planned= */ true).size()) > expected) {
-      add(
-          WARNING,
-          "no_quorum",
-          List.of(),
-          self + " has no quorum until the restarting speakers are back.",
-          "Wait for them. IPs with the policy `unique` need a quorum.");
-    } else if (lacksQuorum()) {
-      add(
-          WARNING,
-          "no_quorum",
-          List.of(),
-          self
-              + " reaches only "
-              + state.members()
-              + " of "
-              + expected
-              + " nodes, which is no quorum. The others may be running behind a partition.",
-          "Run `starling doctor` on "
-              + self
-              + ", and ask a speaker on another node too. IPs with the policy `unique` need a quorum.");
-    }
+    findings.add(
+        WARNING,
+        "node_settling",
+        List.of(self),
+        self + " is starting, and cannot tell yet which nodes announce the IPs.",
+        "Wait a few seconds, or ask a speaker on another node.");
+    // A peer that this speaker has not met yet is down only if it stays silent.
+    nodesDown(unexplained().stream().filter(it -> problems.silenceOf(it).isPresent()).toList(), "");
   }
 
   private boolean isStarting() {
@@ -118,13 +96,13 @@ final class ClusterVerdict {
     if (!rows.isEmpty()) {
       List<String> names =
           rows.stream().limit(NAMED_MAX).map(row -> row.ip() + " (" + row.service() + ")").toList();
-      add(
+      findings.add(
           CRITICAL,
           "ip_unannounced",
           List.of(),
           (lacksQuorum() ? "No node that " + state.status().node() + " reaches" : "No node")
               + " announces "
-              + listed(names, rows.size())
+              + Findings.listed(names, rows.size())
               + ".",
           "Run `starling why " + rows.getFirst().ip() + "` for the cause and the remedy.");
     }
@@ -140,25 +118,61 @@ final class ClusterVerdict {
   }
 
   private void judgeMembers() {
-    List<String> down = named(node -> node.member() == null && node.grace() == null);
-    warn(
-        "node_down",
-        down,
-        "is not in the cluster.",
-        "are not in the cluster.",
-        "Check the host and its speaker, then run `starling doctor` there.");
-    warn(
+    List<String> down = unexplained();
+    String self = state.status().node();
+    int expected = state.election().expected().size();
+    boolean split = 2 * (state.members() + inGrace(/* planned= */ true).size()) <= expected;
+    if (!split) {
+      nodesDown(down, "");
+    } else if (down.size() <= 1) {
+      nodesDown(down, " " + self + " has no quorum, so it cannot rule out a partition.");
+    } else {
+      // Several nodes rarely fail at once, and this speaker knows only its side of a partition.
+      findings.add(
+          WARNING,
+          "no_quorum",
+          down,
+          "%s reaches only %s of %s nodes, which is no quorum. %s may be running behind a partition."
+              .formatted(self, state.members(), expected, Findings.listed(down, down.size())),
+          "Run `starling doctor` on "
+              + self
+              + ", and ask a speaker on another node too. IPs with the policy `unique` need a quorum.");
+    }
+    findings.addAbout(
         "node_restarting",
         inGrace(/* planned= */ true),
         "is restarting its speaker, and keeps its IPs.",
         "are restarting their speakers, and keep their IPs.",
         "Wait for the new speaker. The IPs move if the restart grace ends first.");
-    warn(
+    findings.addAbout(
         "speaker_crashed",
         inGrace(/* planned= */ false),
         "has lost its speaker, and keeps its IPs while its host answers.",
         "have lost their speakers, and keep their IPs while their hosts answer.",
         "Read the speaker's log there. The IPs move if no speaker starts within the restart grace.");
+  }
+
+  /** Returns the nodes that are down for no known reason. */
+  private List<String> unexplained() {
+    return named(
+        node ->
+            node.member() == null
+                && node.grace() == null
+                && !problems.explainsAbsence(node.name()));
+  }
+
+  /** The first node's silence stands for all, because it names the addresses and the port. */
+  private void nodesDown(List<String> down, String quorum) {
+    Optional<Problem> silence = down.stream().findFirst().flatMap(problems::silenceOf);
+    String more = silence.map(it -> " " + it.message()).orElse("") + quorum;
+    findings.addAbout(
+        "node_down",
+        down,
+        "is not in the cluster." + more,
+        "are not in the cluster." + more,
+        silence
+            .map(Problem::remedy)
+            .orElse("Check the host and its speaker, then run `starling doctor` there."));
   }
 
   private List<String> inGrace(boolean planned) {
@@ -167,37 +181,37 @@ final class ClusterVerdict {
   }
 
   private void judgeStates() {
-    warn(
+    findings.addAbout(
         "node_isolated",
         inState("ISOLATED"),
         "reaches neither a peer nor its witness.",
         "reach neither a peer nor their witness.",
         "Check the cable and the gateway.");
-    warn(
+    findings.addAbout(
         "node_stalled",
         inState("LOCAL_STALL"),
         "has lost its lease.",
         "have lost their lease.",
         "Run `starling doctor` there: the node lacks CPU time, or loses heartbeats.");
-    warn(
+    findings.addAbout(
         "node_yielding",
         inState("YIELDING"),
         "is silent until it merges with a larger group.",
         "are silent until they merge with a larger group.",
         "Wait a few seconds.");
-    warn(
+    findings.addAbout(
         "node_settling",
         inState("SETTLING"),
         "is starting, and answers for no IP yet.",
         "are starting, and answer for no IP yet.",
         "Wait a few seconds; then run `starling status` there.");
-    warn(
+    findings.addAbout(
         "node_draining",
         named(node -> node.state().equals("DRAINING") && !node.isExcluded()),
         "is drained.",
         "are drained.",
         "After the maintenance, run `starling undrain` there, or end the reason that its status gives.");
-    warn(
+    findings.addAbout(
         "node_unexpected",
         named(node -> !node.expected()),
         "is a member, but is not among this node's peers.",
@@ -206,13 +220,13 @@ final class ClusterVerdict {
             ? "Check that its Node and its speaker's Pod exist, and that this speaker reaches the"
                 + " API server."
             : "Give all nodes the same peers.");
-    warn(
+    findings.addAbout(
         "link_down",
         named(ClusterVerdict::hasUnusableLink),
         "has a service link that it cannot use.",
         "have a service link that they cannot use.",
         "Check the cable and `ip link`, then run `starling doctor` there.");
-    warn(
+    findings.addAbout(
         "cpu_starved",
         named(node -> node.reported().strained()),
         "is short of CPU time, so its speaker may stall.",
@@ -222,7 +236,7 @@ final class ClusterVerdict {
 
   private void judgeExclusions() {
     if (state.nodes().stream().allMatch(ClusterState.Node::isExcluded)) {
-      add(
+      findings.add(
           WARNING,
           "nodes_excluded",
           List.of(),
@@ -246,23 +260,18 @@ final class ClusterVerdict {
 
   private void judgeReport(String node, NodeReport report) {
     List<String> nodes = List.of(node);
-    Stream.concat(report.problems().stream(), report.warnings().stream())
-        .forEach(each -> add(WARNING, each.cause(), nodes, each.message(), each.remedy()));
-    for (NodeReport.FailedCheck check : report.checks().failed()) {
-      add(
-          WARNING,
-          "check_failing",
-          nodes,
-          "The health check " + check.name() + " of " + check.service() + " fails.",
-          "Run `starling why " + check.service() + "` for the check's error.");
-    }
-    if (node.equals(state.status().node())) {
-      // Every speaker reads the same objects, but not at the same moment.
-      report.notAnnounced().forEach(this::judgeObjects);
+    for (NodeReport.NotAnnounced group : report.notAnnounced()) {
+      if (group.reason().equals("ipOfLink")) {
+        // Only the node that has the address knows of it.
+        judgeObjects(group, nodes);
+      } else if (node.equals(state.status().node())) {
+        // Every speaker reads the same objects, but not at the same moment.
+        judgeObjects(group, List.of());
+      }
     }
     List<String> faults = report.settings().faults();
     if (!faults.isEmpty()) {
-      add(
+      findings.add(
           WARNING,
           "settings_refused",
           nodes,
@@ -270,7 +279,7 @@ final class ClusterVerdict {
           "Do as the message says; `starling check` tests a file. The earlier settings stay in force.");
     }
     if (!report.apiServer().isEmpty()) {
-      add(
+      findings.add(
           WARNING,
           "api_server",
           nodes,
@@ -279,7 +288,29 @@ final class ClusterVerdict {
     }
   }
 
-  private void judgeObjects(NodeReport.NotAnnounced group) {
+  /** A node ignores the Services of other classes, although its peers may elect it for them. */
+  private void judgeClasses() {
+    Map<String, List<String>> byClasses = new LinkedHashMap<>();
+    for (ClusterState.Node node : state.nodes()) {
+      String classes = node.reported().settings().values().get("kubernetes.loadBalancerClass");
+      if (classes != null) {
+        byClasses.computeIfAbsent(classes, _ -> new ArrayList<>()).add(node.name());
+      }
+    }
+    List<List<String>> groups = new ArrayList<>(byClasses.values());
+    groups.sort(Comparator.comparingInt(group -> -group.size()));
+    if (groups.size() > 1) {
+      String rest = " another kubernetes.loadBalancerClass than " + groups.getFirst().getFirst();
+      findings.addAbout(
+          "settings_differ",
+          groups.stream().skip(1).flatMap(List::stream).toList(),
+          "has" + rest + ".",
+          "have" + rest + ".",
+          "Give all speakers the same classes, and restart those that you changed.");
+    }
+  }
+
+  private void judgeObjects(NodeReport.NotAnnounced group, List<String> nodes) {
     long count = group.count();
     if (WAITING.contains(group.reason())) {
       waitingServices += count;
@@ -288,10 +319,10 @@ final class ClusterVerdict {
     boolean services = group.areServices();
     withheldServices += services ? count : 0;
     String objects = group.first() + (count > 1 ? " and " + (count - 1) + " more" : "");
-    add(
+    findings.add(
         WARNING,
         "not_announced",
-        List.of(),
+        nodes,
         "Starling cannot use " + objects + " as asked: " + group.reason() + ".",
         services
             ? "Run `starling why " + group.first() + "` for the cause and the remedy."
@@ -308,50 +339,10 @@ final class ClusterVerdict {
     return state.nodes().stream().filter(test).map(ClusterState.Node::name).toList();
   }
 
-  private void warn(String cause, List<String> nodes, String one, String many, String remedy) {
-    if (!nodes.isEmpty()) {
-      add(
-          WARNING,
-          cause,
-          nodes,
-          listed(nodes, nodes.size()) + " " + (nodes.size() == 1 ? one : many),
-          remedy);
-    }
-  }
-
-  private void add(String level, String cause, List<String> nodes, String message, String remedy) {
-    findings
-        .computeIfAbsent(new Finding(level, cause, message, remedy), _ -> new ArrayList<>())
-        .addAll(nodes);
-  }
-
-  private static String listed(List<String> items, int count) {
-    List<String> named = items.subList(0, Math.min(items.size(), NAMED_MAX));
-    if (count > named.size()) {
-      return String.join(", ", named) + " and " + (count - named.size()) + " more";
-    }
-    return count == 1
-        ? named.getFirst()
-        : String.join(", ", named.subList(0, count - 1)) + " and " + named.getLast();
-  }
-
   private Verdict result() {
-    List<Verdict.Finding> list = new ArrayList<>();
-    findings.forEach(
-        (finding, nodes) -> {
-          if (list.size() < FINDINGS_MAX) {
-            list.add(
-                new Verdict.Finding(
-                    finding.level(),
-                    finding.cause(),
-                    nodes.stream().limit(NODES_MAX).toList(),
-                    nodes.size(),
-                    finding.message(),
-                    finding.remedy()));
-          }
-        });
-    String level = unannounced > 0 ? CRITICAL : findings.isEmpty() ? "healthy" : WARNING;
-    return new Verdict(level, summary(), findings.size(), list);
+    List<Verdict.Finding> all = findings.list();
+    String level = unannounced > 0 ? CRITICAL : all.isEmpty() ? "healthy" : WARNING;
+    return new Verdict(level, summary(), all.size(), all.stream().limit(FINDINGS_MAX).toList());
   }
 
   private String summary() {

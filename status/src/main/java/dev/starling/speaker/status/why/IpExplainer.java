@@ -30,6 +30,7 @@ final class IpExplainer {
   private final List<String> answering;
   private final List<String> routing = new ArrayList<>();
   private final boolean unconfirmed;
+  private final @Nullable Reason sharedFailure;
   private boolean announced;
   private boolean answeredElsewhere;
 
@@ -50,6 +51,7 @@ final class IpExplainer {
     view = of(viewer);
     owner = Objects.requireNonNullElse(view.owner(), "");
     ranked = Objects.requireNonNullElse(view.candidates(), List.of());
+    sharedFailure = mute.isEmpty() ? SharedCheck.failure(facts) : null;
     answering = where(it -> it.answering() && it.layer2());
     answering.forEach(this::answers);
     routes();
@@ -58,6 +60,7 @@ final class IpExplainer {
       candidates();
       disagreement();
     }
+    sharedCheck();
     drains();
     boolean routed = facts.values().stream().anyMatch(it -> it.route() != null);
     boolean held = view.grace() != null;
@@ -208,23 +211,40 @@ final class IpExplainer {
             details.add(DampingReasons.sentence(delay));
           }
         });
-    if (!failedCheck(owner).isEmpty()) {
+    if (sharedFailure != null && !failedCheck(owner).isEmpty()) {
+      boolean told = groups.containsKey(sharedFailure);
+      String how = told ? "as a last resort" : "although " + sharedFailure.clause();
+      details.add(owner + " owns it " + how + ".");
+      remedy("", sharedFailure);
+    } else if (!failedCheck(owner).isEmpty()) {
       details.add(owner + " owns it as a last resort" + Prose.aside(failedCheck(owner)) + ".");
       remedy(owner, ElectionReasons.exclusion("UNHEALTHY"));
     }
   }
 
+  /** Routes stay while all nodes are equally unhealthy, so no other sentence may have said it. */
+  private void sharedCheck() {
+    Reason shared = sharedFailure;
+    if (shared != null && !remedies.contains(shared.remedy())) {
+      details.add("No node is preferred, because " + shared.clause() + ".");
+      remedy("", shared);
+    }
+  }
+
   private Reason checked(String node, String code, Reason reason) {
-    return Set.of("UNHEALTHY", "CHECK_FAILED", "unhealthy", "demoted").contains(code)
-        ? new Reason(reason.clause() + Prose.aside(failedCheck(node)), reason.remedy())
-        : reason;
+    if (!Set.of("UNHEALTHY", "CHECK_FAILED", "unhealthy", "demoted").contains(code)) {
+      return reason;
+    }
+    return sharedFailure != null
+        ? sharedFailure
+        : new Reason(reason.clause() + Prose.aside(failedCheck(node)), reason.remedy());
   }
 
   private void group(List<String> names, String singular, String plural, Reason reason) {
     details.add(Prose.subject(names, singular, plural) + " because " + reason.clause() + ".");
     boolean needsNode = !announced && ranked.isEmpty();
     if (needsNode || reason.kind() != Reason.Kind.LAYOUT) {
-      remedy(Prose.list(names), reason);
+      remedy(reason.equals(sharedFailure) ? "" : Prose.list(names), reason);
     }
   }
 

@@ -203,7 +203,9 @@ class OverviewTest {
     assertThat(pair.state().status().state()).isEqualTo(SpeakerState.ACTIVE);
     assertThat(pair.cluster().toString()).contains("partition");
     pair.graces = List.of(new Grace("n2", true, 0, new TreeMap<>(), Set.of()));
-    assertThat(pair.cluster().toString()).contains("no_quorum").doesNotContain("partition");
+    assertThat(pair.cluster().toString())
+        .contains("without a quorum", "node_restarting")
+        .doesNotContain("partition");
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -86,7 +87,8 @@ class ExplainerTest {
     SortedMap<String, IpFacts> facts = new TreeMap<>();
     for (int i = 100; i < 200; i++) {
       String route = i == 100 ? "'delivered':true,'up':['10.0.0.1']" : "'withheld':'unhealthy'";
-      String json = "{'check':'check http: 503','route':{" + route + "}}";
+      String json =
+          "{" + (i == 100 ? "" : "'check':'check http: 503',") + "'route':{" + route + "}}";
       facts.put("n" + i, read(json, IpFacts.class));
     }
     assertThat(new IpExplainer("10.0.0.9", "n100", facts, List.of()).sentences())
@@ -94,6 +96,35 @@ class ExplainerTest {
             "n100 announces 10.0.0.9 by BGP to 10.0.0.1.",
             "n101, n102, n103, n104, n105, n106, n107 and 92 more send no route because a health"
                 + " check fails (check http: 503).");
+  }
+
+  @Test
+  void aCheckThatFailsOnEveryListedNodeBlamesNone() throws IOException {
+    String view = "'elected':true,'owner':'n1','candidates':['n1','n2']";
+    SortedMap<String, IpFacts> facts = new TreeMap<>();
+    facts.put("n1", read("{" + view + ",'answering':true,'check':'check db: a'}", IpFacts.class));
+    facts.put("n2", read("{" + view + ",'check':'check db: b'}", IpFacts.class));
+    facts.put("n3", read("{" + view + ",'reason':'NODE_NOT_LISTED'}", IpFacts.class));
+    var shared = new IpExplainer("10.0.0.9", "n1", facts, List.of());
+    assertThat(shared.sentences())
+        .contains("n1 owns it although a health check fails everywhere (check db: a).");
+    assertThat(shared.remedies())
+        .anyMatch(remedy -> remedy.startsWith("Look for a cause"))
+        .noneMatch(remedy -> remedy.startsWith("n1"));
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of("n4")).sentences())
+        .noneMatch(sentence -> sentence.contains("everywhere"));
+
+    facts.put("n2", read("{" + view + ",'check':'check disk: full'}", IpFacts.class));
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of()).sentences())
+        .contains("n1 owns it as a last resort (check db: a).");
+  }
+
+  @Test
+  void aCheckThatFailsEverywhereIsNamedAlthoughAllRoutesStay() throws IOException {
+    IpFacts sick = read("{'check':'check db: a','route':{'delivered':true}}", IpFacts.class);
+    var facts = new TreeMap<>(Map.of("n1", sick, "n2", sick));
+    assertThat(new IpExplainer("10.0.0.9", "n1", facts, List.of()).sentences())
+        .contains("No node is preferred, because a health check fails everywhere (check db: a).");
   }
 
   @Test
