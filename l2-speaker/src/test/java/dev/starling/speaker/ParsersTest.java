@@ -192,6 +192,8 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.client.KubeconfigFile", "fabric8 and the JDK parse the file"),
           Map.entry(SPEAKER + "kube.client.ServerName", "the JDK parses a configured name"),
           Map.entry(SPEAKER + "kube.termination.TerminationQuery", "hands over to JsonFields"),
+          Map.entry(SPEAKER + "kube.model.KubeService", "at most five digits, by a pattern"),
+          Map.entry(SPEAKER + "source.kubernetes.ProxyChecks", "makes a URI of a node's address"),
           Map.entry(SPEAKER + "kube.ChunkStream", "buffers"),
           Map.entry(SPEAKER + "kube.deadnode.PodRequests", "hands over to the readers"),
           Map.entry(SPEAKER + "kube.Reflector", "hands over to the readers of each kind"),

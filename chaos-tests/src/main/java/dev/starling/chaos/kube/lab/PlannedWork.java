@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlannedWork implements AutoCloseable {
   private static final List<String> POOL = List.of("10.77.0.128/31", "fd77::80/127");
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int STATUS_PERIOD_MILLIS = 250;
   private static final long QUIET_MILLIS = 1_000;
   private static final int STREAMS_PER_IP = 50;

@@ -20,21 +20,20 @@ final class WebApplication {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final long POLL_MILLIS = 500;
 
-  private static final String SERVICE =
-      """
-      apiVersion: v1
-      kind: Service
-      metadata: {name: %s, namespace: default}
-      spec:
-        type: LoadBalancer
-        externalTrafficPolicy: %s
-        ipFamilyPolicy: RequireDualStack
-        selector: {app: web}
-        ports: [{port: %s}]
-      """;
+  private final Kubectl kubectl;
 
-  private static final String PODS =
-      """
+  WebApplication(Kubectl kubectl) {
+    this.kubectl = kubectl;
+  }
+
+  void deploy() {
+    Stream<String> pods = Stream.of(Workload.echoClass(), deploymentYaml());
+    Stream<String> services = POLICIES.stream().map(WebApplication::serviceYaml);
+    kubectl.apply(String.join("---\n", Stream.concat(pods, services).toList()));
+  }
+
+  private static String deploymentYaml() {
+    return """
       apiVersion: policy/v1
       kind: PodDisruptionBudget
       metadata: {name: web, namespace: default}
@@ -67,22 +66,23 @@ final class WebApplication {
             volumes:
               - name: echo
                 configMap: {name: echo, items: [{key: class, path: %s}]}
-      """;
-
-  private final Kubectl kubectl;
-
-  WebApplication(Kubectl kubectl) {
-    this.kubectl = kubectl;
+      """
+        .formatted(REPLICAS, Echo.class.getName(), Workload.ECHO_PATH);
   }
 
-  void deploy() {
-    Stream<String> pods =
-        Stream.of(
-            Workload.echoClass(),
-            PODS.formatted(REPLICAS, Echo.class.getName(), Workload.ECHO_PATH));
-    Stream<String> services =
-        POLICIES.stream().map(it -> SERVICE.formatted(service(it), it, Echo.STREAM_PORT));
-    kubectl.apply(String.join("---\n", Stream.concat(pods, services).toList()));
+  private static String serviceYaml(String policy) {
+    return """
+      apiVersion: v1
+      kind: Service
+      metadata: {name: %s, namespace: default}
+      spec:
+        type: LoadBalancer
+        externalTrafficPolicy: %s
+        ipFamilyPolicy: RequireDualStack
+        selector: {app: web}
+        ports: [{port: %s}]
+      """
+        .formatted(service(policy), policy, Echo.STREAM_PORT);
   }
 
   /** Waits until the Service of a policy has both IPs, and returns them. */

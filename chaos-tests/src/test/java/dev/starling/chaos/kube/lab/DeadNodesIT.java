@@ -298,8 +298,9 @@ class DeadNodesIT {
           chain in { type filter hook prerouting priority 0; iifname @ports drop; }
           chain out { type filter hook postrouting priority 0; oifname @ports drop; }
         }
-        """;
-    lab.cluster().network().rule(rules.formatted(node, time.toMillis()));
+        """
+            .formatted(node, time.toMillis());
+    lab.cluster().network().rule(rules);
     Patience.pause(time.toMillis());
     lab.cluster().network().rule("delete table bridge paused\n");
   }

@@ -208,7 +208,7 @@ class RecoveryIT {
   }
 
   @Test
-  void assigningGoesOnSoonAfterARestoreOfEtcd() throws Exception {
+  void assigningGoesOnSoonAfterARestoreOfEtcd() throws IOException, InterruptedException {
     assigned("saved", "192.0.2.10");
     cluster.server.backUp();
     assigned("lost", "192.0.2.11");

@@ -24,6 +24,7 @@ class InputsFuzzTest {
     "\\x22ip\\x22:",
     "\\x22loadBalancerClass\\x22:",
     "\\x22externalTrafficPolicy\\x22:",
+    "\\x22healthCheckNodePort\\x22:",
     "\\x22endpoints\\x22:[{",
     "\\x22nodeName\\x22:",
     "\\x22conditions\\x22:",

@@ -173,7 +173,7 @@ class TerminationQueryTest {
   }
 
   @Test
-  void watchesThatShowTheCauseNeedNoRequest() throws Exception {
+  void watchesThatShowTheCauseNeedNoRequest() throws IOException, InterruptedException {
     watched = new Watched(open(pod), open(node), open(daemonSet));
     assertThat(ask()).isEqualTo(RESTART);
     watched = new Watched(open(pod), open(node.replace("True", "False")), open(daemonSet));
@@ -182,7 +182,7 @@ class TerminationQueryTest {
   }
 
   @Test
-  void anUninstallIsKnownWhateverHasBecomeOfThePod() throws Exception {
+  void anUninstallIsKnownWhateverHasBecomeOfThePod() throws IOException, InterruptedException {
     for (String own : List.of(pod, pod.replace(DELETED, ""), "{}")) {
       for (String gone : List.of("{}", daemonSet.replace("'name'", DELETED + "'name'"))) {
         watched = new Watched(open(own), open(node), open(gone));
@@ -195,13 +195,13 @@ class TerminationQueryTest {
   }
 
   @Test
-  void aWatchThatLagsIsOvertakenByTheRequest() throws Exception {
+  void aWatchThatLagsIsOvertakenByTheRequest() throws IOException, InterruptedException {
     watched = new Watched(open(pod.replace(DELETED, "")), open(node), open(daemonSet));
     assertThat(ask()).isEqualTo(RESTART);
   }
 
   @Test
-  void aWatchThatCatchesUpOvertakesASilentServer() throws Exception {
+  void aWatchThatCatchesUpOvertakesASilentServer() throws IOException, InterruptedException {
     Watched later = new Watched(open(pod), open(node), open(daemonSet));
     watched = new Watched(open(pod.replace(DELETED, "")), open(node), open(daemonSet));
     TerminationQuery.Server server =
@@ -213,7 +213,7 @@ class TerminationQueryTest {
   }
 
   @Test
-  void aShutdownIsAStopWhetherTheServerAnswersOrNot() throws Exception {
+  void aShutdownIsAStopWhetherTheServerAnswersOrNot() throws IOException, InterruptedException {
     pod = pod.replace(DELETED, "");
     watched = new Watched(open(pod), open(node), open(daemonSet));
     assertStop("the Pod is not deleted");
@@ -221,7 +221,8 @@ class TerminationQueryTest {
   }
 
   @Test
-  void aDaemonSetThatWasOnlyListedCountsOnlyIfTheServerIsAway() throws Exception {
+  void aDaemonSetThatWasOnlyListedCountsOnlyIfTheServerIsAway()
+      throws IOException, InterruptedException {
     watched = new Watched(open(pod), open(node), new Seen(open(daemonSet).object(), false));
     assertThat(ask(TerminationQueryTest::silent, SHORT)).isEqualTo(RESTART);
     assertThat(ask(refusing(503), LONG)).isEqualTo(RESTART);
