@@ -43,6 +43,8 @@ class ClusterDemotionSimTest {
       int index = placed.random.nextInt(placed.size);
       int level = placed.random.nextInt(LEVELS.size() + 1);
       boolean worse = level > levels.get(index);
+      Map<ServiceIp, List<String>> before = new HashMap<>();
+      cluster.ips.forEach(ip -> before.put(ip, placed.answering(ip)));
       levels.set(index, level);
       cluster.say(SimNode.nameOf(index) + " has the level " + level);
       placed.reload(index);
@@ -55,6 +57,15 @@ class ClusterDemotionSimTest {
       boolean failsBack = !worse || placed.failback.equals(PlacedCluster.DELAY);
       assertThat(unanswered).as("ms without an answer").isLessThanOrEqualTo(failsBack ? 20 : 0);
       assertLeastDemotedOwn(placed, levels);
+      List<String> changed = List.of(SimNode.nameOf(index));
+      if (worse && level == Collections.min(levels)) {
+        before.values().removeIf(owners -> !owners.equals(changed));
+        before
+            .keySet()
+            .forEach(
+                ip ->
+                    assertThat(placed.answering(ip)).as("a move among equals").isEqualTo(changed));
+      }
       if (placed.size > 2 && placed.random.nextInt(4) == 0) {
         failOver(placed, levels);
       }
@@ -78,13 +89,16 @@ class ClusterDemotionSimTest {
     assertLeastDemotedOwn(placed, levels);
   }
 
-  private static void assertLeastDemotedOwn(PlacedCluster placed, List<Integer> levels) {
+  private static List<String> leastDemoted(PlacedCluster placed, List<Integer> levels) {
     int least = Collections.min(levels);
-    List<String> best =
-        placed.cluster.nodes.stream()
-            .filter(node -> levels.get(node.index) == least)
-            .map(node -> node.name)
-            .toList();
+    return placed.cluster.nodes.stream()
+        .filter(node -> levels.get(node.index) == least)
+        .map(node -> node.name)
+        .toList();
+  }
+
+  private static void assertLeastDemotedOwn(PlacedCluster placed, List<Integer> levels) {
+    List<String> best = leastDemoted(placed, levels);
     placed.cluster.ips.forEach(
         ip -> assertThat(placed.answering(ip)).as(ip.text()).hasSize(1).isSubsetOf(best));
   }

@@ -9,6 +9,7 @@ import dev.starling.speaker.config.Nearest;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.ownership.OwnerTable;
+import dev.starling.speaker.core.placement.ClusterDemotion;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.status.cluster.Drain;
@@ -169,6 +170,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
     }
     IpFacts.Spread spread = spread(ip, status.candidates());
     boolean preferred = outcome != null && outcome.isPreferred(ip, status.candidates());
+    ClusterDemotion demotion = outcome == null ? null : outcome.standings().demotion(self, ip);
     return new IpFacts.Election(
         true,
         plan.filter(ServicePlan::isRouted).isEmpty(),
@@ -187,6 +189,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         spread,
         whole ? status.candidates() : null,
         whole ? excluded : null,
+        demotion == null ? null : demotion.word(),
         grace(ip));
   }
 

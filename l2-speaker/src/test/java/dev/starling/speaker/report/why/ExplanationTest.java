@@ -48,6 +48,16 @@ class ExplanationTest {
   }
 
   @Test
+  void anOwnerThatIsCordonedItselfSaysSo() {
+    String peer =
+        "{'services':[{'name':'far'}],'ips':[{'ip':'10.0.0.99','elected':true,'layer2':true,"
+            + "'owner':'n3','answering':true,'links':['eth0'],'demotion':'CORDONED'}]}";
+    assertThat(ask("far", List.of(), Map.of("n3", peer.replace('\'', '"'))).toString())
+        .contains("n3 ranks last because the Node is cordoned, but no node is better.")
+        .contains("n3: Run kubectl uncordon");
+  }
+
+  @Test
   void aHolderReportsThatItAnswers() {
     Answerer state = WhySamples.answerer(NodeSamples.host(), BgpReport.NONE, List.of());
     assertThat(Json.text(state.answer(Subject.of("web"), false)))

@@ -15,10 +15,9 @@ public enum ClusterDemotion {
   PROXY_NOT_READY(192, "PROXY_NOT_READY");
 
   /** Part of the wire format. */
-  final int weight;
+  private final int weight;
 
-  /** The code in the status. */
-  final String word;
+  private final String word;
 
   ClusterDemotion(int weight, String word) {
     this.word = word;
@@ -30,9 +29,19 @@ public enum ClusterDemotion {
     return weight >= other.weight ? this : other;
   }
 
+  /** Returns the code in the status. */
+  public String word() {
+    return word;
+  }
+
+  /** The incumbent weighs less, so that it keeps its IPs from nodes that are equally demoted. */
+  int weight(boolean incumbent) {
+    return incumbent ? weight - 1 : weight;
+  }
+
   static @Nullable ClusterDemotion ofWeight(int weight) {
     for (ClusterDemotion each : values()) {
-      if (each.weight == weight) {
+      if (each.weight(true) == weight || each.weight(false) == weight) {
         return each;
       }
     }

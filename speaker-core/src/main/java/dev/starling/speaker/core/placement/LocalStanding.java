@@ -15,10 +15,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Derives this node's standing from its settings, its health and how long it has been fit. */
 final class LocalStanding {
+  private record Demoted(ClusterDemotion reason, boolean incumbent) {}
+
   private final String node;
   private final LocalHealth health;
   final Holds holds = new Holds();
@@ -29,6 +32,7 @@ final class LocalStanding {
   private List<ServicePlan> ownServices = List.of();
   private SortedSet<Duration> sharedTimes = new TreeSet<>();
   private Map<ServiceIp, ServiceIp> leaders = new HashMap<>();
+  private Map<ServiceIp, Demoted> demoted = Map.of();
   private Description last = Description.UNKNOWN;
   private long fitNanos = Instants.NEVER;
   private long stableNanos = Instants.NEVER;
@@ -151,7 +155,7 @@ final class LocalStanding {
 
   Standing derive(Holds.Election election, int bytesMax, long nowNanos) {
     stableNanos = Instants.NEVER;
-    List<Standing.Entry> entries = demoted(nowNanos);
+    List<Standing.Entry> entries = demotedEntries(election.owned(), nowNanos);
     ownServices.stream()
         .filter(this::needsEntry)
         .flatMap(each -> health.confirmed(each.name(), entry(each, nowNanos)))
@@ -171,8 +175,9 @@ final class LocalStanding {
   }
 
   /** Returns one entry for all IPs with the same bid, so that a cordon takes few bytes. */
-  private List<Standing.Entry> demoted(long nowNanos) {
+  private List<Standing.Entry> demotedEntries(Predicate<ServiceIp> owned, long nowNanos) {
     Map<Bid, SortedSet<ServiceIp>> byBid = new LinkedHashMap<>();
+    Map<ServiceIp, Demoted> next = new HashMap<>();
     if (plan != null && !rules.demotions().isEmpty()) {
       for (ServicePlan service : plan.services()) {
         ClusterDemotion demotion =
@@ -180,12 +185,22 @@ final class LocalStanding {
         if (demotion != null) {
           Preference preference = ruleOf(service).preference().orElse(rules.defaults());
           Bid bid = bid(ServiceHealth.DEMOTED, preference, damped.all(), fitNanos, nowNanos);
+          ServiceIp key = service.ips().first();
+          Demoted before = demoted.get(key);
+          // Only an owner that is demoted becomes the incumbent. A gain must not, or two nodes
+          // that both believe they have won would outbid each other for ever.
+          boolean incumbent =
+              service.ips().stream().anyMatch(owned)
+                  && (before == null || before.reason != demotion || before.incumbent);
+          next.put(key, new Demoted(demotion, incumbent));
+          int weight = demotion.weight(incumbent);
           byBid
-              .computeIfAbsent(weighs ? bid.withWeight(demotion.weight) : bid, _ -> new TreeSet<>())
+              .computeIfAbsent(weighs ? bid.withWeight(weight) : bid, _ -> new TreeSet<>())
               .addAll(service.ips());
         }
       }
     }
+    demoted = next;
     List<Standing.Entry> entries = new ArrayList<>();
     byBid.forEach((bid, ips) -> entries.add(new Standing.Entry(bid, false, List.copyOf(ips))));
     return entries;

@@ -239,7 +239,7 @@ public final class Standings {
       int preference = bid(node, of(node, mine), ip, service).preference();
       ClusterDemotion demotion = demotion(node, ip);
       if (!node.equals(winner) && demotion != null) {
-        words.put(node, demotion.word);
+        words.put(node, demotion.word());
       } else if (fromFile && !node.equals(winner) && health(node, ip) != ServiceHealth.HEALTHY) {
         words.put(node, "UNHEALTHY");
       } else if (preference < best || (preference == best && hashedBefore)) {

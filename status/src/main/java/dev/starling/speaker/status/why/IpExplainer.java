@@ -105,6 +105,10 @@ final class IpExplainer {
     } else if (mute.contains(owner)) {
       headlines.add(owner + " owns " + ip + ", but has not confirmed that it announces it.");
       remedies.add(owner + ": Ask again, or read starling status there.");
+    } else if (own.answering() && own.demotion() != null) {
+      Reason reason = ElectionReasons.exclusion(own.demotion());
+      details.add(owner + " ranks last because " + reason.clause() + ", but no node is better.");
+      remedy(owner, reason);
     } else if (own.answering()) {
       details.add(owner + " won the election because " + victory(own) + ".");
     } else if (answering.isEmpty()) {

@@ -32,6 +32,7 @@ public record IpFacts(
    *     reason}
    * @param byHash whether the hash alone ranks the node first
    * @param spread null unless {@code spread: even} has chosen the node among equals
+   * @param demotion why this Kubernetes node ranks last, or null
    */
   public record Election(
       boolean elected,
@@ -49,6 +50,7 @@ public record IpFacts(
       @Json.OmitNull @Nullable Spread spread,
       @Nullable List<String> candidates,
       @Nullable Map<String, String> excluded,
+      @Json.OmitNull @Nullable String demotion,
       @Json.Inline @Nullable Grace grace) {
 
     static final Election NONE = Json.empty(Election.class);
