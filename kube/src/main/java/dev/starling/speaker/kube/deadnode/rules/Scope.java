@@ -53,7 +53,7 @@ public record Scope(
 
   /**
    * Also covers the Services that the plan serves, unless they opt out. Any value but {@code true}
-   * opts out, because whoever wrote {@code "no"} wants no mark.
+   * opts out, so that a Service annotated with {@code "no"} gets no mark.
    */
   public static Scope ofAll(Snapshot snapshot, Map<ObjectName, Verdict> verdicts) {
     Predicate<KubeService> annotated = service -> service.annotations().containsKey(ANNOTATION);
