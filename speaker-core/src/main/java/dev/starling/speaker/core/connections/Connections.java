@@ -15,13 +15,11 @@ import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,10 +52,12 @@ public final class Connections {
   private final PeerHolders peers;
   private final Replicas replicas;
   private final ResetRequests resets;
+  private final HostWatch hosts;
   private final RouteGate routeGate = new RouteGate();
   private final LocalDrains drains = new LocalDrains();
   private final HostSilence silence = new HostSilence();
   private final Forwarding forwarding = new Forwarding();
+  private final ReportField field = new ReportField();
   private final Map<ServiceIp, KeptIp> ips = new LinkedHashMap<>();
   private KernelReport.Support support = KernelReport.Support.NONE;
   private Assignment assignment = Assignment.NONE;
@@ -66,15 +66,12 @@ public final class Connections {
   private List<BgpStatus.Route> routes = List.of();
   private Set<ServiceIp> drained = Set.of();
   private Set<ServiceIp> serving = Set.of();
-  private KernelRequest.Watch watch = new KernelRequest.Watch(Set.of(), Set.of());
   private Set<ServiceIp> inheritable = Set.of();
   private ConnectionStatus status = ConnectionStatus.NONE;
   private List<Problem> problems = List.of();
   private @Nullable Input input;
   private @Nullable Rings rings;
   private @Nullable HolderReport report;
-  private @Nullable List<Byte> field;
-  private int keysMax;
   private int undrained;
   private boolean planned;
 
@@ -96,6 +93,7 @@ public final class Connections {
     peers = new PeerHolders(node, members);
     replicas = new Replicas(node, members, table, peers);
     resets = new ResetRequests(peers);
+    hosts = new HostWatch(peers, silence);
   }
 
   /** Records an event, before the election of its step. */
@@ -187,7 +185,7 @@ public final class Connections {
     forwarding.sendIfDue(nowNanos, out);
     if (Instants.hasCome(afterwardsNanos, nowNanos)) {
       afterwardsNanos = forwarding.isClaiming() ? nowNanos + AFTERWARDS_NANOS : Instants.NEVER;
-      watchHosts(nowNanos, out);
+      hosts.update(report, support, status.draining().keySet(), nowNanos, out);
       prepareResets(out);
       summarize();
     }
@@ -245,7 +243,7 @@ public final class Connections {
                 keys(drains.all().keySet()),
                 keys(serving),
                 ready ? peers.absences(viewNanos) : List.of());
-    field = Objects.equals(next, report) ? field : null;
+    field.set(next);
     report = next;
     updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
     afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
@@ -338,40 +336,11 @@ public final class Connections {
     if (isSick(ip)) {
       return LocalDrains.End.UNHEALTHY;
     }
-    return drains.isCutOff(ip.ip(), ready && isUnreachable(ip), mayClaimLate(ip), nowNanos)
+    var reach = new Reachability(node, members, peers, support, assignment, facts);
+    return drains.isCutOff(
+            ip.ip(), ready && reach.isUnreachable(ip), reach.mayClaimLate(ip), nowNanos)
         ? LocalDrains.End.UNREACHABLE
         : null;
-  }
-
-  /** Whether no node passes packets on, or this node's replies would not reach the clients. */
-  private boolean isUnreachable(KeptIp ip) {
-    NodeFacts self = facts.get(node);
-    if (self == null || self.lostSubnets().stream().anyMatch(it -> it.contains(ip.ip()))) {
-      return true;
-    }
-    String owner = assignment.owners().get(ip.ip());
-    if (owner == null) {
-      // The other side of a partition has an owner, and onRelease must not wait for long.
-      return 2 * facts.size() <= members.knownNodes().size()
-          && !peers.isHeld(ip.ip())
-          && !peers.isHeldByAbsent(ip);
-    }
-    HolderReport theirs = peers.live().get(owner);
-    NodeFacts member = owner.equals(node) ? null : facts.get(owner);
-    return member != null
-        && member.settled()
-        && (theirs == null || !theirs.holds(ip.key()) || !sharesSegment(theirs));
-  }
-
-  /** The next owner may be starved, or get the plan that elects it much later than this node. */
-  private boolean mayClaimLate(KeptIp ip) {
-    String owner = assignment.owners().get(ip.ip());
-    HolderReport theirs = owner == null ? null : peers.live().get(owner);
-    return theirs != null && theirs.forwards() && !theirs.holds(ip.key());
-  }
-
-  private boolean sharesSegment(HolderReport peer) {
-    return support.cards().values().stream().anyMatch(it -> !peer.addressesBeside(it).isEmpty());
   }
 
   private void forward(Set<ServiceIp> joining, long nowNanos) {
@@ -408,36 +377,6 @@ public final class Connections {
     return forwarding.covers(ip.ip()) && peers.isHeldByAbsent(ip);
   }
 
-  private void watchHosts(long nowNanos, StepEffects out) {
-    Set<String> nodes = new TreeSet<>();
-    peers.absent().forEach(each -> nodes.add(each.node));
-    HolderReport own = report;
-    peers
-        .live()
-        .forEach(
-            (peer, theirs) -> {
-              if (own != null && theirs.draining().stream().anyMatch(own::holds)) {
-                nodes.add(peer);
-              }
-            });
-    Set<Neighbour> hosts = new HashSet<>();
-    for (String peer : nodes) {
-      support
-          .cards()
-          .forEach(
-              (link, card) ->
-                  peers.reportOf(peer).addressesBeside(card).stream()
-                      .min(Comparator.comparing(ServiceIp::isIpv6))
-                      .ifPresent(address -> hosts.add(new Neighbour(peer, link, address))));
-    }
-    silence.watch(hosts, nowNanos);
-    var next = new KernelRequest.Watch(status.draining().keySet(), hosts);
-    if (!next.equals(watch)) {
-      watch = next;
-      out.send(new Effect.AskKernel(next));
-    }
-  }
-
   private void prepareResets(StepEffects out) {
     List<KeptIp> held =
         ips.values().stream()
@@ -453,20 +392,11 @@ public final class Connections {
   }
 
   private void summarize() {
-    Map<Integer, ServiceIp> byKey = new HashMap<>();
-    ips.values().stream()
-        .filter(it -> it.rule().drains())
-        .forEach(it -> byKey.put(it.key(), it.ip()));
-    Map<ServiceIp, List<String>> draining = new HashMap<>();
-    Map<ServiceIp, List<String>> absent = new HashMap<>();
-    peers.live().forEach((peer, theirs) -> list(peer, theirs.draining(), byKey, draining));
-    peers.absent().stream()
-        .filter(each -> !isSettled(each.node))
-        .forEach(each -> list(each.node, each.held.keySet(), byKey, absent));
-    status = new ConnectionStatus(status.draining(), draining, absent, coverage());
+    var others = new OtherHolders(ips.values(), peers, this::isSettled);
+    status = new ConnectionStatus(status.draining(), others.draining, others.absent, coverage());
     List<Problem> found = new ArrayList<>();
-    if (report != null && rings != null && !byKey.isEmpty() && support.forwards()) {
-      found.addAll(ConnectionProblems.of(node, facts, peers, rings, report, keysMax));
+    if (report != null && rings != null && !drained.isEmpty() && support.forwards()) {
+      found.addAll(ConnectionProblems.of(node, facts, peers, rings, report, field.keysMax()));
     }
     remotePeers().forEach(peer -> found.add(ConnectionProblems.noSegment(peer)));
     problems = found;
@@ -479,7 +409,7 @@ public final class Connections {
         .live()
         .forEach(
             (peer, theirs) -> {
-              if (support.resets() && theirs.resets() && !sharesSegment(theirs)) {
+              if (support.resets() && theirs.resets() && !theirs.sharesSegment(support)) {
                 remote.add(peer);
               }
             });
@@ -494,17 +424,6 @@ public final class Connections {
 
   private ConnectionStatus.@Nullable Coverage coverage() {
     return drained.isEmpty() ? null : new ConnectionStatus.Coverage(undrained, drains.broken());
-  }
-
-  private static void list(
-      String peer,
-      Set<Integer> keys,
-      Map<Integer, ServiceIp> byKey,
-      Map<ServiceIp, List<String>> into) {
-    keys.stream()
-        .map(byKey::get)
-        .filter(Objects::nonNull)
-        .forEach(ip -> into.computeIfAbsent(ip, _ -> new ArrayList<>()).add(peer));
   }
 
   /** Completes the effects of a step: delays messages behind a claim, and provides for a stop. */
@@ -560,17 +479,12 @@ public final class Connections {
 
   /** Fits the field into half of {@code room} bytes, and returns the room that remains. */
   public int fit(int room) {
-    int max = (room / 2 - HolderReport.HEAD_BYTES) / 4;
-    if (field == null || max != keysMax) {
-      keysMax = max;
-      field = report == null || max < 0 ? null : report.encode(max);
-    }
-    return room - (field == null ? 0 : field.size());
+    return field.fit(room);
   }
 
   /** Returns this speaker's field of a description, or null. */
   public @Nullable List<Byte> field() {
-    return field;
+    return field.bytes();
   }
 
   public ConnectionStatus status() {

@@ -145,6 +145,11 @@ record HolderReport(
         .collect(Collectors.toSet());
   }
 
+  /** Whether this member has a card on a segment of the host with that {@code support}. */
+  boolean sharesSegment(KernelReport.Support support) {
+    return support.cards().values().stream().anyMatch(it -> !addressesBeside(it).isEmpty());
+  }
+
   /**
    * Returns this member's addresses on the segment of another node's card; none if it has no card
    * there.

@@ -1,0 +1,42 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.NodeFacts;
+import dev.starling.speaker.core.cluster.MemberTable;
+import dev.starling.speaker.core.ownership.Assignment;
+import java.util.SortedMap;
+
+/** Tells from one election whether the packets of a drained connection still reach this node. */
+record Reachability(
+    String node,
+    MemberTable members,
+    PeerHolders peers,
+    KernelReport.Support support,
+    Assignment assignment,
+    SortedMap<String, NodeFacts> facts) {
+  /** Whether no node passes packets on, or this node's replies would not reach the clients. */
+  boolean isUnreachable(KeptIp ip) {
+    NodeFacts self = facts.get(node);
+    if (self == null || self.lostSubnets().stream().anyMatch(it -> it.contains(ip.ip()))) {
+      return true;
+    }
+    String owner = assignment.owners().get(ip.ip());
+    if (owner == null) {
+      // The other side of a partition has an owner, and onRelease must not wait for long.
+      return 2 * facts.size() <= members.knownNodes().size()
+          && !peers.isHeld(ip.ip())
+          && !peers.isHeldByAbsent(ip);
+    }
+    HolderReport theirs = peers.live().get(owner);
+    NodeFacts member = owner.equals(node) ? null : facts.get(owner);
+    return member != null
+        && member.settled()
+        && (theirs == null || !theirs.holds(ip.key()) || !theirs.sharesSegment(support));
+  }
+
+  /** The next owner may be starved, or get the plan that elects it much later than this node. */
+  boolean mayClaimLate(KeptIp ip) {
+    String owner = assignment.owners().get(ip.ip());
+    HolderReport theirs = owner == null ? null : peers.live().get(owner);
+    return theirs != null && theirs.forwards() && !theirs.holds(ip.key());
+  }
+}
