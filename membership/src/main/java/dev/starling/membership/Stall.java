@@ -32,7 +32,9 @@ public record Stall(MemberId member, Phase phase, long silentNanos) {
     HOST_ANSWERS,
     /** The grace would leave an IP unserved, and must end. */
     REVOKE,
-    /** The witnesses are silent too, so this host may be the one that is cut off. */
-    WITNESS_SILENT
+    /** No witness has answered yet, so this host may be the one that is cut off. */
+    WITNESS_SILENT,
+    /** A witness has answered, or the links have lost their carrier. */
+    WITNESS_CHECK_ENDED
   }
 }

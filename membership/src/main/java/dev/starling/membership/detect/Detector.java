@@ -219,7 +219,8 @@ public final class Detector {
         }
       }
       case REVOKE -> stalls.revoke(member);
-      case WITNESS_SILENT -> stalls.witnessSilent(nowNanos);
+      case WITNESS_SILENT -> subjects.outage.awaitWitness(true);
+      case WITNESS_CHECK_ENDED -> subjects.outage.awaitWitness(false);
     }
     renewPermit(nowNanos);
   }

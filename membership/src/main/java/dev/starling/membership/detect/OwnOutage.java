@@ -14,9 +14,17 @@ final class OwnOutage {
 
   private final DetectorSettings settings;
   private long heardNanos;
+
+  /** Unlike {@link #heardNanos}, this does not move with an own pause. */
+  private long peerHeardNanos;
+
+  private boolean awaitsWitness;
   private boolean waiting;
   private long untilNanos;
   private int waits;
+
+  /** How often the present wait was prolonged because the detector ran late at its end. */
+  private int extensions;
 
   /** Own pauses since a peer was last heard. */
   private int pauses;
@@ -28,14 +36,19 @@ final class OwnOutage {
   /** This member has got its first peers. */
   void start(long nowNanos) {
     heardNanos = nowNanos;
+    peerHeardNanos = nowNanos;
+    awaitsWitness = false;
     waiting = false;
     waits = 0;
+    extensions = 0;
     pauses = 0;
   }
 
   /** A datagram or a reply to a probe has come from any peer. */
   void heard(long nowNanos) {
     pauses = 0;
+    peerHeardNanos = nowNanos;
+    awaitsWitness = false;
     resumed(nowNanos);
   }
 
@@ -47,16 +60,19 @@ final class OwnOutage {
     heardNanos = nowNanos;
   }
 
-  /** No witness answers. Returns whether no peer is heard either, so that the wait goes on. */
-  boolean witnessSilent(long nowNanos) {
-    long silentNanos = nowNanos - heardNanos;
-    boolean cutOff =
-        silentNanos > 3 * settings.intervalNanos() / 2
-            && silentNanos < TIMEOUTS_MAX * settings.timeoutNanos();
-    if (cutOff) {
-      await(nowNanos);
-    }
-    return cutOff;
+  /**
+   * Sets whether the speaker waits for a witness's reply. The detector renews its wait from that by
+   * itself, so a late event loop cannot end it.
+   */
+  void awaitWitness(boolean awaits) {
+    awaitsWitness = awaits;
+  }
+
+  /** Whether neither a peer nor a witness is heard, in the first timeouts of that silence. */
+  boolean isCutOff(long nowNanos) {
+    return awaitsWitness
+        && isOutage(nowNanos - peerHeardNanos)
+        && nowNanos - heardNanos < TIMEOUTS_MAX * settings.timeoutNanos();
   }
 
   /** The detector runs, {@code lateNanos} after it was due. */
@@ -65,10 +81,24 @@ final class OwnOutage {
       pauses++;
       resumed(nowNanos);
     }
+    if (isCutOff(nowNanos)) {
+      await(nowNanos);
+    } else if (isWaitCutShort(lateNanos, nowNanos) && extensions < WAITS_MAX) {
+      extensions++;
+      await(nowNanos);
+    }
     if (waiting && nowNanos - untilNanos >= 0) {
       waiting = false;
       waits = 0;
+      extensions = 0;
     }
+  }
+
+  /* A late detector has not asked its subjects in the time that it gave them. */
+  private boolean isWaitCutShort(long lateNanos, long nowNanos) {
+    return waiting
+        && lateNanos > settings.intervalNanos() / 2
+        && untilNanos - nowNanos < settings.intervalNanos();
   }
 
   boolean isWaiting() {

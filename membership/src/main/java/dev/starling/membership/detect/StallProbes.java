@@ -64,6 +64,9 @@ final class StallProbes {
 
   /** Sends the probes that are due. */
   void probe(long nowNanos, List<Effect> effects) {
+    if (subjects.outage.isCutOff(nowNanos)) {
+      watches.values().forEach(watch -> watch.cutOff = true);
+    }
     awaitsReplies &= nowNanos - lastSentNanos < settings.timeoutNanos();
     subjects.forEach(
         (member, subject) -> {
@@ -155,13 +158,6 @@ final class StallProbes {
     }
     heard(member, watch, watch.lastProbe(), watch.dueNanos - settings.intervalNanos() / 2);
     return true;
-  }
-
-  /** No witness answers the speaker. */
-  void witnessSilent(long nowNanos) {
-    if (subjects.outage.witnessSilent(nowNanos)) {
-      watches.values().forEach(watch -> watch.cutOff = true);
-    }
   }
 
   private void heard(MemberId member, KernelWatch watch, int index, long sentNanos) {

@@ -123,6 +123,30 @@ class OutageSimTest {
     simulate(2, run -> run.pauseSwitch(550));
   }
 
+  /** A busy hypervisor stops the speakers for less time than counts as an outage of their own. */
+  @Test
+  void shortStallsDuringAPauseOfTheSwitchChangeNoView() {
+    simulate(
+        2,
+        run -> {
+          for (int round = 0; round < 8; round++) {
+            run.cluster.say("the switch pauses");
+            run.forEachNode(run.cluster.faults::cut);
+            for (int millis = 0; millis < 700; millis += 20) {
+              if (millis == 500) {
+                run.cluster.faults.heal();
+              }
+              if (run.random.nextInt(10) == 0) {
+                long stall = run.random.nextLong(30, 130);
+                run.forEachNode(node -> run.cluster.pause(node, stall));
+              }
+              run.cluster.runMillis(20);
+            }
+            run.healAndExpectNoChange();
+          }
+        });
+  }
+
   /** A pair cannot tell such a pause from a power cut, and others only for two timeouts. */
   @Test
   void withoutAWitnessAShortPauseOfTheSwitchChangesNoView() {

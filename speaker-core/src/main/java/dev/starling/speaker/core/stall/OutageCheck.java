@@ -14,9 +14,6 @@ import java.util.SortedMap;
  * its switch pauses. Times are those of the listening clock.
  */
 final class OutageCheck {
-  /** Unanswered rounds of probes that mean silence. */
-  private static final int MISSES = 3;
-
   private static final int ROUNDS_PER_TIMEOUT = 8;
   private static final int ROUNDS_MAX = 3 * ROUNDS_PER_TIMEOUT;
 
@@ -37,15 +34,20 @@ final class OutageCheck {
     dueNanos = witnessed ? nowNanos : Instants.NEVER;
   }
 
-  /** The first reply of a witness ends the check. */
-  void answered(Event.ProbeAnswered reply) {
+  /** The first reply of a witness ends the check. Returns whether this reply did. */
+  boolean answered(Event.ProbeAnswered reply) {
     LinkEvidence link = links.get(reply.link());
-    if (link != null && link.witnesses().contains(reply.target())) {
-      dueNanos = Instants.NEVER;
-    }
+    return link != null && link.witnesses().contains(reply.target()) && end();
   }
 
-  /** Sends the probes that are due, and returns whether it did so to silent witnesses. */
+  /** Ends the check, and returns whether it was running. */
+  boolean end() {
+    boolean running = dueNanos != Instants.NEVER;
+    dueNanos = Instants.NEVER;
+    return running;
+  }
+
+  /** Sends the probes that are due, and returns whether it did. */
   boolean probe(long nowNanos, StepEffects out) {
     if (!Instants.hasCome(dueNanos, nowNanos)) {
       return false;
@@ -55,7 +57,7 @@ final class OutageCheck {
             link.witnesses().forEach(ip -> out.frame(new Effect.ProbeLink(name, ip, null))));
     rounds++;
     dueNanos = rounds < ROUNDS_MAX ? nowNanos + gapNanos : Instants.NEVER;
-    return rounds > MISSES;
+    return true;
   }
 
   long deadlineNanos() {

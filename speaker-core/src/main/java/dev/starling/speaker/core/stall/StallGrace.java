@@ -268,8 +268,8 @@ public final class StallGrace implements Advertiser {
   }
 
   private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
-    if (outage != null) {
-      outage.answered(reply);
+    if (outage != null && outage.answered(reply) && !silent.isEmpty()) {
+      out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_CHECK_ENDED));
     }
     for (SilentPeer peer : silent.values()) {
       HostMonitor monitor = peer.monitors.get(reply.link());
@@ -338,7 +338,9 @@ public final class StallGrace implements Advertiser {
       outage = new OutageCheck(linkChecks.evidence(), timeoutNanos, listening.at(nowNanos));
     }
     // A lost carrier needs no probe to tell.
-    if (outage.probe(listening.at(nowNanos), out) && !linkChecks.evidence().isEmpty()) {
+    if (linkChecks.evidence().isEmpty() && outage.end()) {
+      out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_CHECK_ENDED));
+    } else if (outage.probe(listening.at(nowNanos), out)) {
       out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_SILENT));
     }
   }
