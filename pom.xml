@@ -43,6 +43,8 @@
     <skipFuzzSeeds>${maven.test.skip}</skipFuzzSeeds>
     <maven.test.skip>false</maven.test.skip>
     <tests.simulations>**/*SimTest.java</tests.simulations>
+    <!-- A pattern of unit tests that another run covers. -->
+    <tests.leftOut>**/None.java</tests.leftOut>
     <tests.excluded>long</tests.excluded>
     <!-- Most test JVMs end before the second compiler pays off. Long simulations need level 4. -->
     <tests.jit>1</tests.jit>
@@ -423,7 +425,9 @@
         <executions>
           <execution>
             <id>default-test</id>
-            <configuration><excludes><exclude>**/*FuzzTest.java</exclude></excludes></configuration>
+            <configuration>
+              <excludes><exclude>**/*FuzzTest.java</exclude><exclude>${tests.leftOut}</exclude></excludes>
+            </configuration>
           </execution>
           <!-- Jazzer instruments every class of its JVM, so the fuzz tests of a module get one of
                their own; more than one would only start more slowly. -->
