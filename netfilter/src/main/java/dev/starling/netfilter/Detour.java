@@ -7,13 +7,13 @@ import java.util.Set;
 /**
  * Where the packets of unknown TCP connections to some IPs go.
  *
- * @param link the index of the link on which they arrive and leave
+ * @param link the name of the link on which they arrive and leave
  * @param ips at least one, of the gateways' family
  * @param ttlMax a higher TTL first becomes {@code firstTtl}
  * @param gateways the first that fits gets the packet; without one it stays on this host
  */
 public record Detour(
-    int link, Set<ServiceIp> ips, int ttlMax, int firstTtl, List<Gateway> gateways) {
+    String link, Set<ServiceIp> ips, int ttlMax, int firstTtl, List<Gateway> gateways) {
   /** A neighbour that gets the packets with a TTL above {@code ttlAbove}, lowered by one. */
   public record Gateway(int ttlAbove, ServiceIp address) {}
 

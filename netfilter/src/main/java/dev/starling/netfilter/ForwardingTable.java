@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * A cluster's table in nf_tables, once for each family. It turns conntrack on, and holds the {@link
@@ -17,6 +19,9 @@ import java.util.TreeSet;
  *
  * <p>Each write builds a new chain and new sets, and then points the hook at them. No element is
  * ever replaced, because kernels before 6.17 can miss it meanwhile.
+ *
+ * <p>Operators save the table with their firewall. Each rule must therefore load again from the
+ * output of {@code nft list ruleset}, on a host that has none of its links yet.
  */
 public final class ForwardingTable implements AutoCloseable {
   private static final String PREFIX = "starling-";
@@ -48,12 +53,31 @@ public final class ForwardingTable implements AutoCloseable {
   private static final int ELEMENTS_MAX = 1_024;
 
   private static final int CLUSTER_CHARS_MAX = 240;
+  private static final Pattern UNREADABLE = Pattern.compile("[^\\w./-]");
 
   private final Nfnetlink netlink = new Nfnetlink();
   private final String name;
 
+  /** Older releases do not escape the cluster's name. */
+  private final String formerName;
+
+  /** The chain of each rule that this object has written. */
+  private final Map<Family, List<String>> written = new EnumMap<>(Family.class);
+
   public ForwardingTable(String cluster) {
-    name = PREFIX + cluster.substring(0, Math.min(cluster.length(), CLUSTER_CHARS_MAX));
+    name = nameOf(escaped(cluster));
+    formerName = nameOf(cluster);
+  }
+
+  private static String nameOf(String cluster) {
+    return PREFIX + cluster.substring(0, Math.min(cluster.length(), CLUSTER_CHARS_MAX));
+  }
+
+  /** nft prints a table's name without quotes, and cannot read other characters back. */
+  private static String escaped(String cluster) {
+    return UNREADABLE
+        .matcher(cluster)
+        .replaceAll(it -> "_" + Integer.toHexString(it.group().codePointAt(0)));
   }
 
   public String name() {
@@ -62,8 +86,26 @@ public final class ForwardingTable implements AutoCloseable {
 
   /** Whether the table is there with its hook's rules, whichever process wrote it. */
   public boolean isInstalled(Family family) throws IOException {
-    Request rules = query(Batch.GET_RULE, family).text(Batch.RULE_CHAIN, HOOK_CHAIN);
+    return isInstalled(family, name);
+  }
+
+  private boolean isInstalled(Family family, String table) throws IOException {
+    Request rules = new Request().message(Batch.GET_RULE, Request.DUMP, family.number);
+    rules.text(Batch.TABLE, table).text(Batch.RULE_CHAIN, HOOK_CHAIN);
     return names(rules, Batch.RULE_CHAIN).size() >= HOOK_RULES;
+  }
+
+  /**
+   * Whether the table is as this object wrote it, and not flushed or replaced by a saved copy.
+   * Before the first write, any installed table counts.
+   */
+  public boolean isIntact(Family family) throws IOException {
+    List<String> chains = written.get(family);
+    return chains == null ? isInstalled(family) : chains.equals(chainsOfRules(family));
+  }
+
+  private List<String> chainsOfRules(Family family) throws IOException {
+    return names(query(Batch.GET_RULE, family), Batch.RULE_CHAIN).stream().sorted().toList();
   }
 
   /**
@@ -99,6 +141,14 @@ public final class ForwardingTable implements AutoCloseable {
       deleteOthers(batch, family, chain);
     }
     batch.commit();
+    for (Family family : families) {
+      List<String> chains = chainsOfRules(family);
+      // Another program may have replaced the table already.
+      written.put(family, chains.contains(chain) ? chains : List.of(chain));
+      if (lifetime.isPositive() && !formerName.equals(name)) {
+        remove(family, formerName);
+      }
+    }
   }
 
   static void addChain(
@@ -131,7 +181,7 @@ public final class ForwardingTable implements AutoCloseable {
             .arrivesOn(detour.link())
             .ttlAbove(gateway.ttlAbove())
             .destinationIn(set)
-            .dup(gateway.address(), detour.link())
+            .dup(gateway.address())
             .drop();
       }
       batch.commitIfLarge();
@@ -186,10 +236,17 @@ public final class ForwardingTable implements AutoCloseable {
 
   /** Deletes the table of a family, if it is there. */
   public void remove(Family family) throws IOException {
+    remove(family, name);
+    if (!formerName.equals(name)) {
+      remove(family, formerName);
+    }
+  }
+
+  private void remove(Family family, String table) throws IOException {
     if (netlink.ifPresent(
-        new Request().message(Batch.GET_TABLE, 0, family.number).text(Batch.TABLE, name),
+        new Request().message(Batch.GET_TABLE, 0, family.number).text(Batch.TABLE, table),
         _ -> true)) {
-      var batch = new Batch(netlink, name);
+      var batch = new Batch(netlink, table);
       batch.delete(Batch.DELETE_TABLE, family);
       batch.commit();
     }
@@ -202,13 +259,9 @@ public final class ForwardingTable implements AutoCloseable {
       for (Family family : Family.values()) {
         Request all = new Request().message(Batch.GET_TABLE, Request.DUMP, family.number);
         for (String found : any.names(all, Batch.TABLE)) {
-          if (found.startsWith(PREFIX)) {
-            try (var table = new ForwardingTable(found.substring(PREFIX.length()))) {
-              if (table.isInstalled(family)) {
-                table.remove(family);
-                removed.add(found);
-              }
-            }
+          if (found.startsWith(PREFIX) && any.isInstalled(family, found)) {
+            any.remove(family, found);
+            removed.add(found);
           }
         }
       }

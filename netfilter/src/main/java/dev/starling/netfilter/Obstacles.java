@@ -62,8 +62,7 @@ public final class Obstacles {
     for (int i = 0; i < SAMPLE_IPS; i++) {
       ips.add(ServiceIp.ofBytes(ByteBuffer.allocate(family.addressBytes).putInt(i).array()));
     }
-    return new Detour(
-        HostNetwork.LOOPBACK, ips, 1, 1, List.of(new Detour.Gateway(1, ips.iterator().next())));
+    return new Detour("lo", ips, 1, 1, List.of(new Detour.Gateway(1, ips.iterator().next())));
   }
 
   /**

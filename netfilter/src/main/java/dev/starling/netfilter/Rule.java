@@ -1,6 +1,8 @@
 package dev.starling.netfilter;
 
 import dev.starling.election.ServiceIp;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Appends a rule to a chain; a verdict completes it. The attributes of each expression have the
@@ -17,6 +19,8 @@ final class Rule {
   private static final int NETWORK_HEADER = 1;
   private static final int TRANSPORT_HEADER = 2;
   private static final int META_IIF = 4;
+  private static final int META_IIFNAME = 6;
+  private static final int LINK_NAME_BYTES = 16;
   private static final int META_L4PROTO = 16;
   private static final int CT_STATE = 0;
   private static final int EQUAL = 0;
@@ -61,8 +65,10 @@ final class Rule {
     return load(TRANSPORT_HEADER, ICMP_HEADER_BYTES + family.protocol, 1).compare(EQUAL, TCP);
   }
 
-  Rule arrivesOn(int link) {
-    return meta(META_IIF).compare(EQUAL, Request.hostOrder(link));
+  /** Matches by name: nft refuses to load a rule with the index of a link that does not exist. */
+  Rule arrivesOn(String link) {
+    byte[] name = Arrays.copyOf(link.getBytes(StandardCharsets.UTF_8), LINK_NAME_BYTES);
+    return meta(META_IIFNAME).compare(EQUAL, name);
   }
 
   Rule destinationIn(String set) {
@@ -84,9 +90,10 @@ final class Rule {
     return end(family == Family.IPV4 ? out.u32(6, CHECKSUM_INET).u32(7, IPV4_CHECKSUM) : out);
   }
 
-  Rule dup(ServiceIp gateway, int link) {
+  /** Sends a copy to a neighbour on the link on which the packet has arrived. */
+  Rule dup(ServiceIp gateway) {
     immediate(REGISTER, gateway.address().getAddress());
-    immediate(SECOND_REGISTER, Request.hostOrder(link));
+    end(expression("meta").u32(1, SECOND_REGISTER).u32(2, META_IIF));
     return end(expression("dup").u32(1, REGISTER).u32(2, SECOND_REGISTER));
   }
 

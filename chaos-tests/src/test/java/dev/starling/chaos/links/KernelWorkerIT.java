@@ -15,6 +15,8 @@ import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
+import dev.starling.netfilter.Family;
+import dev.starling.netfilter.ForwardingTable;
 import dev.starling.speaker.core.LinkAddress;
 import dev.starling.speaker.core.connections.KernelReport;
 import dev.starling.speaker.core.connections.KernelRequest;
@@ -26,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -153,6 +156,44 @@ class KernelWorkerIT {
                 assertThat(second.ruleset())
                     .contains("starling-other")
                     .doesNotContain("starling-lab"));
+  }
+
+  @Test
+  void aRulesetSavedDuringADrainLoadsAtBootAndDoesNotOutlastAReload() throws IOException {
+    KernelHost old = start("n1");
+    KernelHost owner = start("n2");
+    List<Stream> streams = connect(old);
+    owner.run("nft", "add table inet firewall");
+    try (var odd = new ForwardingTable("büro:1")) {
+      owner.namespace.call(
+          () -> {
+            odd.write(Set.of(Family.IPV4), List.of(), Duration.ZERO, () -> {});
+            return odd;
+          });
+    }
+    owner.forward(owner.hops(2, old, old));
+    routeTo(owner);
+    assertAlive(streams);
+    String saved = soon().until(owner::ruleset, it -> it.split("chain hops", -1).length == 4);
+    String boot = "nft -f - && nft list ruleset";
+    assertThat(withoutTimes(Command.run(List.of("unshare", "--net", "sh", "-c", boot), saved)))
+        .contains("table inet firewall", "table ip starling-b_fcro_3a1")
+        .isEqualTo(withoutTimes(saved));
+    List<String> load = owner.namespace.command(List.of("nft", "-f", "-"));
+    Command.run(load, saved);
+    assertAlive(streams);
+
+    owner.forward(Map.of());
+    for (String first : List.of("", "flush ruleset\n")) {
+      Command.run(load, first + saved);
+      soon().untilAsserted(() -> assertThat(owner.ruleset()).doesNotContain("dup to"));
+    }
+    assertReset(streams);
+    assertThat(owner.worker.problems()).isEmpty();
+  }
+
+  private static String withoutTimes(String ruleset) {
+    return ruleset.replaceAll("expires \\w+|packets \\d+ bytes \\d+", "").strip();
   }
 
   @Test

@@ -157,11 +157,11 @@ final class Forwarder {
       // Until the first request, an earlier speaker's rules stay.
       if (unconfirmed || (changed && wish != null)) {
         due.add(family);
-      } else if (!table.isInstalled(family)) {
+      } else if (!table.isIntact(family)) {
         due.add(family);
         if (!changed) {
           LOG.warn(
-              "restoring the {} table {}, which another program has flushed", family, table.name());
+              "restoring the {} table {}, which another program has changed", family, table.name());
         }
       }
     }
@@ -212,11 +212,10 @@ final class Forwarder {
       if (hop.tail() != null) {
         gateways.add(new Detour.Gateway(1, hop.tail()));
       }
-      Card card = cards.get(hop.link());
-      if (card != null && !rule.getValue().isEmpty()) {
+      if (cards.containsKey(hop.link()) && !rule.getValue().isEmpty()) {
         detours.add(
             new Detour(
-                card.index(), rule.getValue(), Hop.TTL_MAX, Hop.TTL_BASE + hop.size(), gateways));
+                hop.link(), rule.getValue(), Hop.TTL_MAX, Hop.TTL_BASE + hop.size(), gateways));
       }
     }
     return detours;
