@@ -209,6 +209,12 @@
         <artifactId>jna</artifactId>
         <version>5.19.1</version>
       </dependency>
+      <!-- Only the message format. dnsjava would register a resolver ahead of OwnNameProvider. -->
+      <dependency>
+        <groupId>org.minidns</groupId>
+        <artifactId>minidns-core</artifactId>
+        <version>1.1.1</version>
+      </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>

@@ -78,6 +78,10 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>org.minidns</groupId>
+      <artifactId>minidns-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

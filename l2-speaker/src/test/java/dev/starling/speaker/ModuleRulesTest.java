@@ -299,6 +299,15 @@ final class ModuleRulesTest {
           .resideInAnyPackage("org.pcap4j..", "com.sun.jna..");
 
   @ArchTest
+  static final ArchRule ONLY_THE_DNS_CHECK_SEES_MINIDNS =
+      noClasses()
+          .that()
+          .haveNameNotMatching("dev\\.starling\\.speaker\\.apps\\.health\\.DnsQuery.*")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("org.minidns..");
+
+  @ArchTest
   static final ArchRule ONLY_JGROUPS_SEES_JGROUPS =
       noClasses()
           .that()

@@ -34,6 +34,7 @@ class ChecksConfigTest {
         keyFile: /pki/client.key
       - {exec: [pgrep, -x, haproxy], user: nobody, weight: 15, when: owner, startup: 1m,
          backoff: 5s}
+      - {dns: _ldap._tcp.Example.com., server: "bind:5353", type: srv}
       onClaim: [/bin/sh, -c, "echo ${STARLING_IP} {{.State}}", "", 007]
       onRelease: /etc/starling/demote
       commandTimeout: 1m
@@ -61,6 +62,7 @@ class ChecksConfigTest {
             List.of(
                 new StatusRange(200, 200), new StatusRange(300, 399), new StatusRange(401, 403)),
             new Probe.Tls(true, "ca.crt", "/pki/client.crt", "/pki/client.key"));
+    var dns = new Probe.Dns(new Endpoint("bind", 5353), "_ldap._tcp.example.com", "SRV");
     var exec = new Probe.Exec(new Program(List.of("pgrep", "-x", "haproxy"), "nobody"));
     assertThat(options.checks())
         .containsExactly(
@@ -82,7 +84,11 @@ class ChecksConfigTest {
                     new Thresholds(2, 3, 1),
                     new Check.Owner("web", Duration.ofMinutes(1), Duration.ofSeconds(5))),
                 ServiceHealth.DEMOTED,
-                15));
+                15),
+            new Check(
+                "dns _ldap._tcp.example.com SRV",
+                new Check.Test(dns, half, Duration.ofSeconds(1), new Thresholds(2, 3, 1)),
+                ServiceHealth.DEMOTED));
     List<String> claim = List.of("/bin/sh", "-c", "echo ${STARLING_IP} {{.State}}", "", "007");
     assertThat(options.hooks())
         .isEqualTo(
@@ -104,11 +110,42 @@ class ChecksConfigTest {
           {tcp: "bind:80"}                       | tcp bind:80
           {http: "HTTP://LocalHost"}             | http://localhost:80/
           {http: "https://127.0.0.1?a=b"}        | https://127.0.0.1:443/
+          {dns: example.com}                     | dns example.com A
+          {dns: ., type: NS}                     | dns . NS
           {exec: [/opt/my app/check, secret]}    | exec check
           [{exec: [a, x]}, {exec: [a, y]}]       | exec a #2
           """)
   void aCheckIsNamedAfterItsTarget(String checks, String name) {
     assertThat(good("checks: " + checks).checks().getLast().name()).isEqualTo(name);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {dns: a}                       | 127.0.0.1:53
+          {dns: a, server: 5353}         | localhost:5353
+          {dns: a, server: bind}         | bind:53
+          {dns: a, server: 127.0.0.53}   | 127.0.0.53:53
+          {dns: a, server: "::1"}        | [::1]:53
+          {dns: a, server: "[::1]:5353"} | [::1]:5353
+          """)
+  void aDnsServerIsAHostOrAPortOrBoth(String check, String server) {
+    Probe probe = good("checks: " + check).checks().getFirst().test().probe();
+    assertThat(((Probe.Dns) probe).server()).hasToString(server);
+  }
+
+  @Test
+  void aDnsNameHasTheLimitsOfTheProtocol() {
+    String labels = ("a".repeat(63) + ".").repeat(3);
+    assertThat(good("checks: {dns: " + labels + "a".repeat(61) + ".}").checks()).hasSize(1);
+    for (String name : List.of(labels + "a".repeat(62), "a".repeat(64))) {
+      assertThat(faults(service("checks: {dns: " + name + "}")))
+          .singleElement()
+          .asString()
+          .contains("is no DNS name");
+    }
   }
 
   @ParameterizedTest
@@ -156,6 +193,15 @@ class ChecksConfigTest {
           checks: [{http: "https://localhost", keyFile: a}] | give certFile too
           checks: [{http: "http://localhost", status: 99}]  | is no HTTP status
           checks: [{http: "http://localhost", host: a b}]   | is no host name
+          checks: [{dns: 53}]                               | is an address or a port
+          checks: [{dns: 127.0.0.1}]                        | address or port as server
+          checks: [{dns: a..b}]                             | is no DNS name
+          checks: [{dns: bücher.example}]                   | in ASCII
+          checks: [{dns: a, type: AXFR}]                    | give one of A, AAAA
+          checks: [{dns: a, server: ns1}]                   | resolves no names
+          checks: [{dns: a, server: 0}]                     | has no valid port
+          checks: [{dns: a, tcp: 53}]                       | make it a check of its own
+          checks: [{tcp: 53, type: A}]                      | no effect without dns
           checks: [{exec: pgrep haproxy}]                   | is a shell string
           checks: [{exec: [pgrep haproxy]}]                 | arguments in one element
           checks: [{exec: [/usr/bin/pgrep -x a]}]           | arguments in one element

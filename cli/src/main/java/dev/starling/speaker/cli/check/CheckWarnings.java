@@ -59,6 +59,7 @@ final class CheckWarnings {
         switch (probe) {
           case Probe.Tcp tcp -> tcp.endpoint().host();
           case Probe.Http http -> http.endpoint().host();
+          case Probe.Dns dns -> dns.server().host();
           case Probe.Exec _ -> "";
         };
     return service.ips().stream().anyMatch(ip -> ip.text().equals(host));

@@ -39,6 +39,11 @@ final class Dialer {
     return endpoint;
   }
 
+  /** Returns the addresses of the endpoint, in the order in which a check tries them. */
+  List<InetAddress> addresses() {
+    return addresses;
+  }
+
   private boolean isLoopback() {
     return endpoint.host().equals(Endpoint.LOOPBACK);
   }

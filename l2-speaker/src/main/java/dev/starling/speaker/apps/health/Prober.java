@@ -31,6 +31,7 @@ interface Prober {
       }
       case Probe.Http http ->
           new HttpProber(http, new Dialer(http.endpoint(), bind), timeout, settingsFile);
+      case Probe.Dns dns -> new DnsProber(dns, new Dialer(dns.server(), bind), timeout);
       case Probe.Exec(Program program) ->
           () -> result(Launcher.run(program, Map.of(), timeout, Launcher.Leftovers.KILL));
     };

@@ -3,6 +3,8 @@ package dev.starling.speaker.apps.health;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.speaker.config.health.Probe;
+import dev.starling.speaker.core.health.CheckResult;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -22,6 +24,20 @@ final class HealthCheck {
       assertThat(e).hasMessageContaining("reply");
     }
     assertThat(bytes.length - in.available()).isLessThanOrEqualTo(StatusLine.BYTES_MAX);
+  }
+
+  static void dns(byte[] bytes) {
+    var dns = new Probe.Dns(new Probe.Endpoint("127.0.0.1", 53), "example.com", "A");
+    CheckResult result = new DnsQuery(dns, 0x1234).judge(bytes);
+    boolean isReply = bytes.length > 2 && bytes[0] == 0x12 && bytes[1] == 0x34 && bytes[2] < 0;
+    assertThat(result != null).isEqualTo(isReply);
+    if (CheckResult.PASSED.equals(result)) {
+      assertThat(bytes[3] & 0xf).as("the error code").isZero();
+      boolean truncated = (bytes[2] & 2) != 0;
+      assertThat(truncated || bytes[6] != 0 || bytes[7] != 0).as("an answer").isTrue();
+    } else if (result != null) {
+      assertThat(result.error()).matches("[ -~]{1,100}");
+    }
   }
 
   static void pem(byte[] bytes) {

@@ -7,5 +7,6 @@ class HealthFuzzTest {
   void anyBytesAreAReplyOrPemOrRefused(byte[] bytes) {
     HealthCheck.reply(bytes);
     HealthCheck.pem(bytes);
+    HealthCheck.dns(bytes);
   }
 }

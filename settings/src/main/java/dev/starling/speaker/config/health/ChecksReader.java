@@ -53,7 +53,7 @@ public final class ChecksReader {
     Section fields = item.section();
     Probe probe = new ProbeReader(fields).read();
     if (probe == null && fields.faultCount() == before) {
-      item.fault("has nothing to check", "give tcp, http or exec, such as {tcp: 80}");
+      item.fault("has nothing to check", "give tcp, http, dns or exec, such as {tcp: 80}");
     }
     Duration interval = fields.duration(HealthSettings.INTERVAL);
     Duration timeout =
@@ -109,6 +109,7 @@ public final class ChecksReader {
               (http.tls() == null ? "http://" : "https://")
                   + http.endpoint()
                   + Faults.visible(http.target().replaceFirst("\\?.*", ""), 60);
+          case Probe.Dns dns -> "dns " + Faults.visible(dns.name(), 60) + " " + dns.type();
           case Probe.Exec exec ->
               "exec " + Faults.visible(exec.program().file().replaceFirst(".*/", ""), 60);
         };

@@ -24,7 +24,7 @@ public final class HealthSettings {
           .doc(
               "[Health checks](../guides/health-checks.md) that each node runs."
                   + " A check has one of `tcp`,"
-                  + " `http` and `exec`. At most "
+                  + " `http`, `dns` and `exec`. At most "
                   + TESTS_MAX
                   + " different checks in all services together.");
   static final Setting TCP =
@@ -35,6 +35,9 @@ public final class HealthSettings {
   static final Setting HTTP =
       ROWS.row("checks[].http", Kind.TEXT, 1, 2_048)
           .doc("`http` or `https` URL that must answer a GET request. Hosts as for `tcp`.");
+  static final Setting DNS =
+      ROWS.row("checks[].dns", Kind.TEXT, 1, 254)
+          .doc("Name for which a DNS server must return a record.");
   static final Setting EXEC =
       ROWS.row("checks[].exec", Kind.ARGUMENTS, 1, ARGUMENTS_MAX)
           .doc("Program that must exit with code 0, and its arguments.");
@@ -110,6 +113,14 @@ public final class HealthSettings {
       ROWS.row("checks[].keyFile", Kind.TEXT, 1, PATH_MAX)
           .otherwise("`certFile`")
           .doc("For `https`: PEM file of the client certificate's private key.");
+  static final Setting SERVER =
+      ROWS.row("checks[].server", Kind.TEXT, 1, 64)
+          .otherwise("`127.0.0.1:53`")
+          .doc("For `dns`: the server's host, UDP port or `host:port`. Hosts as for `tcp`.");
+  static final Setting TYPE =
+      ROWS.row("checks[].type", Kind.TEXT, 1, 16)
+          .otherwise("`A`")
+          .doc("For `dns`: the record type, one of " + String.join(", ", Probe.Dns.TYPES) + ".");
   static final Setting USER =
       ROWS.row("checks[].user", Kind.NAME, 1, 65)
           .otherwise("the speaker's user")

@@ -23,11 +23,23 @@ public sealed interface Probe {
       @Nullable Tls tls)
       implements Probe {}
 
+  /**
+   * Sends a DNS query over UDP.
+   *
+   * @param name in lower case, and without a final dot unless it is the root
+   * @param type one of {@link #TYPES}
+   */
+  record Dns(Endpoint server, String name, String type) implements Probe {
+    /** The record types that a check may ask for. */
+    public static final List<String> TYPES =
+        List.of("A", "AAAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT");
+  }
+
   /** Runs a program, which passes with exit code 0. */
   record Exec(Program program) implements Probe {}
 
   /**
-   * A TCP port.
+   * A TCP or UDP port.
    *
    * @param host an IP address without brackets, {@link #LOOPBACK} or {@link #BIND}
    */

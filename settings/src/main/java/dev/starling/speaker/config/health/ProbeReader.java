@@ -2,12 +2,15 @@ package dev.starling.speaker.config.health;
 
 import static dev.starling.speaker.config.health.HealthSettings.CA_FILE;
 import static dev.starling.speaker.config.health.HealthSettings.CERT_FILE;
+import static dev.starling.speaker.config.health.HealthSettings.DNS;
 import static dev.starling.speaker.config.health.HealthSettings.EXEC;
 import static dev.starling.speaker.config.health.HealthSettings.HOST;
 import static dev.starling.speaker.config.health.HealthSettings.HTTP;
 import static dev.starling.speaker.config.health.HealthSettings.KEY_FILE;
+import static dev.starling.speaker.config.health.HealthSettings.SERVER;
 import static dev.starling.speaker.config.health.HealthSettings.STATUS;
 import static dev.starling.speaker.config.health.HealthSettings.TCP;
+import static dev.starling.speaker.config.health.HealthSettings.TYPE;
 import static dev.starling.speaker.config.health.HealthSettings.USER;
 import static dev.starling.speaker.config.health.HealthSettings.VERIFY;
 
@@ -26,7 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what one check tests: its {@code tcp}, {@code http} or {@code exec}, with the options. */
+/** Reads what one check tests: its kind, with the options of that kind. */
 final class ProbeReader {
   private static final String HOST_FORM = "\\[[\\p{XDigit}:.]+]|[\\w.-]+";
   private static final Pattern HOST_PORT = Pattern.compile("(" + HOST_FORM + ")?(?::(\\d+))?");
@@ -34,6 +37,11 @@ final class ProbeReader {
   private static final Pattern URL = Pattern.compile("(?i)(https?)://([^/?#]+)([^#]*)(#.*)?");
   private static final Pattern CODES =
       Pattern.compile("(?i)([1-5]\\d\\d)(?: ?- ?([1-5]\\d\\d))?|([1-5])xx");
+  private static final Pattern DNS_NAME = Pattern.compile("[\\w-]{1,63}(\\.[\\w-]{1,63})*+");
+  private static final int DNS_NAME_MAX = 253;
+  private static final String NAME_FORM = "a name such as www.example.com";
+  private static final String SERVER_FORMS =
+      "a port, a host, or host:port such as 127.0.0.1:53 or \"[::1]:53\"";
   private static final String TCP_FORMS =
       "a port, or host:port such as 127.0.0.1:80 or \"[::1]:80\"";
   private static final String URL_FORM = "a URL such as http://localhost:8080/healthz";
@@ -44,9 +52,9 @@ final class ProbeReader {
     this.fields = fields;
   }
 
-  /** Returns null after a fault, and if the check has none of the three kinds. */
+  /** Returns null after a fault, and if the check has no kind. */
   @Nullable Probe read() {
-    List<Setting> kinds = Stream.of(TCP, HTTP, EXEC).filter(fields::has).toList();
+    List<Setting> kinds = Stream.of(TCP, HTTP, DNS, EXEC).filter(fields::has).toList();
     if (kinds.size() > 1) {
       String problem = "stands beside " + kinds.getFirst().name();
       fields.refuse(kinds.get(1), problem, "make it a check of its own");
@@ -57,9 +65,12 @@ final class ProbeReader {
     if (!fields.has(HTTP)) {
       fields.refuseWithout("http", STATUS, HOST, VERIFY, CA_FILE, CERT_FILE, KEY_FILE);
     }
+    if (!fields.has(DNS)) {
+      fields.refuseWithout("dns", SERVER, TYPE);
+    }
     if (!fields.has(EXEC)) {
       fields.refuseWithout("exec", USER);
-      return fields.has(TCP) ? tcp() : http();
+      return fields.has(TCP) ? tcp() : fields.has(DNS) ? dns() : http();
     }
 
     Program program = CommandReader.program(fields, EXEC, CommandReader.user(fields.get(USER)));
@@ -106,6 +117,52 @@ final class ProbeReader {
     List<StatusRange> expected = expected();
     Probe.Tls tls = secure ? tls() : null;
     return endpoint == null ? null : new Probe.Http(endpoint, target, host, expected, tls);
+  }
+
+  private @Nullable Probe dns() {
+    String name = dnsName();
+    Endpoint server = dnsServer();
+    String given = fields.get(TYPE).text("a record type");
+    String type = given == null ? "A" : given.toUpperCase(Locale.ROOT);
+    if (!Probe.Dns.TYPES.contains(type)) {
+      String remedy = "give one of " + String.join(", ", Probe.Dns.TYPES);
+      fields.refuse(TYPE, "is no supported record type", remedy);
+      return null;
+    }
+    return name == null || server == null ? null : new Probe.Dns(server, name, type);
+  }
+
+  private @Nullable String dnsName() {
+    String given = fields.get(DNS).text(NAME_FORM);
+    if (given == null || given.equals(".")) {
+      return given;
+    }
+    String name = given.replaceFirst("\\.\\z", "");
+    if (name.matches("[\\d.]+|.*:.*")) {
+      String remedy = "give " + NAME_FORM + ", and the server's address or port as server";
+      fields.refuse(DNS, "is an address or a port", remedy);
+      return null;
+    }
+    if (name.length() > DNS_NAME_MAX || !DNS_NAME.matcher(name).matches()) {
+      String remedy = "give " + NAME_FORM + ", in ASCII and with labels of 1 to 63 characters";
+      fields.refuse(DNS, "is no DNS name", remedy);
+      return null;
+    }
+    return name.toLowerCase(Locale.ROOT);
+  }
+
+  private @Nullable Endpoint dnsServer() {
+    String given = fields.get(SERVER).text(SERVER_FORMS);
+    if (given == null) {
+      return new Endpoint("127.0.0.1", 53);
+    }
+    String text = given.strip();
+    if (text.matches("\\d+")) {
+      text = ":" + text;
+    } else if (text.contains(":") && ServiceIp.parse(text) != null) {
+      text = "[" + text + "]";
+    }
+    return endpoint(SERVER, text, "53", SERVER_FORMS);
   }
 
   private @Nullable Endpoint endpoint(Setting setting, String text, String usualPort, String form) {
