@@ -1,0 +1,169 @@
+package dev.starling.chaos.hosts;
+
+import static dev.starling.chaos.hosts.GuideLab.CLIENT;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.concurrent.CompletableFuture.runAsync;
+import static java.util.concurrent.CompletableFuture.supplyAsync;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.starling.chaos.netns.Network;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the commands of the worked guides against Debian's servers, and watches as a client. */
+@Tag("parallel")
+class WorkedGuidesIT {
+  private static final Executor THREADS = task -> Thread.ofPlatform().daemon().start(task);
+  private static final String DIG = "dig +short +tries=1 @192.0.2.53 ";
+  private static final String CURL = "curl -fsS -m 80 -i http://192.0.2.100/";
+  private static final String PSQL = "psql -qAt postgresql://app:secret-2@192.0.2.100/app -c ";
+  private static final String LOCAL_PSQL = "runuser -u postgres -- psql -qAt app -c ";
+
+  @Test
+  void theOtherResolverAnswersFromTheServiceIp() throws IOException {
+    try (var lab = new GuideLab(2)) {
+      lab.boot();
+      var guide = new Guide("resolvers.md", lab);
+      guide.follow("Configure Unbound");
+      guide.follow("Configure Starling");
+      guide.follow("Planned work");
+      lab.await(CLIENT, DIG + "id.server CH TXT", "n1");
+
+      guide.follow("Fail over");
+
+      // dig discards a reply from another address.
+      assertThat(lab.on(CLIENT).run(DIG + "www.home.arpa")).isEqualTo("192.0.2.80");
+      assertThat(lab.on(CLIENT).run(DIG + "+tcp id.server CH TXT")).isEqualTo("\"n2\"");
+      lab.on("n1").run("systemctl start unbound");
+      lab.await(CLIENT, DIG + "id.server CH TXT", "n1");
+      lab.on("n1").run("unbound-control local_data_remove www.home.arpa");
+      lab.await(CLIENT, DIG + "id.server CH TXT", "n2");
+      lab.await("n1", "starling why dns", "NXDOMAIN");
+      assertThat(guide.notFollowed()).isEmpty();
+    }
+  }
+
+  @Test
+  void aDownloadOutlastsPlannedWorkOnHaproxyAndTheOtherHostServesAfterAFailure()
+      throws IOException {
+    var begun = new CompletableFuture<Boolean>();
+    var mayEnd = new CompletableFuture<Boolean>();
+    try (var lab = new GuideLab(2)) {
+      lab.boot();
+      lab.on(CLIENT).run("for web in 21 22; do ip address add 192.0.2.$web/24 dev eth0; done");
+      HttpServer web =
+          lab.network().client().call(() -> HttpServer.create(new InetSocketAddress(8080), 0));
+      web.setExecutor(THREADS);
+      web.createContext("/", exchange -> reply(exchange, () -> {}));
+      web.createContext(
+          "/slow",
+          exchange ->
+              reply(
+                  exchange,
+                  () -> {
+                    begun.complete(true);
+                    mayEnd.join();
+                  }));
+      web.start();
+      try {
+        var guide = new Guide("haproxy.md", lab);
+        guide.follow("Configure HAProxy");
+        guide.follow("Configure Starling");
+        var download = supplyAsync(() -> lab.on(CLIENT).run(CURL + "slow"), THREADS);
+        await(begun);
+
+        var work = runAsync(() -> guide.follow("Planned work"), THREADS);
+        lab.await(CLIENT, CURL, "x-proxy: n2");
+        assertThat(work).as("the drain waits for the download").isNotDone();
+        mayEnd.complete(true);
+        assertThat(await(download)).contains("x-proxy: n1").endsWith("first half, second half");
+        await(work);
+        lab.await(CLIENT, CURL, "x-proxy: n1");
+
+        guide.follow("Fail over");
+
+        assertThat(lab.on(CLIENT).run(CURL)).contains("x-proxy: n2").endsWith("second half");
+        assertThat(guide.notFollowed()).isEmpty();
+      } finally {
+        mayEnd.complete(true);
+        web.stop(0);
+      }
+    }
+  }
+
+  @Test
+  void thePromotedStandbyHasEveryCommitAndTheOldPrimaryConfirmsNone() throws IOException {
+    try (var lab = new GuideLab(3)) {
+      lab.boot();
+      // The package's installation creates and starts this cluster.
+      lab.on("n1").run("pg_createcluster 15 main --start -- --no-sync");
+      lab.on("n2").run("pg_createcluster 15 main --start -- --no-sync");
+      var guide = new Guide("postgresql.md", lab);
+      guide.follow("Prepare the hosts");
+      guide.follow("Start the primary");
+      var waiting =
+          supplyAsync(() -> lab.on(CLIENT).attempt(PSQL + "'SELECT pg_sleep(600)'"), THREADS);
+      guide.follow("Build the standby", Map.of("the primary", "n1", "the standby", "n2"));
+      lab.on(CLIENT).run(PSQL + "'CREATE TABLE t (n int); INSERT INTO t VALUES (1)'");
+      // The successor may not know a younger connection.
+      String old = "query LIKE 'SELECT pg_sleep%' AND now() - query_start > '6 s'";
+      lab.await(
+          "n1", LOCAL_PSQL + "\"SELECT 'old' FROM pg_stat_activity WHERE " + old + '"', "old");
+
+      lab.network().onSwitch(Network.cut("n1"));
+      Shell.Result late = lab.on("n1").attempt("timeout 80 " + insert(LOCAL_PSQL, 99));
+      guide.follow("Fail over");
+
+      assertThat(late.code()).as("a commit on the old primary: " + late.output()).isEqualTo(2);
+      assertThat(await(waiting).output()).containsAnyOf("reset by peer", "closed the connection");
+      assertCommits(lab, 2, "1\n2");
+      lab.network().heal();
+      lab.await("n1", "pg_lsclusters", "down");
+
+      Map<String, String> swapped = Map.of("the primary", "n2", "the standby", "n1");
+      guide.follow("Build the standby", swapped);
+      assertCommits(lab, 3, "1\n2\n3");
+      assertThat(lab.on("n1").run(LOCAL_PSQL + "'SELECT pg_is_in_recovery()'")).endsWith("t");
+
+      guide.follow("Planned work", swapped);
+      lab.await(CLIENT, PSQL + "'SELECT pg_is_in_recovery()'", "f");
+      lab.await("n2", "pg_lsclusters", "down");
+      assertCommits(lab, 4, "1\n2\n3\n4");
+      assertThat(guide.notFollowed()).isEmpty();
+    }
+  }
+
+  private static String insert(String psql, int row) {
+    return psql + "'INSERT INTO t VALUES (" + row + ")'";
+  }
+
+  private static void assertCommits(GuideLab lab, int row, String allRows) {
+    lab.on(CLIENT).run("timeout 80 " + insert(PSQL, row));
+    assertThat(lab.on(CLIENT).run(PSQL + "'SELECT n FROM t ORDER BY n'")).isEqualTo(allRows);
+  }
+
+  private static void reply(HttpExchange exchange, Runnable halfway) throws IOException {
+    try (exchange) {
+      boolean head = exchange.getRequestMethod().equals("HEAD");
+      exchange.sendResponseHeaders(200, head ? -1 : 0);
+      if (!head) {
+        exchange.getResponseBody().write("first half, ".getBytes(US_ASCII));
+        exchange.getResponseBody().flush();
+        halfway.run();
+        exchange.getResponseBody().write("second half".getBytes(US_ASCII));
+      }
+    }
+  }
+
+  private static <T> T await(CompletableFuture<T> future) {
+    return future.orTimeout(GuideLab.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+  }
+}
