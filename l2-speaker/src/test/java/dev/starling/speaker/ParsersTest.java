@@ -155,6 +155,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.model.Rules", "splits the classes that it has joined"),
           Map.entry(ARP_NDP + "link.InterfaceFiles", "one number of the kernel's in each file"),
           Map.entry(ARP_NDP + "link.Netlink", "one number of the kernel's in each sysctl"),
+          Map.entry("dev.starling.netfilter.ConntrackSettings", "one number in each sysctl"),
           Map.entry(ARP_NDP + "link.NetlinkRequests", "writes"),
           Map.entry(ARP_NDP + "link.OpenFiles", "hands over to InterfaceFiles"),
           Map.entry(ARP_NDP + "link.SolicitedNodeGroups", "reads configured addresses"),

@@ -26,7 +26,13 @@ final class Batch {
   static final int SET_NAME = 2;
   static final int LIST_ELEMENT = 1;
   static final int DATA_VALUE = 1;
+  static final int PREROUTING = 0;
+  static final int OUTPUT = 3;
 
+  private static final int CHAIN_HOOK = 4;
+  private static final int CHAIN_TYPE = 7;
+  private static final int HOOK_NUMBER = 1;
+  private static final int HOOK_PRIORITY = 2;
   private static final int BEGIN = 0x10;
   private static final int END = 0x11;
   private static final int SUBSYSTEM = 10;
@@ -53,6 +59,18 @@ final class Batch {
 
   Request delete(int type, Family family) {
     return out.message(type, 0, family.number).text(TABLE, table);
+  }
+
+  /** Creates a chain that a hook calls, or deletes its rules. */
+  void emptyHook(Family family, String chain, int hook, int priority) {
+    add(NEW_CHAIN, family)
+        .text(CHAIN_NAME, chain)
+        .text(CHAIN_TYPE, "filter")
+        .nest(CHAIN_HOOK)
+        .u32(HOOK_NUMBER, hook)
+        .u32(HOOK_PRIORITY, priority)
+        .end();
+    delete(DELETE_RULE, family).text(RULE_CHAIN, chain);
   }
 
   void commitIfLarge() throws IOException {

@@ -7,19 +7,24 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The TCP connections that the kernel tracks. It needs NET_ADMIN, and a rule that turns tracking
- * on. For one thread; the socket opens at the first use.
+ * The host's TCP connections: those that the kernel tracks, and the sockets that it does not. It
+ * needs NET_ADMIN, and a rule that turns tracking on. For one thread; the socket opens at the first
+ * use.
  */
 public final class Conntrack implements AutoCloseable {
+  private static final int CT_NEW = 0x100;
   private static final int CT_GET = 0x101;
   private static final int CT_DELETE = 0x102;
   private static final int CTA_TUPLE_ORIG = 1;
+  private static final int CTA_TUPLE_REPLY = 2;
   private static final int CTA_STATUS = 3;
   private static final int CTA_PROTOINFO = 4;
+  private static final int CTA_TIMEOUT = 7;
   private static final int CTA_ID = 12;
   private static final int CTA_ZONE = 18;
   private static final int CTA_FILTER = 25;
@@ -34,13 +39,23 @@ public final class Conntrack implements AutoCloseable {
   private static final int CTA_PROTO_DST_PORT = 3;
   private static final int CTA_PROTOINFO_TCP = 1;
   private static final int CTA_PROTOINFO_TCP_STATE = 1;
+  private static final int CTA_PROTOINFO_TCP_FLAGS_ORIGINAL = 4;
+  private static final int CTA_PROTOINFO_TCP_FLAGS_REPLY = 5;
   private static final int CTA_FILTER_ORIG_FLAGS = 1;
   private static final int FILTER_IP_DST = 0x2;
   private static final int FILTER_PROTO_NUM = 0x8;
   private static final int IPS_SEEN_REPLY = 0x2;
+  private static final int IPS_ASSURED = 0x4;
+  private static final int IPS_CONFIRMED = 0x8;
+  private static final byte TCP_ESTABLISHED = 3;
+  private static final byte BE_LIBERAL = 0x8;
   private static final byte TCP = 6;
-  private static final int DELETIONS_MAX = 65_536;
-  private static final int DELETIONS_PER_TURN = 256;
+
+  /** The kernel's default for an established connection. */
+  private static final int ADOPTED_SECONDS = 5 * 24 * 3_600;
+
+  private static final int CHANGES_MAX = 65_536;
+  private static final int CHANGES_PER_TURN = 256;
   private static final List<State> STATES = List.of(State.values());
 
   /** The states of conntrack, in the kernel's order. */
@@ -69,7 +84,26 @@ public final class Conntrack implements AutoCloseable {
     boolean visit(Connection connection, Reply entry) throws IOException;
   }
 
+  /** Names an entry in a request. The ID spares a new connection with the same ports. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Key(boolean ipv6, byte[] tuple, int zone, int id) {
+    static Key of(Connection connection, Reply entry) throws IOException {
+      return new Key(
+          connection.service.isIpv6(),
+          entry.bytes(entry.find(CTA_TUPLE_ORIG)),
+          entry.number(entry.find(CTA_ZONE)),
+          entry.number(entry.find(CTA_ID)));
+    }
+
+    Request request(int type) {
+      Request out = new Request().message(type, 0, Request.family(ipv6));
+      out.bytes(CTA_TUPLE_ORIG, tuple).u32(CTA_ID, id);
+      return zone == 0 ? out : out.u16(CTA_ZONE, zone);
+    }
+  }
+
   private final Nfnetlink netlink = new Nfnetlink();
+  private final TcpSockets sockets = new TcpSockets();
 
   /**
    * Passes on each open connection to one of {@code ips}, until the visitor returns false. The
@@ -78,42 +112,134 @@ public final class Conntrack implements AutoCloseable {
    * @return whether the list was complete
    */
   public boolean forEachOpen(Set<ServiceIp> ips, Predicate<Connection> visitor) throws IOException {
-    return dump(
+    var seen = new SeenFlows();
+    Visitor tracked =
+        (connection, entry) -> {
+          // An adopted entry that no packet has assured may have outlived its socket.
+          int proof = connection.state == State.ESTABLISHED ? IPS_ASSURED : IPS_SEEN_REPLY;
+          if ((entry.number(entry.find(CTA_STATUS)) & proof) == 0) {
+            return true;
+          }
+          // After a redirect, the socket has the addresses of the reply.
+          seen.add(entry, entry.find(CTA_TUPLE_REPLY), connection.service.isIpv6());
+          return visitor.test(connection);
+        };
+    return dump(ips, State::isOpen, tracked)
+        && sockets.forEach(ips, it -> seen.contains(it) || visitServer(it, ips, visitor));
+  }
+
+  /** Like {@link #forEachOpen}, but only for the connections that a socket of this host serves. */
+  public boolean forEachSocket(Set<ServiceIp> ips, Predicate<Connection> visitor)
+      throws IOException {
+    return sockets.forEach(ips, it -> visitServer(it, ips, visitor));
+  }
+
+  private static boolean visitServer(
+      TcpSockets.Socket socket, Set<ServiceIp> ips, Predicate<Connection> visitor) {
+    return !serves(socket, ips) || visitor.test(ofSocket(socket, ips));
+  }
+
+  /** If both ends have the same address, the server is taken to have the lower port. */
+  private static boolean serves(TcpSockets.Socket it, Set<ServiceIp> ips) {
+    return ips.contains(it.local())
+        && (!it.local().equals(it.remote()) || it.localPort() < it.remotePort());
+  }
+
+  private static Connection ofSocket(TcpSockets.Socket it, Set<ServiceIp> ips) {
+    State state = State.ESTABLISHED;
+    return serves(it, ips)
+        ? new Connection(it.remote(), it.remotePort(), it.local(), it.localPort(), state)
+        : new Connection(it.local(), it.localPort(), it.remote(), it.remotePort(), state);
+  }
+
+  /**
+   * Makes sure that conntrack recognises the packets of this host's connections to {@code ips}. It
+   * adds the entries that are missing, as for a connection that has been idle since before tracking
+   * began.
+   */
+  public void adopt(Set<ServiceIp> ips) throws IOException {
+    var seen = new SeenFlows();
+    List<Key> strict = new ArrayList<>();
+    boolean loose = ConntrackSettings.isLoose();
+    dump(
         ips,
         State::isOpen,
-        (connection, entry) ->
-            (entry.number(entry.find(CTA_STATUS)) & IPS_SEEN_REPLY) == 0
-                || visitor.test(connection));
+        (connection, entry) -> {
+          seen.add(entry, entry.find(CTA_TUPLE_ORIG), connection.service.isIpv6());
+          if (!loose && strict.size() < CHANGES_MAX && !isLiberal(entry)) {
+            strict.add(Key.of(connection, entry));
+          }
+          return true;
+        });
+    // Under a notrack rule the entries stay unused, and must not fill the table.
+    long room = Math.min(CHANGES_MAX, ConntrackSettings.spareEntries());
+    List<Connection> missing = new ArrayList<>();
+    sockets.forEach(
+        ips, it -> missing.size() < room && (seen.contains(it) || missing.add(ofSocket(it, ips))));
+    change(missing, Conntrack::creation);
+    // Without tcp_loose the rules cannot tell a late segment from an unknown connection's.
+    change(strict, key -> liberal(tcpInfo(key.request(CT_NEW))));
+  }
+
+  private static boolean isLiberal(Reply entry) throws IOException {
+    int tcp = entry.find(entry.find(CTA_PROTOINFO), CTA_PROTOINFO_TCP);
+    return (entry.number(entry.find(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL)) >> 8 & BE_LIBERAL) != 0;
+  }
+
+  private static Request creation(Connection it) {
+    int family = Request.family(it.service.isIpv6());
+    Request out = new Request().message(CT_NEW, Request.CREATE | Request.EXCLUSIVE, family);
+    tuple(out.nest(CTA_TUPLE_ORIG), it.client, it.clientPort, it.service, it.servicePort).end();
+    tuple(out.nest(CTA_TUPLE_REPLY), it.service, it.servicePort, it.client, it.clientPort).end();
+    out.u32(CTA_STATUS, IPS_CONFIRMED | IPS_SEEN_REPLY).u32(CTA_TIMEOUT, ADOPTED_SECONDS);
+    return liberal(tcpInfo(out).bytes(CTA_PROTOINFO_TCP_STATE, TCP_ESTABLISHED));
+  }
+
+  private static Request tuple(Request out, ServiceIp from, int fromPort, ServiceIp to, int port) {
+    out.nest(CTA_TUPLE_IP);
+    out.bytes(from.isIpv6() ? CTA_IP_V6_SRC : CTA_IP_V4_SRC, from.address().getAddress());
+    out.bytes(to.isIpv6() ? CTA_IP_V6_DST : CTA_IP_V4_DST, to.address().getAddress()).end();
+    out.nest(CTA_TUPLE_PROTO).bytes(CTA_PROTO_NUM, TCP);
+    return out.u16(CTA_PROTO_SRC_PORT, fromPort).u16(CTA_PROTO_DST_PORT, port).end();
+  }
+
+  private static Request tcpInfo(Request out) {
+    return out.nest(CTA_PROTOINFO).nest(CTA_PROTOINFO_TCP);
+  }
+
+  /** Completes a {@link #tcpInfo}: conntrack then leaves the check of the window to the socket. */
+  private static Request liberal(Request out) {
+    out.bytes(CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, BE_LIBERAL, BE_LIBERAL);
+    return out.bytes(CTA_PROTOINFO_TCP_FLAGS_REPLY, BE_LIBERAL, BE_LIBERAL).end().end();
   }
 
   /** Deletes the entries of closed connections, which would capture a client's reused port. */
-  @SuppressWarnings("ThreadPriorityCheck")
   public void deleteClosed(Set<ServiceIp> ips) throws IOException {
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Closed(boolean ipv6, byte[] tuple, int zone, int id) {}
-    List<Closed> closed = new ArrayList<>();
+    List<Key> closed = new ArrayList<>();
     dump(
         ips,
         state -> state == State.TIME_WAIT || state == State.CLOSE,
-        (connection, entry) -> {
-          closed.add(
-              new Closed(
-                  connection.service.isIpv6(),
-                  entry.bytes(entry.find(CTA_TUPLE_ORIG)),
-                  entry.number(entry.find(CTA_ZONE)),
-                  entry.number(entry.find(CTA_ID))));
-          return closed.size() < DELETIONS_MAX;
-        });
-    int deleted = 0;
-    for (Closed each : closed) {
-      if (++deleted % DELETIONS_PER_TURN == 0) {
+        (connection, entry) ->
+            closed.add(Key.of(connection, entry)) && closed.size() < CHANGES_MAX);
+    change(closed, key -> key.request(CT_DELETE));
+  }
+
+  /** Passes over the entries that have come or gone since they were listed. */
+  @SuppressWarnings("ThreadPriorityCheck")
+  private <T> void change(List<T> entries, Function<T, Request> request) throws IOException {
+    int changed = 0;
+    for (T each : entries) {
+      if (++changed % CHANGES_PER_TURN == 0) {
         // With real-time priority, this loop would keep the heartbeats off its core.
         Thread.yield();
       }
-      // The ID spares a new connection with the same ports.
-      Request request = new Request().message(CT_DELETE, 0, Request.family(each.ipv6));
-      request.bytes(CTA_TUPLE_ORIG, each.tuple).u32(CTA_ID, each.id);
-      netlink.ifPresent(each.zone == 0 ? request : request.u16(CTA_ZONE, each.zone), _ -> true);
+      try {
+        netlink.ifPresent(request.apply(each), _ -> true);
+      } catch (RefusedException e) {
+        if (e.errno != RefusedException.EEXIST) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -149,12 +275,7 @@ public final class Conntrack implements AutoCloseable {
 
   static Reply.Reader reader(
       boolean ipv6, Set<ServiceIp> ips, Predicate<State> states, Visitor visitor) {
-    // The last four bytes reject a foreign entry without an allocation.
-    int[] suffixes =
-        ips.stream()
-            .mapToInt(ip -> ByteBuffer.wrap(ip.address().getAddress()).getInt(ipv6 ? 12 : 0))
-            .sorted()
-            .toArray();
+    int[] suffixes = suffixes(ips);
     return entry -> {
       int tuple = entry.find(CTA_TUPLE_ORIG);
       int addresses = entry.find(tuple, CTA_TUPLE_IP);
@@ -167,22 +288,36 @@ public final class Conntrack implements AutoCloseable {
       if (state >= STATES.size() || !states.test(STATES.get(state))) {
         return true;
       }
-      int ports = entry.find(tuple, CTA_TUPLE_PROTO);
-      var connection =
-          new Connection(
-              entry.address(entry.find(addresses, ipv6 ? CTA_IP_V6_SRC : CTA_IP_V4_SRC)),
-              entry.number(entry.find(ports, CTA_PROTO_SRC_PORT)) & 0xffff,
-              entry.address(service),
-              entry.number(entry.find(ports, CTA_PROTO_DST_PORT)) & 0xffff,
-              STATES.get(state));
+      Connection connection = connection(entry, tuple, ipv6, STATES.get(state));
       return !ips.contains(connection.service)
           || connection.client.isIpv6() != ipv6
           || visitor.visit(connection, entry);
     };
   }
 
+  static Connection connection(Reply entry, int tuple, boolean ipv6, State state)
+      throws IOException {
+    int addresses = entry.find(tuple, CTA_TUPLE_IP);
+    int ports = entry.find(tuple, CTA_TUPLE_PROTO);
+    return new Connection(
+        entry.address(entry.find(addresses, ipv6 ? CTA_IP_V6_SRC : CTA_IP_V4_SRC)),
+        entry.number(entry.find(ports, CTA_PROTO_SRC_PORT)) & 0xffff,
+        entry.address(entry.find(addresses, ipv6 ? CTA_IP_V6_DST : CTA_IP_V4_DST)),
+        entry.number(entry.find(ports, CTA_PROTO_DST_PORT)) & 0xffff,
+        state);
+  }
+
+  /** Returns each IP's last four bytes, sorted. They reject an entry without an allocation. */
+  static int[] suffixes(Set<ServiceIp> ips) {
+    return ips.stream()
+        .mapToInt(ip -> ByteBuffer.wrap(ip.address().getAddress()).getInt(ip.isIpv6() ? 12 : 0))
+        .sorted()
+        .toArray();
+  }
+
   @Override
   public void close() {
     netlink.close();
+    sockets.close();
   }
 }

@@ -11,6 +11,7 @@ public enum Family {
   final int addressBytes;
   final int ttl;
   final int protocol;
+  final int source;
   final int destination;
 
   Family(int number, int addressBytes, int ttl, int protocol, int destination) {
@@ -18,6 +19,7 @@ public enum Family {
     this.addressBytes = addressBytes;
     this.ttl = ttl;
     this.protocol = protocol;
+    this.source = destination - addressBytes;
     this.destination = destination;
   }
 

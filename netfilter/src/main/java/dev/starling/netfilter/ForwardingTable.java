@@ -2,16 +2,21 @@ package dev.starling.netfilter;
 
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster's table in nf_tables, once for each family. It turns conntrack on, and holds the {@link
@@ -27,30 +32,9 @@ public final class ForwardingTable implements AutoCloseable {
   private static final String PREFIX = "starling-";
   private static final String HOOK_CHAIN = "unknown";
   private static final int HOOK_RULES = 2;
-  private static final int PREROUTING = 0;
 
   /** After conntrack and before DNAT, so a dropped packet leaves no entry. */
   private static final int PRIORITY = -190;
-
-  private static final int CHAIN_HOOK = 4;
-  private static final int CHAIN_TYPE = 7;
-  private static final int HOOK_NUMBER = 1;
-  private static final int HOOK_PRIORITY = 2;
-  private static final int SET_FLAGS = 3;
-  private static final int SET_KEY_TYPE = 4;
-  private static final int SET_KEY_LENGTH = 5;
-  private static final int SET_DESCRIPTION = 9;
-  private static final int SET_ID = 10;
-  private static final int SET_TIMEOUT = 11;
-  private static final int DESCRIPTION_SIZE = 1;
-  private static final int FLAG_TIMEOUT = 0x10;
-  private static final int TYPE_IPV4_ADDR = 7;
-  private static final int TYPE_IPV6_ADDR = 8;
-  private static final int ELEMENTS = 3;
-  private static final int ELEMENT_KEY = 1;
-
-  /** An attribute has at most 64 KiB. */
-  private static final int ELEMENTS_MAX = 1_024;
 
   private static final int CLUSTER_CHARS_MAX = 240;
   private static final Pattern UNREADABLE = Pattern.compile("[^\\w./-]");
@@ -77,7 +61,7 @@ public final class ForwardingTable implements AutoCloseable {
   private static String escaped(String cluster) {
     return UNREADABLE
         .matcher(cluster)
-        .replaceAll(it -> "_" + Integer.toHexString(it.group().codePointAt(0)));
+        .replaceAll(it -> "_" + Integer.toHexString(cluster.codePointAt(it.start())));
   }
 
   public String name() {
@@ -118,27 +102,18 @@ public final class ForwardingTable implements AutoCloseable {
     // The host's monotonic clock also keeps the name apart from those of an earlier process.
     String chain = "hops-" + Long.toHexString(System.nanoTime());
     var batch = new Batch(netlink, name);
+    Map<Family, String> ips = new EnumMap<>(Family.class);
     for (Family family : families) {
-      addChain(batch, family, chain, detours, lifetime);
-      batch
-          .add(Batch.NEW_CHAIN, family)
-          .text(Batch.CHAIN_NAME, HOOK_CHAIN)
-          .text(CHAIN_TYPE, "filter")
-          .nest(CHAIN_HOOK)
-          .u32(HOOK_NUMBER, PREROUTING)
-          .u32(HOOK_PRIORITY, PRIORITY)
-          .end();
-      batch.delete(Batch.DELETE_RULE, family).text(Batch.RULE_CHAIN, HOOK_CHAIN);
-      new Rule(batch, family, HOOK_CHAIN)
-          .state(Rule.CT_NEW | Rule.CT_INVALID)
-          .tcpWithoutSyn()
-          .goTo(chain);
-      new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).icmpErrorOfTcp().goTo(chain);
+      addChain(batch, family, chain, detours, lifetime).ifPresent(set -> ips.put(family, set));
+    }
+    // No commit may come between emptying a hook and filling it.
+    for (Family family : families) {
+      addHooks(batch, family, chain, ips.get(family));
     }
     batch.commit();
     inForce.run();
     for (Family family : families) {
-      deleteOthers(batch, family, chain);
+      deleteOthers(batch, family, chain, ips.containsKey(family));
     }
     batch.commit();
     for (Family family : families) {
@@ -151,83 +126,79 @@ public final class ForwardingTable implements AutoCloseable {
     }
   }
 
-  static void addChain(
+  /** The set {@code ips} holds all IPs that have a detour, if there are any. */
+  private static void addHooks(Batch batch, Family family, String chain, @Nullable String ips) {
+    batch.emptyHook(family, HOOK_CHAIN, Batch.PREROUTING, PRIORITY);
+    if (ips != null) {
+      var foreign = new ForeignFlows(batch, family, ips);
+      foreign.learn();
+      foreign.divert(HOOK_CHAIN, chain);
+    }
+    new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_NEW).tcpWithoutSyn().goTo(chain);
+    Rule invalid = new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).tcpWithoutSyn();
+    // Before Linux 6.1 a late segment of a known connection is invalid too. Another host resets it.
+    (ConntrackSettings.isLoose() ? invalid.withFinOrRst() : invalid).goTo(chain);
+    new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).icmpErrorOfTcp().goTo(chain);
+  }
+
+  /** Returns the name of the set with all IPs that have a detour. */
+  static Optional<String> addChain(
       Batch batch, Family family, String chain, List<Detour> detours, Duration lifetime)
       throws IOException {
     batch.add(Batch.NEW_TABLE, family);
     batch.add(Batch.NEW_CHAIN, family).text(Batch.CHAIN_NAME, chain);
     // Old chains are found by their rules, because a dump of chains includes all of kube-proxy's.
     new Rule(batch, family, chain).count().proceed();
+    List<Detour> own = detours.stream().filter(it -> it.family() == family).toList();
+    if (own.isEmpty() || lifetime.toMillis() <= 0) {
+      return Optional.empty();
+    }
+    Set<ServiceIp> all = new HashSet<>();
+    own.forEach(detour -> all.addAll(detour.ips()));
     Map<Set<ServiceIp>, String> sets = new HashMap<>();
-    for (Detour detour : detours) {
-      if (detour.family() != family || lifetime.toMillis() <= 0) {
-        continue;
-      }
+    for (var ips : Stream.concat(Stream.of(all), own.stream().map(Detour::ips)).toList()) {
       String set = chain + "-" + sets.size();
-      String known = sets.putIfAbsent(detour.ips(), set);
-      if (known == null) {
-        addSet(batch, family, set, detour.ips(), lifetime);
-      } else {
-        set = known;
+      if (sets.putIfAbsent(ips, set) == null) {
+        Sets.addIps(batch, family, set, ips, lifetime);
       }
-      new Rule(batch, family, chain)
-          .arrivesOn(detour.link())
-          .ttlAbove(detour.ttlMax())
-          .destinationIn(set)
-          .setTtl(detour.firstTtl())
-          .proceed();
-      for (Detour.Gateway gateway : detour.gateways()) {
-        new Rule(batch, family, chain)
-            .arrivesOn(detour.link())
-            .ttlAbove(gateway.ttlAbove())
-            .destinationIn(set)
-            .dup(gateway.address())
-            .drop();
-      }
+    }
+    ForeignFlows.addSets(batch, family);
+    for (Detour detour : own) {
+      addDetour(batch, chain, detour, Objects.requireNonNull(sets.get(detour.ips())));
       batch.commitIfLarge();
+    }
+    return Optional.of(chain + "-0");
+  }
+
+  /** Adds the rules for the clients on the detour's link, and those for this host's own. */
+  private static void addDetour(Batch batch, String chain, Detour detour, String set) {
+    Supplier<Rule> rule = () -> new Rule(batch, detour.family(), chain);
+    Supplier<Rule> remote = () -> rule.get().arrivesOn(detour.link());
+    Supplier<Rule> local =
+        () -> rule.get().arrivesOn(Rule.LOOPBACK).tcpWithoutSyn().flow().in(ForeignFlows.FOREIGN);
+    for (Supplier<Rule> each : List.of(remote, local)) {
+      each.get().ttlAbove(detour.ttlMax()).destinationIn(set).setTtl(detour.firstTtl()).proceed();
+    }
+    for (Detour.Gateway gateway : detour.gateways()) {
+      remote.get().ttlAbove(gateway.ttlAbove()).destinationIn(set).dup(gateway.address()).drop();
+      // No route tells the link of such an IPv6 address. The host's own clients are then reset.
+      if (!(gateway.address().isIpv6() && gateway.address().address().isLinkLocalAddress())) {
+        Rule own = local.get().ttlAbove(gateway.ttlAbove()).destinationIn(set);
+        own.dupByRoute(gateway.address()).drop();
+      }
     }
   }
 
-  private static void addSet(
-      Batch batch, Family family, String set, Set<ServiceIp> ips, Duration lifetime)
+  private void deleteOthers(Batch batch, Family family, String chain, boolean detours)
       throws IOException {
-    batch
-        .add(Batch.NEW_SET, family)
-        .text(Batch.SET_NAME, set)
-        .u32(SET_ID, 0)
-        .u32(SET_FLAGS, FLAG_TIMEOUT)
-        .u32(SET_KEY_TYPE, family == Family.IPV4 ? TYPE_IPV4_ADDR : TYPE_IPV6_ADDR)
-        .u32(SET_KEY_LENGTH, family.addressBytes)
-        .bytes(SET_TIMEOUT, ByteBuffer.allocate(Long.BYTES).putLong(lifetime.toMillis()).array())
-        .nest(SET_DESCRIPTION)
-        .u32(DESCRIPTION_SIZE, ips.size())
-        .end();
-    for (var rest = ips.iterator(); rest.hasNext(); ) {
-      Request out = batch.add(Batch.NEW_ELEMENTS, family).text(Batch.SET_NAME, set).nest(ELEMENTS);
-      for (int count = 0; count < ELEMENTS_MAX && rest.hasNext(); count++) {
-        addElement(out, rest.next());
-      }
-      out.end();
-      batch.commitIfLarge();
-    }
-  }
-
-  private static void addElement(Request out, ServiceIp ip) {
-    out.nest(Batch.LIST_ELEMENT)
-        .nest(ELEMENT_KEY)
-        .bytes(Batch.DATA_VALUE, ip.address().getAddress())
-        .end()
-        .end();
-  }
-
-  private void deleteOthers(Batch batch, Family family, String chain) throws IOException {
     for (String old : Set.copyOf(names(query(Batch.GET_RULE, family), Batch.RULE_CHAIN))) {
-      if (!old.equals(chain) && !old.equals(HOOK_CHAIN)) {
+      boolean used = old.equals(HOOK_CHAIN) || (detours && old.equals(ForeignFlows.CHAIN));
+      if (!old.equals(chain) && !used) {
         batch.delete(Batch.DELETE_CHAIN, family).text(Batch.CHAIN_NAME, old);
       }
     }
     for (String old : Set.copyOf(names(query(Batch.GET_SET, family), Batch.SET_NAME))) {
-      if (!old.startsWith(chain)) {
+      if (!old.startsWith(chain) && !(detours && ForeignFlows.SETS.contains(old))) {
         batch.delete(Batch.DELETE_SET, family).text(Batch.SET_NAME, old);
         batch.commitIfLarge();
       }

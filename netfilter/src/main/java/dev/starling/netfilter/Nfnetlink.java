@@ -19,7 +19,20 @@ final class Nfnetlink implements AutoCloseable {
   /** An error quotes its request, whose attributes have up to 64 KiB. */
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(66 * 1_024);
 
+  private final Opener opener;
   private @Nullable NetlinkSocket socket;
+
+  interface Opener {
+    NetlinkSocket open() throws IOException;
+  }
+
+  Nfnetlink() {
+    this(NetlinkSocket::netfilter);
+  }
+
+  Nfnetlink(Opener opener) {
+    this.opener = opener;
+  }
 
   void send(Request request) throws IOException {
     exchange(request, _ -> true);
@@ -31,7 +44,7 @@ final class Nfnetlink implements AutoCloseable {
    */
   @SuppressWarnings("ThreadPriorityCheck")
   boolean exchange(Request request, Reply.Reader reader) throws IOException {
-    NetlinkSocket open = socket == null ? NetlinkSocket.netfilter() : socket;
+    NetlinkSocket open = socket == null ? opener.open() : socket;
     socket = open;
     var reply = new Reply(buffer);
     boolean empty = false;

@@ -7,6 +7,7 @@ import java.io.IOException;
 public final class RefusedException extends IOException {
   static final int EPERM = 1;
   static final int ENOENT = 2;
+  static final int EEXIST = 17;
 
   private static final long serialVersionUID = 1;
 

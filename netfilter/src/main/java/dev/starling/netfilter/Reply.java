@@ -13,6 +13,7 @@ final class Reply {
 
   static final int ABSENT = -1;
 
+  private static final int NETLINK_HEADER_BYTES = 16;
   private static final int NLMSG_ERROR = 2;
   private static final int NLMSG_DONE = 3;
   private static final int NLA_TYPE_MASK = 0x3fff;
@@ -99,6 +100,26 @@ final class Reply {
     byte[] value = bytes(attribute);
     require(value.length == 4 || value.length == 16);
     return ServiceIp.ofBytes(value);
+  }
+
+  /** Returns a number in network order, from a message that is a struct. */
+  int numberAt(int offset, int length) throws IOException {
+    int value = 0;
+    for (int at = field(offset, length), to = at + length; at < to; at++) {
+      value = value << 8 | (in.get(at) & 0xff);
+    }
+    return value;
+  }
+
+  ServiceIp addressAt(int offset, int length) throws IOException {
+    byte[] value = new byte[length];
+    in.get(field(offset, length), value);
+    return ServiceIp.ofBytes(value);
+  }
+
+  private int field(int offset, int length) throws IOException {
+    require(NETLINK_HEADER_BYTES + offset + length <= end - start);
+    return start + NETLINK_HEADER_BYTES + offset;
   }
 
   static int aligned(int length) {

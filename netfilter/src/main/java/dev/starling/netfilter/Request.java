@@ -12,6 +12,7 @@ import java.util.Arrays;
 final class Request {
 
   static final int DUMP = 0x300;
+  static final int EXCLUSIVE = 0x200;
   static final int CREATE = 0x400;
   static final int APPEND = 0x800;
 
@@ -33,13 +34,18 @@ final class Request {
   }
 
   Request message(int type, int flags, int family, int resource) {
+    return plainMessage(type, flags, (byte) family, (byte) 0, (byte) 0, (byte) resource);
+  }
+
+  /** Begins a message with another header than that of nfnetlink. */
+  Request plainMessage(int type, int flags, byte... header) {
     endMessage();
     message = out.position();
-    room(Reply.HEADER_BYTES)
+    room(Reply.HEADER_BYTES + header.length)
         .putInt(0)
         .putShort((short) type)
         .putShort((short) (flags | NLM_F_REQUEST));
-    out.putLong(0).put((byte) family).putShort((short) 0).put((byte) resource);
+    out.putLong(0).put(header);
     return this;
   }
 

@@ -10,29 +10,43 @@ import java.util.Arrays;
  */
 final class Rule {
   static final int CT_INVALID = 0x1;
+  static final int CT_ESTABLISHED = 0x2;
   static final int CT_NEW = 0x8;
+  static final int CT_UNTRACKED = 0x40;
+  static final String LOOPBACK = "lo";
 
   private static final int EXPRESSIONS = 4;
   private static final int VERDICT_REGISTER = 0;
   private static final int REGISTER = 1;
   private static final int SECOND_REGISTER = 2;
+  private static final int FIRST_WORD_REGISTER = 8;
   private static final int NETWORK_HEADER = 1;
   private static final int TRANSPORT_HEADER = 2;
   private static final int META_IIF = 4;
   private static final int META_IIFNAME = 6;
+  private static final int META_OIFNAME = 7;
   private static final int LINK_NAME_BYTES = 16;
   private static final int META_L4PROTO = 16;
   private static final int CT_STATE = 0;
+  private static final int CT_STATUS = 2;
+  private static final int IPS_NAT = 0x30;
+  private static final int DYNSET_UPDATE = 1;
+  private static final int DYNSET_DELETE = 2;
+  private static final int LOOKUP_INVERTED = 1;
   private static final int EQUAL = 0;
   private static final int UNEQUAL = 1;
   private static final int GREATER = 4;
   private static final int DROP = 0;
+  private static final int JUMP = -3;
   private static final int GOTO = -4;
   private static final int CHECKSUM_INET = 1;
   private static final int IPV4_CHECKSUM = 10;
   private static final int TCP_FLAGS = 13;
+  private static final int TCP_WINDOW = 14;
   private static final int ICMP_HEADER_BYTES = 8;
+  private static final byte FIN = 0x1;
   private static final byte SYN = 0x2;
+  private static final byte RST = 0x4;
   private static final byte TCP = 6;
   private static final byte ICMP = 1;
   private static final byte ICMPV6 = 58;
@@ -52,9 +66,33 @@ final class Rule {
     return mask(Request.hostOrder(anyOf)).compare(UNEQUAL, new byte[4]);
   }
 
+  Rule withoutNat() {
+    end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
+    return mask(Request.hostOrder(IPS_NAT)).compare(EQUAL, new byte[4]);
+  }
+
   Rule tcpWithoutSyn() {
-    meta(META_L4PROTO).compare(EQUAL, TCP);
-    return load(TRANSPORT_HEADER, TCP_FLAGS, 1).mask(SYN).compare(EQUAL, (byte) 0);
+    return tcpFlags().mask(SYN).compare(EQUAL, (byte) 0);
+  }
+
+  Rule tcpWithSyn() {
+    return tcpFlags().mask(SYN).compare(UNEQUAL, (byte) 0);
+  }
+
+  /** Follows a match for TCP. */
+  Rule withFinOrRst() {
+    load(TRANSPORT_HEADER, TCP_FLAGS, 1);
+    return mask((byte) (FIN | RST)).compare(UNEQUAL, (byte) 0);
+  }
+
+  /** The RST of a socket also has an ACK, and the speaker's own has a window. */
+  Rule resetOfUnknownConnection() {
+    tcpFlags().compare(EQUAL, RST);
+    return load(TRANSPORT_HEADER, TCP_WINDOW, 2).compare(EQUAL, new byte[2]);
+  }
+
+  private Rule tcpFlags() {
+    return meta(META_L4PROTO).compare(EQUAL, TCP).load(TRANSPORT_HEADER, TCP_FLAGS, 1);
   }
 
   /** Matches the ICMP type that path MTU discovery needs, if it quotes a TCP segment. */
@@ -67,13 +105,65 @@ final class Rule {
 
   /** Matches by name: nft refuses to load a rule with the index of a link that does not exist. */
   Rule arrivesOn(String link) {
-    byte[] name = Arrays.copyOf(link.getBytes(StandardCharsets.UTF_8), LINK_NAME_BYTES);
-    return meta(META_IIFNAME).compare(EQUAL, name);
+    return meta(META_IIFNAME).compare(EQUAL, linkName(link));
+  }
+
+  Rule arrivesFromOutside() {
+    return meta(META_IIFNAME).compare(UNEQUAL, linkName(LOOPBACK));
+  }
+
+  Rule leavesOn(String link) {
+    return meta(META_OIFNAME).compare(EQUAL, linkName(link));
+  }
+
+  private static byte[] linkName(String link) {
+    return Arrays.copyOf(link.getBytes(StandardCharsets.UTF_8), LINK_NAME_BYTES);
+  }
+
+  Rule sourceIn(String set) {
+    return load(NETWORK_HEADER, family.source, family.addressBytes).in(set);
   }
 
   Rule destinationIn(String set) {
-    load(NETWORK_HEADER, family.destination, family.addressBytes);
+    return load(NETWORK_HEADER, family.destination, family.addressBytes).in(set);
+  }
+
+  Rule destinationNotIn(String set) {
+    return load(NETWORK_HEADER, family.destination, family.addressBytes).notIn(set);
+  }
+
+  /** Loads the key for a set of flows: the address and the port of the source, then the others. */
+  Rule flow() {
+    return endpoint(0, family.source, 0).endpoint(1, family.destination, 2);
+  }
+
+  /** Loads the key of the flow in the other direction. */
+  Rule replyFlow() {
+    return endpoint(0, family.destination, 2).endpoint(1, family.source, 0);
+  }
+
+  private Rule endpoint(int position, int address, int port) {
+    int words = family.addressBytes / Integer.BYTES;
+    int register = FIRST_WORD_REGISTER + position * (words + 1);
+    load(register, NETWORK_HEADER, address, family.addressBytes);
+    return load(register + words, TRANSPORT_HEADER, port, 2);
+  }
+
+  Rule in(String set) {
     return end(expression("lookup").text(1, set).u32(2, REGISTER));
+  }
+
+  Rule notIn(String set) {
+    return end(expression("lookup").text(1, set).u32(2, REGISTER).u32(5, LOOKUP_INVERTED));
+  }
+
+  /** Adds the loaded key, or renews it. The rule ends here if the set is full. */
+  Rule update(String set) {
+    return end(expression("dynset").text(1, set).u32(3, DYNSET_UPDATE).u32(4, REGISTER));
+  }
+
+  Rule delete(String set) {
+    return end(expression("dynset").text(1, set).u32(3, DYNSET_DELETE).u32(4, REGISTER));
   }
 
   Rule ttlAbove(int ttl) {
@@ -97,6 +187,25 @@ final class Rule {
     return end(expression("dup").u32(1, REGISTER).u32(2, SECOND_REGISTER));
   }
 
+  /**
+   * Sends a copy to a neighbour that a route leads to. No rule may give another device than {@code
+   * iif}: nft prints a constant as a link's name, and nft 1.1 cannot load any other expression.
+   */
+  Rule dupByRoute(ServiceIp gateway) {
+    immediate(REGISTER, gateway.address().getAddress());
+    return end(expression("dup").u32(1, REGISTER));
+  }
+
+  /** Has a copy of a packet for this host arrive again, as if the host had sent it. */
+  Rule dupToLoopback() {
+    load(NETWORK_HEADER, family.destination, family.addressBytes);
+    return end(expression("dup").u32(1, REGISTER));
+  }
+
+  void jump(String chain) {
+    end(verdict(JUMP).text(2, chain).end().end()).proceed();
+  }
+
   void drop() {
     end(verdict(DROP).end().end()).proceed();
   }
@@ -118,7 +227,11 @@ final class Rule {
   }
 
   private Rule load(int header, int offset, int bytes) {
-    return end(expression("payload").u32(1, REGISTER).u32(2, header).u32(3, offset).u32(4, bytes));
+    return load(REGISTER, header, offset, bytes);
+  }
+
+  private Rule load(int register, int header, int offset, int bytes) {
+    return end(expression("payload").u32(1, register).u32(2, header).u32(3, offset).u32(4, bytes));
   }
 
   private Rule mask(byte... bits) {

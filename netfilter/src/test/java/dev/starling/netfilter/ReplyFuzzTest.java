@@ -31,6 +31,17 @@ class ReplyFuzzTest {
                     .contains(new String(connection.client().address().getAddress(), ISO_8859_1));
                 return true;
               }));
+      read(
+          bytes,
+          TcpSockets.reader(
+              Set.of(ip),
+              socket -> {
+                assertThat(ip).isIn(socket.local(), socket.remote());
+                assertThat(socket.remote().isIpv6()).isEqualTo(socket.local().isIpv6());
+                assertThat(text)
+                    .contains(new String(socket.remote().address().getAddress(), ISO_8859_1));
+                return true;
+              }));
     }
     read(
         bytes,

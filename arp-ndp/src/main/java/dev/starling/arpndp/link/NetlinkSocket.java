@@ -13,6 +13,7 @@ public final class NetlinkSocket implements AutoCloseable {
   private static final int AF_NETLINK = 16;
   private static final int SOCK_RAW_NONBLOCK_CLOEXEC = 3 | 0x800 | 0x80000;
   private static final int NETLINK_ROUTE = 0;
+  private static final int NETLINK_SOCK_DIAG = 4;
   private static final int NETLINK_NETFILTER = 12;
   private static final int SOCKADDR_NL_BYTES = 12;
   private static final int MSG_TRUNC = 0x20;
@@ -69,7 +70,17 @@ public final class NetlinkSocket implements AutoCloseable {
 
   /** Opens a socket to conntrack and nf_tables. */
   public static NetlinkSocket netfilter() throws NetlinkException {
-    return new NetlinkSocket(NETLINK_NETFILTER, 0);
+    return netfilter(0);
+  }
+
+  /** Opens a netfilter socket that also receives the notifications of these groups, a bit mask. */
+  public static NetlinkSocket netfilter(int groups) throws NetlinkException {
+    return new NetlinkSocket(NETLINK_NETFILTER, groups);
+  }
+
+  /** Opens a socket that lists the host's sockets. */
+  public static NetlinkSocket sockDiag() throws NetlinkException {
+    return new NetlinkSocket(NETLINK_SOCK_DIAG, 0);
   }
 
   public static NetlinkException failure(int errno) {
@@ -96,7 +107,7 @@ public final class NetlinkSocket implements AutoCloseable {
   }
 
   /** Waits until a datagram or an error can be read, a signal arrives, or the time has passed. */
-  void await(int millis) {
+  public void await(int millis) {
     // A struct pollfd: the descriptor, and two shorts for the wanted and the returned events.
     int events = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? POLLIN : POLLIN << Short.SIZE;
     Libc.poll(new int[] {socket, events}, new NativeLong(1), millis);

@@ -103,6 +103,25 @@ class KeptConnectionsIT extends ConnectionsCase {
   }
 
   @Test
+  void programsOnBothNodesKeepTheirConnectionsThroughADrainAndTheFailBack() {
+    try (Clients onOwner = clientsOn(owner, owner);
+        Clients onHeir = clientsOn(heir, owner)) {
+      drain(owner, true);
+      awaitMoveTo(heir);
+      try (Clients later = clientsOn(heir, heir)) {
+        drain(owner, false);
+        awaitMoveTo(owner);
+        // A drain that counted none of them would end, and remove the address, in this time.
+        Patience.pause(5_000);
+        assertThat(later.broken()).as("on the node that has lost the IP").containsOnly(0);
+      }
+      assertThat(onOwner.broken()).as("on the first owner").containsOnly(0);
+      assertThat(onHeir.broken()).as("on the node that gained the IP").containsOnly(0);
+    }
+    await("the end of the drain", () -> !hasAddresses(heir) && !forwards(owner));
+  }
+
+  @Test
   void anEvenSpreadMovesOneOfTwoIpsAndKeepsItsConnections() {
     List<String> ips = lab.plan().serviceIps();
     try (Clients clients = clientsOf(owner)) {
@@ -208,6 +227,12 @@ class KeptConnectionsIT extends ConnectionsCase {
     }
     startIfEnded(owner);
     Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
+  }
+
+  private Clients clientsOn(String node, String server) {
+    Network network = lab.network();
+    return Clients.mixed(
+        network.node(node), List.of(network.node(server)), lab.plan().serviceIps());
   }
 
   private void spread(String mode) {

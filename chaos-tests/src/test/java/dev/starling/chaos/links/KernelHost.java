@@ -10,6 +10,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.connections.kernel.KernelWorker;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkPolicy;
+import dev.starling.speaker.core.address.AddressMode;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.connections.Hop;
@@ -57,6 +58,10 @@ final class KernelHost {
 
   /** The threads start in the namespace of the first plan. */
   void plan(Set<ServiceIp> ips) {
+    plan(ips, AddressMode.NONE);
+  }
+
+  void plan(Set<ServiceIp> ips, AddressMode address) {
     var rule = new ConnectionRule("web", LIMIT, true, true);
     var plan =
         new Event.PlanChanged(
@@ -71,7 +76,7 @@ final class KernelHost {
             true,
             true,
             PlacementRules.NONE,
-            Map.of(),
+            Map.of("web", address),
             BgpPlan.NONE,
             ips.stream().collect(Collectors.toMap(ip -> ip, _ -> rule)));
     namespace.call(Executors.callable(() -> worker.plan(plan), true));

@@ -5,15 +5,9 @@ import static dev.starling.chaos.links.KernelHost.IPV4;
 import static dev.starling.chaos.links.KernelHost.IPV6;
 import static dev.starling.chaos.links.KernelHost.soon;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.chaos.Lab;
-import dev.starling.chaos.LabSetup;
-import dev.starling.chaos.Needs;
 import dev.starling.chaos.netns.Command;
-import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Plan;
-import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.netfilter.Family;
 import dev.starling.netfilter.ForwardingTable;
@@ -24,10 +18,7 @@ import dev.starling.speaker.core.connections.Neighbour;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,29 +27,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Forwarding, counting and probing on real kernels, without speakers. */
 @Tag("parallel")
-class KernelWorkerIT {
-  private static final int PORT = 7_100;
-  private static final int LIMIT_MILLIS = (int) KernelHost.LIMIT.toMillis();
-
-  private final Lab lab = new Lab(LabSetup.of(3, Needs.lab()));
-  private final Namespace client = lab.network().client();
-  private final List<AutoCloseable> opened = new ArrayList<>(List.of(lab));
-
-  private record Stream(Socket client, Socket server) {}
-
-  @AfterEach
-  void stop() throws Exception {
-    for (AutoCloseable each : opened.reversed()) {
-      each.close();
-    }
-  }
-
+class KernelWorkerIT extends KernelCase {
   @Test
   void aRingFindsEachConnectionThroughRenewalsAndResetsAnUnknownOne() throws IOException {
     lab.network()
@@ -119,7 +93,7 @@ class KernelWorkerIT {
     String input = "table ip t { chain c { type filter hook input priority 0; %s; }; }";
     old.run("nft", input.formatted("ct state related counter"));
     Command.run(client.command(List.of("nft", input.formatted("ip protocol tcp reject"))));
-    streams.getFirst().server.getOutputStream().write(1);
+    streams.getFirst().server().getOutputStream().write(1);
     soon()
         .untilAsserted(
             () -> assertThat(old.ruleset()).containsPattern("related counter packets [1-9]"));
@@ -174,11 +148,8 @@ class KernelWorkerIT {
     owner.forward(owner.hops(2, old, old));
     routeTo(owner);
     assertAlive(streams);
-    String saved = soon().until(owner::ruleset, it -> it.split("chain hops", -1).length == 4);
-    String boot = "nft -f - && nft list ruleset";
-    assertThat(withoutTimes(Command.run(List.of("unshare", "--net", "sh", "-c", boot), saved)))
-        .contains("table inet firewall", "table ip starling-b_fcro_3a1")
-        .isEqualTo(withoutTimes(saved));
+    String saved = assertLoadsAtBoot(owner);
+    assertThat(saved).contains("table inet firewall", "table ip starling-b_fcro_3a1", "dup to");
     List<String> load = owner.namespace.command(List.of("nft", "-f", "-"));
     Command.run(load, saved);
     assertAlive(streams);
@@ -190,10 +161,6 @@ class KernelWorkerIT {
     }
     assertReset(streams);
     assertThat(owner.worker.problems()).isEmpty();
-  }
-
-  private static String withoutTimes(String ruleset) {
-    return ruleset.replaceAll("expires \\w+|packets \\d+ bytes \\d+", "").strip();
   }
 
   @Test
@@ -228,8 +195,8 @@ class KernelWorkerIT {
     connect(host);
     connect(host, host.namespace);
     for (Stream each : connect(host)) {
-      each.client.close();
-      each.server.close();
+      each.client().close();
+      each.server().close();
     }
     host.worker.ask(new KernelRequest.Watch(IPS, Set.of()));
     host.expect(new KernelReport.Counted(Map.of(IPV4, 1, IPV6, 1)));
@@ -320,70 +287,5 @@ class KernelWorkerIT {
     }
     plain.run("nft", "add table ip nat; add chain ip nat KUBE-SERVICES");
     assertThat(withoutPort("n2", true).support().forwards()).isTrue();
-  }
-
-  private KernelHost withoutPort(String node, boolean kubernetes) {
-    var host = new KernelHost(node, lab.network().node(node), kubernetes);
-    opened.add(host.worker::close);
-    host.plan(IPS);
-    return host;
-  }
-
-  private KernelHost start(String node) {
-    return start(node, false);
-  }
-
-  private KernelHost start(String node, boolean kubernetes) {
-    KernelHost host = withoutPort(node, kubernetes);
-    host.namespace.ip("addr replace %s dev lo%naddr replace %s dev lo nodad".formatted(IPV4, IPV6));
-    host.worker.begin();
-    soon().untilAsserted(() -> assertThat(host.ruleset()).contains("ip6 starling-lab"));
-    return host;
-  }
-
-  private void routeTo(KernelHost host) {
-    IPS.forEach(ip -> client.ip("route replace " + ip + " via " + host.address(ip.isIpv6())));
-  }
-
-  private List<Stream> connect(KernelHost host) throws IOException {
-    routeTo(host);
-    return connect(host, client);
-  }
-
-  private List<Stream> connect(KernelHost host, Namespace from) throws IOException {
-    List<Stream> streams = new ArrayList<>();
-    try (ServerSocket listener = host.namespace.call(() -> new ServerSocket(PORT))) {
-      listener.setSoTimeout(LIMIT_MILLIS);
-      for (ServiceIp ip : List.of(IPV4, IPV6)) {
-        Socket near = from.call(() -> SocketChannel.open().socket());
-        opened.add(near);
-        near.connect(new InetSocketAddress(ip.address(), PORT), LIMIT_MILLIS);
-        Socket far = listener.accept();
-        opened.add(far);
-        near.setSoTimeout(LIMIT_MILLIS);
-        far.setSoTimeout(LIMIT_MILLIS);
-        streams.add(new Stream(near, far));
-      }
-    }
-    return streams;
-  }
-
-  private static void assertAlive(List<Stream> streams) throws IOException {
-    for (Stream each : streams) {
-      each.client.getOutputStream().write(7);
-      each.server.getOutputStream().write(each.server.getInputStream().read());
-      assertThat(each.client.getInputStream().read()).isEqualTo(7);
-    }
-  }
-
-  private static void assertReset(List<Stream> streams) {
-    for (Stream each : streams) {
-      assertThatThrownBy(
-              () -> {
-                each.client.getOutputStream().write(7);
-                var _ = each.client.getInputStream().read();
-              })
-          .hasMessageContaining("Connection reset");
-    }
   }
 }

@@ -566,7 +566,7 @@ public final class Speaker {
     var unforwarded = connections.elected(assignment, facts, drainState.isLeaving(), nowNanos, out);
     bgp.withhold(connections.unjoined());
     addresses.keep(connections.status().draining().keySet());
-    l2.withhold(addresses.elected(assignment), unforwarded);
+    l2.withhold(addresses.elected(assignment, unforwarded), unforwarded);
     for (Advertiser advertiser : advertisers) {
       advertiser.reconcile(assignment, nowNanos, out);
     }

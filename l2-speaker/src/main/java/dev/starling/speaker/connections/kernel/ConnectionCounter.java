@@ -3,10 +3,14 @@ package dev.starling.speaker.connections.kernel;
 import dev.starling.arpndp.link.HostRouting;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.address.AddressMode;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Counts the connections that a drain waits for. For one thread. */
@@ -19,12 +23,26 @@ final class ConnectionCounter {
   private final Conntrack conntrack;
   private final HostRouting routing;
 
+  /** The IPs whose addresses leave this host when their drains end. */
+  private final Set<ServiceIp> leaving = new HashSet<>();
+
   ConnectionCounter(Conntrack conntrack, HostRouting routing) {
     this.conntrack = conntrack;
     this.routing = routing;
   }
 
-  /** Leaves out the clients on this host and in its Pods, which would never let a drain end. */
+  void plan(Event.PlanChanged plan) {
+    leaving.clear();
+    plan.connections()
+        .forEach(
+            (ip, rule) -> {
+              if (plan.addresses().get(rule.service()) == AddressMode.OWNER) {
+                leaving.add(ip);
+              }
+            });
+  }
+
+  /** Leaves out the clients on this host and in its Pods, unless the drain's end breaks them. */
   Map<ServiceIp, Integer> count(Set<ServiceIp> ips, Set<String> cards) throws IOException {
     Set<Integer> podLinks =
         routing.cards().values().stream()
@@ -34,14 +52,27 @@ final class ConnectionCounter {
     Map<ServiceIp, Integer> counts = new HashMap<>();
     ips.forEach(ip -> counts.put(ip, 0));
     Map<ServiceIp, Boolean> local = new HashMap<>();
+    Predicate<ServiceIp> isLocal =
+        client ->
+            local.size() < LOOKUPS_MAX
+                ? local.computeIfAbsent(client, _ -> isLocal(client, podLinks))
+                : local.getOrDefault(client, false);
     boolean complete =
         conntrack.forEachOpen(
             ips,
             each -> {
-              if (local.size() < LOOKUPS_MAX) {
-                local.computeIfAbsent(each.client(), client -> isLocal(client, podLinks));
+              boolean own = each.client().equals(each.service());
+              if (own ? leaving.contains(each.service()) : !isLocal.test(each.client())) {
+                counts.merge(each.service(), 1, Integer::sum);
               }
-              if (!local.getOrDefault(each.client(), false)) {
+              return true;
+            });
+    // Conntrack also has this host's connections to another holder. Only a socket proves its own.
+    complete &=
+        conntrack.forEachSocket(
+            ips.stream().filter(leaving::contains).collect(Collectors.toSet()),
+            each -> {
+              if (!each.client().equals(each.service()) && isLocal.test(each.client())) {
                 counts.merge(each.service(), 1, Integer::sum);
               }
               return true;

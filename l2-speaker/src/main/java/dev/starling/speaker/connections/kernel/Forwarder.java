@@ -16,6 +16,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -28,14 +29,15 @@ final class Forwarder {
   private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
   private static final long VERIFY_NANOS = 1_000_000_000L;
 
-  /** Without its rule, each packet of a drained connection causes a reset. */
-  private static final long VERIFY_RULES_NANOS = 100_000_000L;
+  /** A refused write may have changed the table, and must not cause the next one without end. */
+  private static final int QUICK_RETRIES_MAX = 3;
 
   private record Setup(Set<Family> families, Map<String, Card> cards) {}
 
   private record Wish(KernelRequest.Forward request, long madeNanos) {}
 
   final Routine routine = new Routine();
+  private final RulesetWatch watch = new RulesetWatch(routine::wake);
   private final AtomicReference<@Nullable Wish> pending = new AtomicReference<>();
   private final ForwardingTable table;
   private final Consumer<KernelReport> reports;
@@ -46,6 +48,8 @@ final class Forwarder {
   private volatile List<Problem> problems = List.of();
   private @Nullable Setup written;
   private boolean unconfirmed;
+  private int failures;
+  private final AtomicInteger installations = new AtomicInteger();
 
   Forwarder(String cluster, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
     table = new ForwardingTable(cluster);
@@ -54,11 +58,13 @@ final class Forwarder {
   }
 
   void start() {
+    watch.start();
     routine.start(
         "forwarding",
         this::turn,
         () -> {
           finish();
+          watch.routine.stop();
           table.close();
         });
   }
@@ -114,6 +120,11 @@ final class Forwarder {
     return last == null ? Map.of() : last.request.rules();
   }
 
+  /** Returns how often the table has been set up or restored, which turns conntrack on. */
+  int installations() {
+    return installations.get();
+  }
+
   List<Problem> problems() {
     return problems;
   }
@@ -130,7 +141,9 @@ final class Forwarder {
         keep(setup);
       }
       problems = List.of();
+      failures = 0;
     } catch (IOException e) {
+      failures++;
       written = null;
       problems =
           List.of(
@@ -144,14 +157,15 @@ final class Forwarder {
                   "see whether another program changes that table: 'nft list ruleset'"));
     }
     confirm();
-    if (setup == null || setup.families.isEmpty()) {
-      return Routine.UNTIL_WOKEN;
-    }
-    return rules().isEmpty() || written == null ? VERIFY_NANOS : VERIFY_RULES_NANOS;
+    boolean active = setup != null && !setup.families.isEmpty();
+    // Without its rule, each packet of a drained connection causes a reset.
+    watch.need(active && !rules().isEmpty() && failures <= QUICK_RETRIES_MAX);
+    return active ? VERIFY_NANOS : Routine.UNTIL_WOKEN;
   }
 
   private void keep(Setup setup) throws IOException {
     boolean changed = !setup.equals(written);
+    boolean restored = false;
     Set<Family> due = EnumSet.noneOf(Family.class);
     for (Family family : setup.families) {
       // Until the first request, an earlier speaker's rules stay.
@@ -159,6 +173,7 @@ final class Forwarder {
         due.add(family);
       } else if (!table.isIntact(family)) {
         due.add(family);
+        restored = true;
         if (!changed) {
           LOG.warn(
               "restoring the {} table {}, which another program has changed", family, table.name());
@@ -174,6 +189,9 @@ final class Forwarder {
       }
     }
     written = setup;
+    if (changed || restored) {
+      installations.incrementAndGet();
+    }
   }
 
   private void remove(Family family) {
@@ -212,10 +230,15 @@ final class Forwarder {
       if (hop.tail() != null) {
         gateways.add(new Detour.Gateway(1, hop.tail()));
       }
-      if (cards.containsKey(hop.link()) && !rule.getValue().isEmpty()) {
+      Card card = cards.get(hop.link());
+      Set<ServiceIp> ips = rule.getValue();
+      if (card != null && !ips.isEmpty()) {
+        int ttl = Hop.TTL_BASE + hop.size();
+        // This host's own clients take an IP's first detour, and reach the IP on its subnet.
+        boolean onLink =
+            card.addresses().stream().anyMatch(it -> ips.stream().anyMatch(it.subnet()::contains));
         detours.add(
-            new Detour(
-                hop.link(), rule.getValue(), Hop.TTL_MAX, Hop.TTL_BASE + hop.size(), gateways));
+            onLink ? 0 : detours.size(), new Detour(hop.link(), ips, Hop.TTL_MAX, ttl, gateways));
       }
     }
     return detours;

@@ -46,6 +46,7 @@ final class Inspector {
   private final Consumer<KernelReport> reports;
   private final CardSurvey survey;
   private final ConnectionCounter counter;
+  private final Adoption adoption;
   private volatile Set<ServiceIp> counted = Set.of();
   private volatile Map<String, Card> cards = Map.of();
   private volatile List<Problem> problems = List.of();
@@ -68,6 +69,7 @@ final class Inspector {
     var routing = new NetlinkRouting();
     survey = new CardSurvey(host.node(), host.bind(), routing);
     counter = new ConnectionCounter(conntrack, routing);
+    adoption = new Adoption(conntrack, forwarder);
   }
 
   void start() {
@@ -110,7 +112,9 @@ final class Inspector {
       if (hasHostChanged() || next != null || due) {
         review(current, due);
       }
-      deleteClosed();
+      // kube-proxy keeps conntrack on.
+      adoption.follow(
+          host.kubernetes() ? Set.of() : current.connections().keySet(), deleteClosed());
       countIfDue();
     } catch (IOException e) {
       if (!failure.equals(e.toString())) {
@@ -145,6 +149,7 @@ final class Inspector {
               : ofKernel;
       reviewNanos = System.nanoTime() + REVIEW_NANOS;
     }
+    counter.plan(current);
     CardSurvey.Result found = survey.read(current, ports);
     cards = found.cards();
     problems =
@@ -166,13 +171,15 @@ final class Inspector {
     return obstacle.map(Obstacle::allowsReset).orElse(true);
   }
 
-  private void deleteClosed() throws IOException {
+  /** Returns the IPs that have got a rule since the last call. */
+  private Set<ServiceIp> deleteClosed() throws IOException {
     Set<ServiceIp> all = new HashSet<>();
     forwarder.rules().values().forEach(all::addAll);
     Set<ServiceIp> added =
         all.stream().filter(ip -> !forwarded.contains(ip)).collect(Collectors.toSet());
     forwarded = all;
     conntrack.deleteClosed(added);
+    return added;
   }
 
   private void countIfDue() throws IOException {

@@ -60,6 +60,7 @@ public final class HostAddresses {
   private List<BgpStatus.Route> routes = List.of();
   private Effect.@Nullable HoldAddresses last;
   private Set<ServiceIp> draining = Set.of();
+  private Set<ServiceIp> unforwarded = Set.of();
   private boolean permitHeld = true;
   private boolean stale;
   private Map<ServiceIp, CardAddress> cards = Map.of();
@@ -167,8 +168,15 @@ public final class HostAddresses {
     draining = ips;
   }
 
-  /** Records an election, and returns the owned IPs that must wait for their addresses. */
-  public Set<ServiceIp> elected(Assignment next) {
+  /**
+   * Records an election, and returns the owned IPs that must wait for their addresses.
+   *
+   * @param awaitingRules these get no new address yet: without the forwarding rule, the kernel
+   *     would reset this host's own connections to the old owner
+   */
+  public Set<ServiceIp> elected(Assignment next, Set<ServiceIp> awaitingRules) {
+    stale |= !awaitingRules.equals(unforwarded);
+    unforwarded = awaitingRules;
     if (next.election() != assignment.election()) {
       SortedSet<ServiceIp> owned = new TreeSet<>(managed.keySet());
       owned.removeIf(ip -> !next.owned().containsKey(ip));
@@ -238,6 +246,7 @@ public final class HostAddresses {
           }
         });
     Effect.HoldAddresses before = last;
+    wanted.removeIf(ip -> unforwarded.contains(ip) && !isOnHost(ip));
     boolean unchanged =
         before == null
             ? services.isEmpty()
@@ -255,6 +264,10 @@ public final class HostAddresses {
     }
     gate.startWaiting(nowNanos);
     return request;
+  }
+
+  private boolean isOnHost(ServiceIp ip) {
+    return last != null && (last.wanted().contains(ip) || last.fading().contains(ip));
   }
 
   private int lifetime() {

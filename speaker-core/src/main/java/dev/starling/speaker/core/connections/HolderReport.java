@@ -165,7 +165,8 @@ record HolderReport(
       if (!shared.isEmpty()) {
         Stream<ServiceIp> linkLocal =
             own.stream().filter(LinkAddress::isLinkLocal).map(LinkAddress::ip);
-        return Stream.concat(linkLocal.filter(ServiceIp::isIpv6), shared.stream()).toList();
+        // A host's own clients can be forwarded only to an address that has a route.
+        return Stream.concat(shared.stream(), linkLocal.filter(ServiceIp::isIpv6)).toList();
       }
     }
     return List.of();

@@ -1,0 +1,66 @@
+package dev.starling.speaker.connections.kernel;
+
+import dev.starling.netfilter.RulesetEvents;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that reports changes of nf_tables at once. It listens only while it is needed, because
+ * a listener makes the kernel describe each rule that kube-proxy writes.
+ */
+final class RulesetWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(RulesetWatch.class);
+  private static final Duration WAIT = Duration.ofSeconds(1);
+
+  /** Limits the work that another program's stream of changes causes. */
+  private static final long REST_NANOS = 10_000_000L;
+
+  final Routine routine = new Routine();
+  private final Runnable changed;
+  private volatile boolean needed;
+  private @Nullable RulesetEvents events;
+
+  RulesetWatch(Runnable changed) {
+    this.changed = changed;
+  }
+
+  void start() {
+    routine.start("ruleset", this::turn, this::close);
+  }
+
+  void need(boolean next) {
+    if (needed != next) {
+      needed = next;
+      routine.wake();
+    }
+  }
+
+  private long turn() {
+    if (!needed) {
+      close();
+      return Routine.UNTIL_WOKEN;
+    }
+    try {
+      if (events == null) {
+        events = new RulesetEvents();
+      } else if (!events.await(WAIT)) {
+        return 0;
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot follow the changes of nf_tables: {}", e.getMessage());
+      return Routine.UNTIL_WOKEN;
+    }
+    changed.run();
+    return REST_NANOS;
+  }
+
+  private void close() {
+    if (events != null) {
+      events.close();
+      events = null;
+    }
+  }
+}

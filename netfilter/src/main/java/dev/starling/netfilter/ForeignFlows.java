@@ -1,0 +1,82 @@
+package dev.starling.netfilter;
+
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * The rules for connections of which conntrack cannot tell the server's host: those under a {@code
+ * notrack} rule, and those whose client runs on this host.
+ *
+ * <p>The TCP stack tells instead. Its RST for an unknown connection is dropped, and marks the flow
+ * as <i>foreign</i>. The client's retransmission and all later packets then take the detours. If
+ * one comes back, the flow is <i>unclaimed</i>, and the next RST passes. A {@code socket} match
+ * would mistake a listener that is bound to the IP for the connection.
+ */
+final class ForeignFlows {
+  static final String CHAIN = "resets";
+  static final String FOREIGN = "foreign";
+  private static final String UNCLAIMED = "unclaimed";
+  static final Set<String> SETS = Set.of(FOREIGN, UNCLAIMED);
+
+  /** After the operator's notrack rules, and before conntrack, which a RST would mislead. */
+  private static final int PRIORITY = -201;
+
+  /** Further flows are reset. */
+  private static final int FLOWS_MAX = 250_000;
+
+  /** A flow that has been idle for longer costs its client another retransmission. */
+  private static final Duration IDLE = Duration.ofMinutes(10);
+
+  private final Batch batch;
+  private final Family family;
+  private final String ips;
+
+  /** The set {@code ips} holds all IPs that have a detour. */
+  ForeignFlows(Batch batch, Family family, String ips) {
+    this.batch = batch;
+    this.family = family;
+    this.ips = ips;
+  }
+
+  /** Creates the sets. They outlast each write that has detours. */
+  static void addSets(Batch batch, Family family) {
+    SETS.forEach(set -> Sets.addFlows(batch, family, set, FLOWS_MAX, IDLE));
+  }
+
+  /** Replaces the rules that learn from this host's RSTs. */
+  void learn() {
+    batch.emptyHook(family, CHAIN, Batch.OUTPUT, PRIORITY);
+    hold(reset().state(Rule.CT_UNTRACKED));
+    // A client that has the service IP as its source has never had another server.
+    hold(reset().leavesOn(Rule.LOOPBACK).destinationNotIn(ips));
+  }
+
+  private Rule reset() {
+    return new Rule(batch, family, CHAIN).resetOfUnknownConnection().sourceIn(ips);
+  }
+
+  private static void hold(Rule reset) {
+    reset.replyFlow().notIn(UNCLAIMED).replyFlow().update(FOREIGN).drop();
+  }
+
+  /** Adds the rules to {@code hook} that send foreign flows to the chain {@code detours}. */
+  void divert(String hook, String detours) {
+    // The client uses its port again.
+    for (String set : SETS) {
+      new Rule(batch, family, hook).tcpWithSyn().flow().in(set).flow().delete(set).proceed();
+    }
+    foreign(hook).flow().notIn(UNCLAIMED).flow().update(FOREIGN).jump(detours);
+    foreign(hook).flow().update(UNCLAIMED).proceed();
+    // The kernel refuses a packet from outside whose source is one of its own addresses.
+    reply(hook).state(Rule.CT_ESTABLISHED).withoutNat().dupToLoopback().drop();
+    reply(hook).state(Rule.CT_UNTRACKED).replyFlow().in(FOREIGN).dupToLoopback().drop();
+  }
+
+  private Rule foreign(String hook) {
+    return new Rule(batch, family, hook).tcpWithoutSyn().flow().in(FOREIGN);
+  }
+
+  private Rule reply(String hook) {
+    return new Rule(batch, family, hook).sourceIn(ips).arrivesFromOutside().tcpWithoutSyn();
+  }
+}
