@@ -104,6 +104,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "core.placement.Seniority", "SeniorityFuzzTest"),
           Map.entry(SPEAKER + "core.stale.SourceReport", "SourceReportFuzzTest"),
           Map.entry(SPEAKER + "core.reset.ListMessage", "ListMessageFuzzTest"),
+          Map.entry("dev.starling.netfilter.wake.KernelMessages", "KernelMessagesFuzzTest"),
           Map.entry("dev.starling.netfilter.wake.Segments", "SegmentsFuzzTest"),
           Map.entry(SPEAKER + "core.bgp.RouteReport", "RouteReportFuzzTest"),
           Map.entry(SPEAKER + "core.restart.RestartField", "RestartFieldFuzzTest"),

@@ -191,15 +191,24 @@ class KeptConnectionsIT extends ConnectionsCase {
   void aPowerCutWakesTheWaitingClientsAndSparesTheNewOnes() {
     try (Clients waiting = idleClientsOf(owner)) {
       Patience.pause(LIST_MILLIS);
-      long cut = lab.network().onSwitch(Network.cut(owner));
-      kill(owner);
-      awaitServedBy(heir);
-      try (Clients fresh = clientsOf(heir)) {
-        waiting.awaitWoken(WAKE_LIMIT);
-        System.out.println("all woken after " + Millis.between(cut, System.nanoTime()) + " ms");
-        assertThat(fresh.broken()).containsOnly(0);
+      // These are younger than the list.
+      try (Clients onHeir = programsOn(heir);
+          Clients onThird = programsOn(others(owner, heir).getFirst())) {
+        long cut = lab.network().onSwitch(Network.cut(owner));
+        kill(owner);
+        awaitServedBy(heir);
+        try (Clients fresh = clientsOf(heir)) {
+          List.of(waiting, onHeir, onThird).forEach(each -> each.awaitWoken(WAKE_LIMIT));
+          System.out.println("all woken after " + Millis.between(cut, System.nanoTime()) + " ms");
+          assertThat(fresh.broken()).containsOnly(0);
+        }
       }
     }
+  }
+
+  private Clients programsOn(String node) {
+    return Clients.idle(
+        lab.network().node(node), List.of(lab.network().node(owner)), lab.plan().serviceIps());
   }
 
   @Test

@@ -77,6 +77,11 @@ class WakingIT {
       assertThatThrownBy(() -> client.getInputStream().read()).hasMessage("Connection reset");
     }
 
+    void assertAborted() {
+      assertThatThrownBy(() -> client.getInputStream().read())
+          .hasMessage("Software caused connection abort");
+    }
+
     void assertAlive() throws IOException {
       server.getOutputStream().write(7);
       assertThat(client.getInputStream().read()).isEqualTo(7);
@@ -121,30 +126,126 @@ class WakingIT {
   void theSuccessorResetsTheDeadConnectionsButNoneThatReusesTheirPorts() throws IOException {
     List<Connection> early = connect(owner, 20_000);
     List<Connection> late = connect(owner, 20_010);
-    worker(owner).ask(new KernelRequest.Replicate(Map.of(id(heir), Set.copyOf(IPS))));
-    await()
-        .atMost(LIMIT)
-        .until(
-            () -> new ConnectionsStatus.Reset(0, 4, 0, 0).equals(worker(heir).status().counts()));
-    lab.network().onSwitch(Network.cut(owner));
-    worker(heir).onView(List.of(id(heir)));
-    routeTo(heir);
+    replicateAndCutPower(4);
     for (Connection each : early) {
       each.client.close();
     }
     List<Connection> again = connect(heir, 20_000);
 
-    worker(heir).ask(new KernelRequest.Reset(owner, Set.copyOf(IPS)));
+    resetOwner();
     late.forEach(Connection::assertReset);
     again.addAll(connect(heir, 20_010));
 
-    await()
-        .atMost(LIMIT)
-        .until(() -> Command.run(host(heir).command(List.of("ss", "-Hanw0"))).isBlank());
+    awaitEnd(heir);
     for (Connection each : again) {
       each.assertAlive();
     }
-    assertThat(worker(heir).status().counts()).isEqualTo(new ConnectionsStatus.Reset(0, 0, 0, 2));
+    awaitCounts(0, 2, 0);
+  }
+
+  @Test
+  void noOutputChainStopsAResetToANeighbourOrBehindARouter() throws IOException {
+    List<Connection> waiting = connect(owner, 20_000);
+    // The clients' second addresses are routed, and IPv4 by way of an IPv6 gateway as with BGP.
+    client.ip("address add 198.51.100.7/32 dev lo\naddress add 2001:db8:7::7/128 dev lo\n");
+    for (String node : lab.plan().nodes()) {
+      host(node)
+          .ip(
+              "route add 198.51.100.7 via inet6 %1$s dev eth0%nroute add 2001:db8:7::7 via %1$s%n"
+                  .formatted(Plan.ipv6Of(Plan.CLIENT)));
+    }
+    waiting.add(connect(client, "198.51.100.7", IPS.getFirst(), owner));
+    waiting.add(connect(client, "2001:db8:7::7", IPS.getLast(), owner));
+    replicateAndCutPower(4);
+    nft(
+        host(heir),
+        "table inet site { chain out { type filter hook output priority 0;"
+            + " meta l4proto tcp drop; }; }");
+    host(heir).ip("neighbour flush all\n");
+    resetOwner();
+    waiting.forEach(Connection::assertReset);
+  }
+
+  @Test
+  void aClientThatLimitsItsRepliesIsPromptedUntilAllAreReset() throws IOException {
+    // The kernel sends between half of this and one and a half times as many replies a second.
+    Command.run(
+        client.command(List.of("sh", "-c", "echo 8 > /proc/sys/net/ipv4/tcp_challenge_ack_limit")));
+    List<Connection> waiting = new ArrayList<>();
+    for (int port = 20_000; port < 20_030; port += 2) {
+      waiting.addAll(connect(owner, port));
+    }
+    replicateAndCutPower(waiting.size());
+    resetOwner();
+    waiting.forEach(Connection::assertReset);
+  }
+
+  @Test
+  void aClientBehindAFirewallThatDropsThePromptCountsAsUnanswered() throws IOException {
+    List<Connection> waiting = connect(owner, 20_000);
+    Connection closed = connect(owner, 20_010).getFirst();
+    replicateAndCutPower(4);
+    nft(client, "flush chain inet site in; add rule inet site in tcp dport 20000 drop");
+    closed.client.close();
+    resetOwner();
+    waiting.getLast().assertReset();
+    awaitCounts(0, 4, 1);
+  }
+
+  @Test
+  void programsOnTheHostsAreWokenWithoutAList() throws IOException {
+    List<Connection> toItself = new ArrayList<>();
+    List<Connection> fromHeir = new ArrayList<>();
+    lab.plan().nodes().forEach(node -> nft(host(node), "flush chain inet proxy translate"));
+    addresses(owner, "add");
+    route(host(heir), owner);
+    for (ServiceIp ip : IPS) {
+      toItself.add(connect(host(owner), ip.text(), ip, owner));
+      fromHeir.add(connect(host(heir), addressOf(heir, ip), ip, owner));
+    }
+    wakeLocal(owner);
+    wakeLocal(heir);
+    awaitCounts(0, 2, 0);
+    awaitEnd(heir);
+    for (Connection each : List.of(toItself, fromHeir).stream().flatMap(List::stream).toList()) {
+      each.assertAlive();
+    }
+
+    addresses(owner, "delete");
+    addresses(heir, "add");
+    wakeLocal(owner);
+    wakeLocal(heir);
+    fromHeir.forEach(Connection::assertReset);
+    toItself.forEach(Connection::assertAborted);
+  }
+
+  @Test
+  void aProgramWhoseConnectionIsTranslatedAsByKubeProxyKeepsIt() throws IOException {
+    nft(
+        host(heir),
+        rules(owner).replace("proxy", "local").replace("nat hook prerouting", "nat hook output"));
+    route(host(heir), owner);
+    List<Connection> translated = new ArrayList<>();
+    for (ServiceIp ip : IPS) {
+      translated.add(connect(host(heir), addressOf(heir, ip), ip, owner));
+    }
+    wakeLocal(heir);
+    awaitCounts(0, 2, 0);
+    awaitEnd(heir);
+    for (Connection each : translated) {
+      each.assertAlive();
+    }
+  }
+
+  @Test
+  void aStopAbortsTheConnectionsOfTheHostToTheAddressThatItRemoves() throws IOException {
+    nft(host(owner), "flush chain inet proxy translate");
+    addresses(owner, "add");
+    Connection own = connect(host(owner), IPS.getFirst().text(), IPS.getFirst(), owner);
+    replicate(1);
+    addresses(owner, "delete");
+    worker(owner).close();
+    own.assertAborted();
   }
 
   @Test
@@ -179,23 +280,79 @@ class WakingIT {
   private List<Connection> connect(String node, int firstPort) throws IOException {
     List<Connection> connections = new ArrayList<>();
     for (ServiceIp ip : IPS) {
-      Socket socket = client.call(() -> SocketChannel.open().socket());
-      opened.add(socket);
-      socket.setReuseAddress(true);
-      socket.setSoLinger(true, 0);
-      socket.setSoTimeout((int) LIMIT.toMillis());
-      socket.bind(new InetSocketAddress(firstPort + connections.size()));
-      socket.connect(new InetSocketAddress(ip.address(), PORT), (int) LIMIT.toMillis());
-      ServerSocket server = requireNonNull(servers.get(node));
-      server.setSoTimeout((int) LIMIT.toMillis());
-      connections.add(new Connection(socket, server.accept()));
-      opened.add(connections.getLast().server);
+      connections.add(
+          connect(client, new InetSocketAddress(firstPort + connections.size()), ip, node));
     }
     return connections;
   }
 
+  private Connection connect(Namespace from, String source, ServiceIp ip, String node)
+      throws IOException {
+    return connect(from, new InetSocketAddress(ServiceIp.of(source).address(), 0), ip, node);
+  }
+
+  private Connection connect(Namespace from, InetSocketAddress source, ServiceIp ip, String node)
+      throws IOException {
+    Socket socket = from.call(() -> SocketChannel.open().socket());
+    opened.add(socket);
+    socket.setReuseAddress(true);
+    socket.setSoLinger(true, 0);
+    socket.setSoTimeout((int) LIMIT.toMillis());
+    socket.bind(source);
+    socket.connect(new InetSocketAddress(ip.address(), PORT), (int) LIMIT.toMillis());
+    ServerSocket server = requireNonNull(servers.get(node));
+    server.setSoTimeout((int) LIMIT.toMillis());
+    var connection = new Connection(socket, server.accept());
+    opened.add(connection.server);
+    return connection;
+  }
+
+  private void replicate(int connections) {
+    worker(owner).ask(new KernelRequest.Replicate(Map.of(id(heir), Set.copyOf(IPS))));
+    awaitCounts(connections, 0, 0);
+  }
+
+  private void replicateAndCutPower(int connections) {
+    replicate(connections);
+    lab.network().onSwitch(Network.cut(owner));
+    worker(heir).onView(List.of(id(heir)));
+    routeTo(heir);
+  }
+
+  private void resetOwner() {
+    worker(heir).ask(new KernelRequest.Reset(owner, Set.copyOf(IPS), false));
+  }
+
+  private void wakeLocal(String node) {
+    worker(node).ask(new KernelRequest.WakeLocal(Set.copyOf(IPS)));
+  }
+
+  private void awaitCounts(int replicated, int woken, int unanswered) {
+    var expected = new ConnectionsStatus.Reset(0, replicated, 0, woken, unanswered);
+    await().atMost(LIMIT).until(() -> worker(heir).status().counts(), expected::equals);
+  }
+
+  /** A waking has raw sockets only while it lasts. */
+  private void awaitEnd(String node) {
+    await()
+        .atMost(LIMIT)
+        .until(() -> Command.run(host(node).command(List.of("ss", "-Hanw0"))).isBlank());
+  }
+
+  private void addresses(String node, String verb) {
+    IPS.forEach(ip -> host(node).ip("address " + verb + " " + ip + " dev lo\n"));
+  }
+
+  private static String addressOf(String node, ServiceIp like) {
+    return like.isIpv6() ? Plan.ipv6Of(Plan.number(node)) : Plan.ipv4Of(node);
+  }
+
   private void routeTo(String node) {
-    client.ip(
+    route(client, node);
+  }
+
+  private static void route(Namespace from, String node) {
+    from.ip(
         "route replace %s via %s%nroute replace %s via %s%n"
             .formatted(
                 IPS.getFirst(), Plan.ipv4Of(node), IPS.getLast(), Plan.ipv6Of(Plan.number(node))));

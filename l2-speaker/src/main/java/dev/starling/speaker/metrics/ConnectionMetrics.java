@@ -29,6 +29,10 @@ final class ConnectionMetrics {
   private static final Metric WOKEN =
       TABLE.counter(
           "starling_connections_woken_total", "Connections whose clients this node has prompted.");
+  private static final Metric UNANSWERED =
+      TABLE.counter(
+          "starling_connections_unanswered_total",
+          "Connections to a dead node whose clients did not answer the prompt.");
 
   private ConnectionMetrics() {}
 
@@ -49,6 +53,7 @@ final class ConnectionMetrics {
       sample.set(REPLICATED, reset.replicated());
       sample.set(OVERFLOW, reset.overflow());
       sample.set(WOKEN, reset.woken());
+      sample.set(UNANSWERED, reset.unanswered());
     }
     for (ConnectionsStatus.Drain drain : status.drains()) {
       ConnectionsStatus.Progress own = drain.progress();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** The classic BPF program that admits only the headers of SYNs, and of ACKs without data. */
+/** The classic BPF program that admits only the headers of SYNs, RSTs and ACKs without data. */
 final class ReplyFilter {
   /** A jump spans at most 255 instructions. Longer lists are not compared. */
   static final int VALUES_MAX = 250;
@@ -45,6 +45,7 @@ final class ReplyFilter {
   private static final int[][] TCP = {
     {0x50, 0, 0, 13}, // flags
     {0x54, 0, 0, Segments.SYN | Segments.RST | Segments.ACK},
+    {0x15, 7, 0, Segments.RST},
     {0x15, 6, 0, Segments.SYN},
     {0x15, 0, 6, Segments.ACK},
     {0x50, 0, 0, 12}, // header length

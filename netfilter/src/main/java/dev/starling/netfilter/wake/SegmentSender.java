@@ -1,13 +1,20 @@
 package dev.starling.netfilter.wake;
 
+import dev.starling.arpndp.link.NetlinkSocket;
 import dev.starling.arpndp.link.RawSocket;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Sends segments from a service IP, which need not be on the host. It needs NET_RAW. */
+/**
+ * Sends segments from a service IP, which need not be on the host. It needs NET_RAW.
+ *
+ * <p>A segment takes the IP stack, which knows tunnels and every routing rule. It belongs to no
+ * connection of this host, so an output chain may refuse it; then it goes straight to the link.
+ */
 public final class SegmentSender implements AutoCloseable {
   private static final short AF_INET = 2;
   private static final short AF_INET6 = 10;
@@ -22,10 +29,16 @@ public final class SegmentSender implements AutoCloseable {
   /** Segments to a neighbour that is gone occupy the buffer for three seconds. */
   private static final int BUFFER_BYTES = 4 << 20;
 
+  private static final int EPERM = 1;
+
+  private final LinkSender link = new LinkSender();
   private final Map<Boolean, RawSocket> byFamily = new HashMap<>();
   private @Nullable ServiceIp bound;
 
-  /** Sends a SYN-ACK, which a stateful firewall passes with any sequence number. */
+  /**
+   * Sends a SYN-ACK with the numbers 0. Linux's conntrack passes it. A firewall that checks it
+   * against the window drops it, as pf does unless the state is sloppy.
+   */
   public void tickle(ServiceIp ip, byte[] flow) throws IOException {
     send(ip, flow, Segments.SYN | Segments.ACK, 0);
   }
@@ -36,7 +49,25 @@ public final class SegmentSender implements AutoCloseable {
   }
 
   private void send(ServiceIp ip, byte[] flow, int flags, int sequence) throws IOException {
-    socket(ip).send(Segments.toClient(ip, flow, flags, sequence), address(ip.isIpv6(), flow));
+    byte[] segment = Segments.toClient(ip, flow, flags, sequence);
+    ServiceIp client = Segments.client(flow);
+    if (link.knows(ip, client)
+        || !passesFirewall(socket(ip), segment, address(ip.isIpv6(), flow))) {
+      link.send(ip, client, segment);
+    }
+  }
+
+  private static boolean passesFirewall(RawSocket socket, byte[] segment, byte[] to)
+      throws IOException {
+    try {
+      socket.send(segment, to);
+      return true;
+    } catch (IOException e) {
+      if (Objects.equals(e.getMessage(), NetlinkSocket.failure(EPERM).getMessage())) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   private RawSocket socket(ServiceIp ip) throws IOException {
@@ -71,6 +102,7 @@ public final class SegmentSender implements AutoCloseable {
   public void close() {
     byFamily.values().forEach(RawSocket::close);
     byFamily.clear();
+    link.close();
     bound = null;
   }
 }

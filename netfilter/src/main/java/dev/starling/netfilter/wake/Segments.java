@@ -17,9 +17,9 @@ public final class Segments {
   private static final int TCP_BYTES = 20;
   private static final byte HOP_LIMIT = 64;
 
-  /** A client's SYN, or else its ACK. */
+  /** A client's SYN, its RST, or else its ACK. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  public record Received(ServiceIp ip, byte[] flow, boolean syn, int acknowledged) {}
+  public record Received(ServiceIp ip, byte[] flow, boolean syn, boolean rst, int acknowledged) {}
 
   private Segments() {}
 
@@ -32,11 +32,15 @@ public final class Segments {
         .array();
   }
 
+  static ServiceIp client(byte[] flow) {
+    return ServiceIp.ofBytes(Arrays.copyOf(flow, flow.length - 4));
+  }
+
   static int clientPort(byte[] flow) {
     return ByteBuffer.wrap(flow).getChar(flow.length - 4);
   }
 
-  /** Returns a segment to the client. The kernel fills in the checksum of an IPv4 header. */
+  /** Returns a segment to the client. */
   static byte[] toClient(ServiceIp ip, byte[] flow, int flags, int sequence) {
     int length = flow.length - 4;
     ByteBuffer out = ByteBuffer.allocate((ip.isIpv6() ? 40 : 20) + TCP_BYTES);
@@ -50,14 +54,21 @@ public final class Segments {
     out.put(ip.address().getAddress()).put(flow, 0, length);
     out.put(flow, length + 2, 2).put(flow, length, 2).putInt(sequence).putInt(0);
     out.put((byte) 0x50).put((byte) flags).putChar((char) 1_024);
-    int sum = TCP + TCP_BYTES;
-    for (int at = addresses; at < out.position(); at += 2) {
-      sum += out.getChar(at);
+    if (!ip.isIpv6()) {
+      out.putChar(10, checksum(out, 0, 20, 0));
     }
-    return out.putChar((char) Math.floorMod(-sum, 0xffff)).array();
+    return out.putChar(checksum(out, addresses, out.position(), TCP + TCP_BYTES)).array();
   }
 
-  /** Returns null for anything but the start of a TCP segment that is a SYN or an ACK. */
+  private static char checksum(ByteBuffer packet, int from, int to, int start) {
+    int sum = start;
+    for (int at = from; at < to; at += 2) {
+      sum += packet.getChar(at);
+    }
+    return (char) Math.floorMod(-sum, 0xffff);
+  }
+
+  /** Returns null for anything but the start of a TCP segment that is a SYN, a RST or an ACK. */
   static @Nullable Received parse(byte[] packet, int length) {
     if (length < 20 + TCP_BYTES) {
       return null;
@@ -76,10 +87,10 @@ public final class Segments {
     int source = ipv6 ? 8 : 12;
     int width = ipv6 ? 16 : 4;
     var ip = ServiceIp.ofBytes(Arrays.copyOfRange(packet, source + width, source + 2 * width));
-    if ((flags != SYN && flags != ACK) || ip.isIpv6() != ipv6) {
+    if ((flags != SYN && flags != RST && flags != ACK) || ip.isIpv6() != ipv6) {
       return null;
     }
     var flow = ByteBuffer.allocate(width + 4).put(packet, source, width).put(packet, tcp, 4);
-    return new Received(ip, flow.array(), flags == SYN, in.getInt(tcp + 8));
+    return new Received(ip, flow.array(), flags == SYN, flags == RST, in.getInt(tcp + 8));
   }
 }

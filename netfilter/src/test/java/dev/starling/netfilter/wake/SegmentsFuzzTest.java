@@ -19,7 +19,7 @@ class SegmentsFuzzTest {
     int source = ipv6 ? 8 : 12;
     int width = ipv6 ? 16 : 4;
     int tcp = ipv6 ? 40 : 4 * (in[0] & 0xf);
-    assertThat(in[tcp + 13] & 0x16).isEqualTo(read.syn() ? 0x02 : 0x10);
+    assertThat(in[tcp + 13] & 0x16).isEqualTo(read.syn() ? 0x02 : read.rst() ? 0x04 : 0x10);
     var mirrored =
         ByteBuffer.allocate(2 * width + 8)
             .put(in, source + width, width)

@@ -1,6 +1,7 @@
 package dev.starling.speaker.sim;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.LinkAddress;
 import dev.starling.speaker.core.connections.Hop;
@@ -31,12 +32,17 @@ final class SimConnections {
     RESET
   }
 
+  private record Listed(Connection connection, MemberId replica) {}
+
   private record Rules(Map<Hop, Set<ServiceIp>> hops, long untilNanos) {}
 
   final Set<Connection> open = new LinkedHashSet<>();
 
   /** The connections that a speaker has reset or woken. */
   final Set<Connection> woken = new HashSet<>();
+
+  /** The nodes that have prompted their own programs. */
+  final Set<Integer> promptedLocally = new HashSet<>();
 
   /** The nodes whose reset was cancelled. */
   final Set<String> spared = new HashSet<>();
@@ -51,6 +57,7 @@ final class SimConnections {
   long applyNanos = 3_000_000;
 
   private final Cluster cluster;
+  private final Set<Listed> listed = new HashSet<>();
   private final SplittableRandom random = new SplittableRandom(37);
   private final Map<Integer, Rules> rules = new HashMap<>();
   private final Map<SimNode, KernelRequest.Forward> pending = new HashMap<>();
@@ -122,12 +129,21 @@ final class SimConnections {
       case KernelRequest.Replicate replicate -> {
         if (cluster.faults.hearsClient(node.index)) {
           replicas.put(node.index, replicate);
+          replicate
+              .replicas()
+              .forEach(
+                  (to, ips) ->
+                      ips.forEach(
+                          ip -> listed.add(new Listed(new Connection(ip, node.index), to))));
         }
       }
-      case KernelRequest.Reset(String dead, var ips) ->
+      case KernelRequest.Reset(String dead, var ips, _) ->
           reset(node, Integer.parseInt(dead.substring(1)) - 1, ips);
       case KernelRequest.CancelReset(String alive) -> spared.add(alive);
       case KernelRequest.Wake(var ips) -> ips.forEach(ip -> wake(new Connection(ip, node.index)));
+      case KernelRequest.WakeFormer(String former, var ips) ->
+          wakeFormer(node, Integer.parseInt(former.substring(1)) - 1, ips);
+      case KernelRequest.WakeLocal _ -> promptedLocally.add(node.index);
       case KernelRequest.RemoveTable _ -> {
         pending.remove(node);
         rules.remove(node.index);
@@ -163,6 +179,17 @@ final class SimConnections {
       sent.replicas().getOrDefault(node.id, Set.of()).stream()
           .filter(ips::contains)
           .forEach(ip -> wake(new Connection(ip, dead)));
+    }
+  }
+
+  /** A former replica keeps its list, and a prompt ends no connection that is still delivered. */
+  private void wakeFormer(SimNode node, int former, Set<ServiceIp> ips) {
+    for (ServiceIp ip : ips) {
+      var connection = new Connection(ip, former);
+      if (listed.contains(new Listed(connection, node.id))
+          && send(connection, node.index) == Fate.RESET) {
+        wake(connection);
+      }
     }
   }
 

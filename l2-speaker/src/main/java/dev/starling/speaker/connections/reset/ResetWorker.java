@@ -4,12 +4,14 @@ import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.reset.ListMessage;
 import dev.starling.speaker.core.time.Instants;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class ResetWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ResetWorker.class);
   private static final int QUEUE_MAX = 4_096;
+  private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
 
   /** Leaves room for requests and views. A sender repeats a message that was dropped. */
   private static final int MESSAGES_MAX = 256;
@@ -29,7 +32,7 @@ public final class ResetWorker implements AutoCloseable {
   private volatile ResetStatus status = ResetStatus.NONE;
   private volatile boolean closed;
   private List<MemberId> members = List.of();
-  private boolean started;
+  private @Nullable Thread thread;
 
   public ResetWorker(BiConsumer<MemberId, byte[]> send) {
     this.send = send;
@@ -42,6 +45,8 @@ public final class ResetWorker implements AutoCloseable {
       case KernelRequest.Reset reset -> post(resets -> resets.reset(reset));
       case KernelRequest.CancelReset(String node) -> post(resets -> resets.cancel(node));
       case KernelRequest.Wake wake -> post(resets -> resets.wake(wake));
+      case KernelRequest.WakeFormer wake -> post(resets -> resets.wakeFormer(wake));
+      case KernelRequest.WakeLocal wake -> post(resets -> resets.wakeLocal(wake));
       default -> {}
     }
   }
@@ -60,7 +65,7 @@ public final class ResetWorker implements AutoCloseable {
   /** Notes the members of a new view. Does not block. */
   public synchronized void onView(List<MemberId> current) {
     members = current;
-    if (started) {
+    if (thread != null) {
       post(resets -> resets.replication.viewInstalled(current, System.nanoTime()));
     }
   }
@@ -70,10 +75,11 @@ public final class ResetWorker implements AutoCloseable {
   }
 
   private synchronized void post(Consumer<Resets> task) {
-    if (!started) {
-      started = true;
+    if (thread == null) {
+      Thread created = Thread.ofPlatform().daemon().name("resets").unstarted(this::run);
+      thread = created;
       onView(members);
-      Thread.ofPlatform().daemon().name("resets").start(this::run);
+      created.start();
     }
     if (!queue.offer(task)) {
       LOG.warn("the thread that wakes clients is stuck, and has missed a request");
@@ -103,11 +109,23 @@ public final class ResetWorker implements AutoCloseable {
     }
   }
 
+  /** Call it after the addresses are removed: the thread's last task is to abort their sockets. */
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (started) {
+  public void close() {
+    Thread running;
+    synchronized (this) {
+      closed = true;
+      running = thread;
+    }
+    if (running != null) {
       post(_ -> {});
+      try {
+        if (!running.join(CLOSE_LIMIT)) {
+          LOG.warn("the thread that wakes clients did not end in time");
+        }
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.wake.Segments;
+import dev.starling.speaker.connections.reset.WakeJob.Cause;
 import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.reset.Replication;
 import dev.starling.speaker.core.reset.Waking;
@@ -16,16 +17,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the replication and the wakings against the kernel. For one thread. */
 final class Resets implements AutoCloseable {
+  private static final int HELD_MAX = 16_384;
+
+  /** Of the jobs with one cause that each list a whole table of the kernel. */
+  private static final int LISTINGS_MAX = 4;
+
   final Replication replication;
   private final Conntrack conntrack = new Conntrack();
   private final List<WakeJob> jobs = new ArrayList<>();
   private final Set<ServiceIp> abandoned = new HashSet<>();
+  private final Set<ServiceIp> moved = new HashSet<>();
+
+  /** The IPs that this node has held, whose addresses a stop may have removed. */
+  private final Set<ServiceIp> held = new HashSet<>();
+
   private long tickNanos = System.nanoTime();
   private long woken;
+  private long unanswered;
   private String failure = "";
 
   Resets(BiConsumer<MemberId, byte[]> send) {
@@ -34,15 +45,33 @@ final class Resets implements AutoCloseable {
 
   void replicate(KernelRequest.Replicate request) {
     failure = request.replicas().isEmpty() ? "" : failure;
+    if (held.size() > HELD_MAX) {
+      held.clear();
+    }
+    request.replicas().values().forEach(held::addAll);
     replication.replicate(request.replicas(), System.nanoTime());
   }
 
   void reset(KernelRequest.Reset request) {
-    begin(replication.takeOver(request.node(), request.ips(), System.nanoTime()), request.node());
+    begin(
+        replication.takeOver(request.node(), request.ips(), System.nanoTime()),
+        request.shared() ? Cause.DEAD_SHARED : Cause.DEAD,
+        request.node());
+  }
+
+  void wakeFormer(KernelRequest.WakeFormer request) {
+    begin(
+        replication.takeOverFormer(request.node(), request.ips(), System.nanoTime()),
+        Cause.FORMER,
+        request.node());
+  }
+
+  void wakeLocal(KernelRequest.WakeLocal request) {
+    moved.addAll(request.ips());
   }
 
   void cancel(String node) {
-    List<WakeJob> ended = jobs.stream().filter(job -> node.equals(job.deadNode)).toList();
+    List<WakeJob> ended = jobs.stream().filter(job -> node.equals(job.node)).toList();
     jobs.removeAll(ended);
     ended.forEach(WakeJob::close);
   }
@@ -51,9 +80,9 @@ final class Resets implements AutoCloseable {
     abandoned.addAll(request.ips());
   }
 
-  private void begin(Waking waking, @Nullable String deadNode) {
+  private void begin(Waking waking, Cause cause, String node) {
     if (waking.size() > 0) {
-      jobs.add(new WakeJob(waking, deadNode));
+      jobs.add(new WakeJob(waking, cause, node));
     }
   }
 
@@ -67,17 +96,28 @@ final class Resets implements AutoCloseable {
         if (!job.tick(share, nowNanos)) {
           jobs.remove(job);
           job.close();
+          unanswered += job.unanswered();
         }
         woken += job.waking.tickled() - before;
       }
     }
-    // One at a time, since each lists the kernel's whole table.
-    if (!abandoned.isEmpty() && jobs.stream().allMatch(job -> job.deadNode != null)) {
-      begin(replication.abandon(abandoned, nowNanos), null);
+    if (!abandoned.isEmpty() && mayBegin(Cause.OWN)) {
+      begin(replication.abandon(abandoned, nowNanos), Cause.OWN, "");
       abandoned.clear();
+    }
+    if (!moved.isEmpty() && mayBegin(Cause.LOCAL)) {
+      begin(
+          replication.tickleOnly(each -> HostClients.sweep(moved, each), nowNanos),
+          Cause.LOCAL,
+          "");
+      moved.clear();
     }
     return Instants.earlier(
         replication.tick(nowNanos), jobs.isEmpty() ? Instants.NEVER : tickNanos);
+  }
+
+  private boolean mayBegin(Cause cause) {
+    return jobs.stream().filter(job -> job.cause == cause).count() < LISTINGS_MAX;
   }
 
   private boolean list(Set<ServiceIp> ips, boolean handshakes, BiConsumer<ServiceIp, byte[]> each) {
@@ -102,7 +142,11 @@ final class Resets implements AutoCloseable {
   ResetStatus status() {
     return new ResetStatus(
         new ConnectionsStatus.Reset(
-            replication.listed(), replication.replicated(), replication.overflow(), woken),
+            replication.listed(),
+            replication.replicated(),
+            replication.overflow(),
+            woken,
+            unanswered),
         failure);
   }
 
@@ -110,5 +154,8 @@ final class Resets implements AutoCloseable {
   public void close() {
     jobs.forEach(WakeJob::close);
     conntrack.close();
+    if (!held.isEmpty()) {
+      HostClients.sweep(held, (_, _) -> {});
+    }
   }
 }

@@ -15,20 +15,43 @@ import org.slf4j.event.Level;
 /** One {@link Waking} with its sockets, which exist only while it lasts. */
 final class WakeJob implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WakeJob.class);
+  private static final String FEW_ANSWERS =
+      ". The other clients are gone, or wait until they send. A firewall that checks sequence"
+          + " numbers, such as pf, drops the prompt: give its rule sloppy state, or give the"
+          + " clients TCP keepalive";
+
+  /** Why clients are woken, with the words for the log. */
+  enum Cause {
+    DEAD("to the dead node "),
+    /** Like {@link #DEAD}, but other nodes get some of the replies. */
+    DEAD_SHARED("to the dead node "),
+    FORMER("to the former owner "),
+    OWN("that this node has given up"),
+    LOCAL("from programs on this host");
+
+    final String words;
+
+    Cause(String words) {
+      this.words = words;
+    }
+  }
 
   final Waking waking;
 
-  /** Null at the end of this node's own drain. */
-  final @Nullable String deadNode;
+  final Cause cause;
+
+  /** The node that had the connections; empty where the cause names none. */
+  final String node;
 
   private final SegmentSender sender = new SegmentSender();
   private @Nullable ReplyCapture capture;
   private int failures;
   private String failure = "";
 
-  WakeJob(Waking waking, @Nullable String deadNode) {
+  WakeJob(Waking waking, Cause cause, String node) {
     this.waking = waking;
-    this.deadNode = deadNode;
+    this.cause = cause;
+    this.node = node;
     try {
       if (!waking.captured().isEmpty()) {
         capture = new ReplyCapture(waking.captured(), waking.flows());
@@ -62,7 +85,7 @@ final class WakeJob implements AutoCloseable {
     }
     for (Segments.Received segment : segments) {
       try {
-        if (segment.syn()) {
+        if (segment.syn() || segment.rst()) {
           waking.spare(segment.ip(), segment.flow());
         } else if (waking.acknowledged(segment.ip(), segment.flow())) {
           sender.reset(segment);
@@ -73,9 +96,19 @@ final class WakeJob implements AutoCloseable {
     }
   }
 
-  private void failed(String what, IOException cause) {
+  private void failed(String what, IOException error) {
     failures++;
-    failure = what + ": " + cause.getMessage();
+    failure = what + ": " + error.getMessage();
+  }
+
+  /**
+   * Returns how many clients may still wait. Silence means that only if this node would have seen
+   * every reply, and if the list had no connections that were closed long ago.
+   */
+  int unanswered() {
+    return cause == Cause.DEAD && capture != null && waking.isRecent()
+        ? waking.tickled() - waking.answered()
+        : 0;
   }
 
   @Override
@@ -84,16 +117,24 @@ final class WakeJob implements AutoCloseable {
     if (capture != null) {
       capture.close();
     }
-    LOG.atLevel(failures == 0 ? Level.INFO : Level.WARN)
-        .addKeyValue("event", "clients-woken")
-        .addKeyValue("connections", waking.tickled())
-        .addKeyValue("reset", waking.reset())
-        .log(
-            "prompted the clients of {} connections {}{}",
-            waking.tickled(),
-            deadNode == null
-                ? "at the end of a drain"
-                : "to the dead node " + deadNode + ", and reset " + waking.reset(),
-            failures == 0 ? "" : "; " + failures + " errors, the last: " + failure);
+    boolean few = unanswered() > waking.answered();
+    var entry =
+        LOG.atLevel(failures == 0 && !few ? Level.INFO : Level.WARN)
+            .addKeyValue("event", "clients-woken")
+            .addKeyValue("connections", waking.tickled())
+            .addKeyValue("reset", waking.reset());
+    String outcome = "";
+    if (capture != null) {
+      entry = entry.addKeyValue("answered", waking.answered());
+      outcome =
+          "; " + waking.answered() + " answered here, and the speaker reset " + waking.reset();
+    }
+    entry.log(
+        "prompted the clients of {} connections {}{}{}{}",
+        waking.tickled(),
+        cause.words + node,
+        outcome,
+        few ? FEW_ANSWERS : "",
+        failures == 0 ? "" : "; " + failures + " errors, the last: " + failure);
   }
 }

@@ -148,7 +148,7 @@ public final class NodeSamples {
         .problems(PROBLEMS)
         .diagnosis(DIAGNOSIS)
         .addresses(ADDRESSES)
-        .reset(new ConnectionsStatus.Reset(3, 5, 1, 7))
+        .reset(new ConnectionsStatus.Reset(3, 5, 1, 7, 2))
         .applications(ApplicationSamples.failing())
         .bgp(BgpFields.of(BgpSamples.full()))
         .build();

@@ -92,7 +92,7 @@ public final class Connections {
     this.health = health;
     peers = new PeerHolders(node, members);
     replicas = new Replicas(node, members, table, peers);
-    resets = new ResetRequests(peers);
+    resets = new ResetRequests(node, peers);
     hosts = new HostWatch(peers, silence);
   }
 
@@ -186,7 +186,7 @@ public final class Connections {
     if (Instants.hasCome(afterwardsNanos, nowNanos)) {
       afterwardsNanos = forwarding.isClaiming() ? nowNanos + AFTERWARDS_NANOS : Instants.NEVER;
       hosts.update(report, support, status.draining().keySet(), nowNanos, out);
-      prepareResets(out);
+      prepareResets(nowNanos, out);
       summarize();
     }
     return forwarding.gate.waiting();
@@ -214,7 +214,7 @@ public final class Connections {
       joining.addAll(drains.all().keySet());
     }
     drains.review(ips, ip -> obstacle(ip, nowNanos), nowNanos, out);
-    endLingering(nowNanos, out);
+    endLingering(nowNanos);
     if (!drains.all().equals(status.draining())) {
       status =
           new ConnectionStatus(
@@ -249,13 +249,9 @@ public final class Connections {
     afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
   }
 
-  private void endLingering(long nowNanos, StepEffects out) {
+  private void endLingering(long nowNanos) {
     drains.lingerWhile(ip -> isVacant(ip) && peers.isHeld(ip), nowNanos);
-    Set<ServiceIp> woken = drains.expire(nowNanos);
-    woken.removeAll(serving);
-    if (!woken.isEmpty() && support.resets()) {
-      out.send(new Effect.AskKernel(new KernelRequest.Wake(woken)));
-    }
+    drains.expire(nowNanos);
   }
 
   private boolean isVacant(ServiceIp ip) {
@@ -377,18 +373,16 @@ public final class Connections {
     return forwarding.covers(ip.ip()) && peers.isHeldByAbsent(ip);
   }
 
-  private void prepareResets(StepEffects out) {
-    List<KeptIp> held =
-        ips.values().stream()
-            .filter(it -> support.resets() && it.rule().reset())
-            .filter(it -> serving.contains(it.ip()) || drains.all().containsKey(it.ip()))
-            .toList();
-    resets.replicate(replicas.of(held, facts), out);
-    resets.followDeaths(
-        held.stream().map(KeptIp::ip).filter(serving::contains).toList(),
-        facts.keySet(),
-        permitHeld,
-        out);
+  private void prepareResets(long nowNanos, StepEffects out) {
+    List<KeptIp> kept =
+        ips.values().stream().filter(it -> support.resets() && it.rule().reset()).toList();
+    var state =
+        new ResetRequests.State(
+            kept, serving, drains.all().keySet(), assignment, routes, facts.keySet(), permitHeld);
+    resets.replicate(replicas.of(kept.stream().filter(state::holds).toList(), facts), out);
+    if (ready) {
+      updateNanos = Instants.earlier(updateNanos, resets.follow(state, nowNanos, out));
+    }
   }
 
   private void summarize() {

@@ -21,14 +21,24 @@ public sealed interface KernelRequest {
   /** Keep sending each member the connections of these IPs. Replaces the last request. */
   record Replicate(Map<MemberId, Set<ServiceIp>> replicas) implements KernelRequest {}
 
-  /** Reset the connections that a dead host had to these IPs, which this node serves. */
-  record Reset(String node, Set<ServiceIp> ips) implements KernelRequest {}
+  /**
+   * Reset the connections that a dead host had to these IPs, which this node serves.
+   *
+   * @param shared whether a router may send some clients' replies to other nodes
+   */
+  record Reset(String node, Set<ServiceIp> ips, boolean shared) implements KernelRequest {}
 
   /** The host answers again: reset no more of its connections. */
   record CancelReset(String node) implements KernelRequest {}
 
-  /** The drain time has passed: prompt this node's remaining clients to send a packet. */
+  /** This node has given the IPs up: prompt its remaining clients to send a packet. */
   record Wake(Set<ServiceIp> ips) implements KernelRequest {}
+
+  /** A live host has given up these IPs, which this node serves: wake its listed clients. */
+  record WakeFormer(String node, Set<ServiceIp> ips) implements KernelRequest {}
+
+  /** Some host has given the IPs up or died: prompt the programs on this host that use them. */
+  record WakeLocal(Set<ServiceIp> ips) implements KernelRequest {}
 
   /** The speaker stops. Each managed address with connections stays for so many seconds. */
   record KeepAddresses(Map<ServiceIp, Integer> seconds) implements KernelRequest {}

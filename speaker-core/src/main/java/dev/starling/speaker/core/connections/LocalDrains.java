@@ -182,17 +182,9 @@ final class LocalDrains {
     cutOffNanos.keySet().retainAll(draining.keySet());
   }
 
-  /** Ends the lingering that is over, and returns the IPs whose clients are to be woken. */
-  Set<ServiceIp> expire(long nowNanos) {
-    Set<ServiceIp> woken = new HashSet<>();
-    lingering.forEach(
-        (ip, it) -> {
-          if (it.wakes && Instants.hasCome(it.untilNanos, nowNanos)) {
-            woken.add(ip);
-          }
-        });
+  /** Ends the lingering that is over. */
+  void expire(long nowNanos) {
     lingering.values().removeIf(it -> Instants.hasCome(it.untilNanos, nowNanos));
-    return woken;
   }
 
   long deadlineNanos() {

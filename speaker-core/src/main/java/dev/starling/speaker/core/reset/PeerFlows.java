@@ -151,6 +151,12 @@ final class PeerFlows {
     copies.values().removeIf(copy -> copy.isOld(nowNanos) && copy.expiryNanos != Instants.NEVER);
   }
 
+  /** Takes out the IP's copy, unless the node still sends it. */
+  @Nullable Copy removeEnded(ServiceIp ip) {
+    Copy copy = copies.get(ip);
+    return copy == null || copy.expiryNanos == Instants.NEVER ? null : copies.remove(ip);
+  }
+
   boolean has(ServiceIp ip, byte[] flow) {
     Copy copy = copies.get(ip);
     return copy != null && copy.table.find(flow) >= 0;

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 /** Sends this node's connections to its replicas, and keeps the lists that other nodes send. */
 public final class Replication {
@@ -174,12 +176,26 @@ public final class Replication {
 
   /** Takes a dead node's connections to {@code ips} out of its list, to wake their clients. */
   public Waking takeOver(String node, Set<ServiceIp> ips, long nowNanos) {
+    long hash = MemberId.hash(node);
+    return take(
+        hash,
+        hasSpeaker(hash) ? Set.of() : ips,
+        (ip, flow) -> hasSpeaker(hash) || isListed(ip, flow),
+        nowNanos);
+  }
+
+  /** Like {@link #takeOver}, for a host that lives on, but has given these IPs up. */
+  public Waking takeOverFormer(String node, Set<ServiceIp> ips, long nowNanos) {
+    return take(MemberId.hash(node), ips, this::isListed, nowNanos);
+  }
+
+  private Waking take(
+      long node, Set<ServiceIp> ips, BiPredicate<ServiceIp, byte[]> mayBeAlive, long nowNanos) {
     Map<ServiceIp, FlowTable> tables = new HashMap<>();
     Set<ServiceIp> fresh = new HashSet<>();
-    long hash = MemberId.hash(node);
-    PeerFlows dead = peers.get(hash);
+    PeerFlows peer = peers.get(node);
     for (ServiceIp ip : ips) {
-      PeerFlows.Copy copy = dead == null || dead.member() != null ? null : dead.copies.remove(ip);
+      PeerFlows.Copy copy = peer == null ? null : peer.removeEnded(ip);
       if (copy != null) {
         tables.put(ip, copy.table);
         if (!copy.isOld(nowNanos)) {
@@ -187,34 +203,38 @@ public final class Replication {
         }
       }
     }
-
-    return new Waking(tables, fresh, kernel, (ip, flow) -> mayBeAlive(hash, ip, flow), nowNanos);
+    return new Waking(tables, tables.keySet(), fresh, kernel, mayBeAlive, nowNanos);
   }
 
-  /** Whether the node has returned, or a member lists the flow as its own. */
-  private boolean mayBeAlive(long node, ServiceIp ip, byte[] flow) {
-    for (PeerFlows peer : peers.values()) {
-      MemberId member = peer.member();
-      if (member != null && (member.node() == node || peer.has(ip, flow))) {
-        return true;
-      }
-    }
-    return false;
+  private boolean hasSpeaker(long node) {
+    PeerFlows peer = peers.get(node);
+    return peer != null && peer.member() != null;
+  }
+
+  /** Whether a member lists the flow as its own. */
+  private boolean isListed(ServiceIp ip, byte[] flow) {
+    return peers.values().stream().anyMatch(peer -> peer.member() != null && peer.has(ip, flow));
   }
 
   /** Lists this node's connections to {@code ips}, whose clients are only to be tickled. */
   public Waking abandon(Set<ServiceIp> ips, long nowNanos) {
+    return tickleOnly(each -> kernel.list(ips, false, each), nowNanos);
+  }
+
+  /** Returns a waking that sends no RST, for the flows that {@code listing} passes on. */
+  public Waking tickleOnly(Consumer<BiConsumer<ServiceIp, byte[]>> listing, long nowNanos) {
     Map<ServiceIp, FlowTable> tables = new HashMap<>();
     int[] room = {LISTED_MAX};
-    kernel.list(
-        ips,
-        false,
+    listing.accept(
         (ip, flow) -> {
           if (room[0]-- > 0) {
-            tables.computeIfAbsent(ip, _ -> new FlowTable(ip, salt)).add(flow, 0);
+            FlowTable table = tables.computeIfAbsent(ip, _ -> new FlowTable(ip, salt));
+            if (table.find(flow) < 0) {
+              table.add(flow, 0);
+            }
           }
         });
-    return new Waking(tables, Set.of(), kernel, (_, _) -> true, nowNanos);
+    return new Waking(tables, Set.of(), Set.of(), kernel, (_, _) -> true, nowNanos);
   }
 
   /** Returns how many connections this node's own list has. */

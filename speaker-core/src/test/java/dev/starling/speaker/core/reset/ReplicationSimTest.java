@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.reset.ReplicaNet.Node;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -223,6 +224,49 @@ class ReplicationSimTest {
     Waking waking = powerCut(2_300);
     heir.see(List.of(heir, owner));
     assertThat(resets(waking)).isEmpty();
+  }
+
+  @Test
+  void aLiveNodesListIsTakenOnlyAfterItHasGivenTheIpsUp() {
+    replicate(3);
+    assertThat(heir.replication.takeOverFormer(owner.name, ReplicaNet.IPS, net.now).size())
+        .isZero();
+    owner.replicateTo();
+    net.run(2_000);
+    Waking waking = heir.replication.takeOverFormer(owner.name, ReplicaNet.IPS, net.now);
+    waking.tick(100, (_, _) -> {}, net.now);
+    assertThat(resets(waking)).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void theRoundsGoOnWhileTheyBringAnswers() {
+    replicate(50);
+    net.kill(owner);
+    assertThat(wakeLimited(heir.takeOver(owner), 45, 10)).isEqualTo(45);
+  }
+
+  @Test
+  void theRoundsEndAtADeadline() {
+    replicate(500);
+    net.kill(owner);
+    assertThat(wakeLimited(heir.takeOver(owner), 500, 1)).isEqualTo(120);
+  }
+
+  /** Only the first flows answer, and only so many in a second. Returns how many were reset. */
+  private int wakeLimited(Waking waking, int answering, int limit) {
+    Set<Integer> closed = new HashSet<>();
+    List<Integer> tickled = new ArrayList<>();
+    while (waking.tick(1_000, (_, it) -> tickled.add(ByteBuffer.wrap(it).getInt()), net.now)) {
+      tickled.removeIf(it -> it >= answering || closed.contains(it));
+      tickled.stream()
+          .limit(limit)
+          .filter(it -> waking.acknowledged(ReplicaNet.ip(it), ReplicaNet.flow(it)))
+          .forEach(closed::add);
+      tickled.clear();
+      net.run(1_000);
+    }
+    assertThat(waking.answered()).isEqualTo(closed.size());
+    return closed.size();
   }
 
   @Test

@@ -41,6 +41,7 @@ public record ConnectionsStatus(
    * @param replicated in the lists that this node keeps for others
    * @param overflow missing from either for want of room
    * @param woken whose clients this speaker has prompted since its start
+   * @param unanswered of those, the ones to a dead node whose clients did not answer
    */
-  public record Reset(int listed, int replicated, int overflow, long woken) {}
+  public record Reset(int listed, int replicated, int overflow, long woken, long unanswered) {}
 }
