@@ -98,10 +98,7 @@ public final class Netlink implements HostNetwork {
 
   @Override
   public void add(Lease lease, int seconds) throws IOException {
-    if (lease.device() != LOOPBACK && lease.ip() instanceof Inet4Address) {
-      // Otherwise the end of a subnet's first address deletes all later ones, the host's own too.
-      change(NetlinkRequests.promoteSecondaries(lease.device()), 0);
-    }
+    promoteSecondaries(lease);
     change(NetlinkRequests.add(lease, seconds, false), NetlinkException.EEXIST);
   }
 
@@ -112,7 +109,16 @@ public final class Netlink implements HostNetwork {
 
   @Override
   public void remove(Lease lease) throws IOException {
+    // A network manager may have reset the sysctl since the lease was added.
+    promoteSecondaries(lease);
     change(NetlinkRequests.remove(lease), NetlinkException.EADDRNOTAVAIL);
+  }
+
+  /* Otherwise the end of a subnet's first address deletes all later ones, the host's own too. */
+  private void promoteSecondaries(Lease lease) throws NetlinkException {
+    if (lease.device() != LOOPBACK && lease.ip() instanceof Inet4Address) {
+      change(NetlinkRequests.promoteSecondaries(lease.device()), 0);
+    }
   }
 
   NetlinkReply dump(byte[] request) throws NetlinkException {

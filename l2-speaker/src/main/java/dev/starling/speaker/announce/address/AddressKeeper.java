@@ -73,6 +73,7 @@ final class AddressKeeper {
   private SortedSet<String> refused = new TreeSet<>();
   private long requestNanos;
   private long renewedNanos;
+  private long movedNanos;
   private long sysctlLoggedNanos;
   private long confirmed;
   private boolean adopting;
@@ -89,6 +90,7 @@ final class AddressKeeper {
     this.clock = clock;
     readNanos = clock.getAsLong() - UNREADABLE_NANOS;
     renewedNanos = clock.getAsLong() - RENEW_MIN_NANOS;
+    movedNanos = renewedNanos;
     sysctlLoggedNanos = clock.getAsLong() - SYSCTL_LOG_NANOS;
   }
 
@@ -174,6 +176,9 @@ final class AddressKeeper {
       changed |= active && removeUnwanted(wish, now, obstacles);
       if (fresh && renew) {
         renew(wish, now, obstacles);
+      }
+      if (fresh && !wish.cards().isEmpty()) {
+        restoreOwnSource(wish, now);
       }
       describe(wish, changed ? HostSnapshot.read(host) : now, findings);
     } catch (IOException e) {
@@ -341,6 +346,25 @@ final class AddressKeeper {
             failures.remove(ip);
           }
         }
+      }
+    }
+  }
+
+  private void restoreOwnSource(HoldAddresses wish, HostSnapshot now) throws IOException {
+    // Each move causes another pass, so a kernel that keeps its order must not cause a busy loop.
+    if (wish.wanted().isEmpty() || clock.getAsLong() - movedNanos < RENEW_MIN_NANOS) {
+      return;
+    }
+    for (Address at : SourceOrder.ahead(host.addresses(), wish.wanted())) {
+      var ip = new ServiceIp(at.ip());
+      movedNanos = clock.getAsLong();
+      if (now.devices().containsKey(at.device())
+          && attempt(ip, () -> SourceOrder.moveBack(host, at, wish.lifetimeSeconds()))) {
+        log(
+            "address-added",
+            "moved {} behind the host's own address on {}",
+            ip,
+            now.nameOf(at.device()));
       }
     }
   }
