@@ -2,6 +2,7 @@ package dev.starling.speaker.cli.check;
 
 import dev.starling.speaker.config.ServiceSettings;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.config.health.Probe;
 import dev.starling.speaker.core.address.AddressMode;
 import java.nio.file.Files;
@@ -10,9 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds health checks and probes that are valid, but cannot work as they are meant to. */
+/**
+ * Finds health checks, probes and policies that are valid, but cannot work as they are meant to.
+ */
 final class CheckWarnings {
   private CheckWarnings() {}
 
@@ -23,12 +27,15 @@ final class CheckWarnings {
       ServiceSettings service = services.get(i);
       for (int k = 0; k < service.checks().size(); k++) {
         String path = "services[" + i + "].checks[" + k + "]: ";
-        Probe probe = service.checks().get(k).test().probe();
-        if (service.address() != AddressMode.NONE && aimsAt(probe, service)) {
+        Check.Test test = service.checks().get(k).test();
+        Probe probe = test.probe();
+        if (test.owner() == null
+            && service.address() != AddressMode.NONE
+            && aimsAt(probe, service)) {
           warnings.add(
               path
                   + "a node without the service IP on its own host checks the owner instead of"
-                  + " itself; check localhost or bind, or use exec");
+                  + " itself; check localhost or bind, or set when: owner");
         }
         Probe.Tls tls = probe instanceof Probe.Http http ? http.tls() : null;
         if (tls != null) {
@@ -41,6 +48,7 @@ final class CheckWarnings {
         }
       }
     }
+    warnings.addAll(uniqueInAPair(config));
     boolean pair = config.kubernetes() == null && config.peers().size() < 2;
     if (config.detection().hostProbe() && (pair || config.detection().observers() < 2)) {
       warnings.add(
@@ -52,6 +60,19 @@ final class CheckWarnings {
       warnings.add("detection.stallGrace: it has no effect unless it exceeds detection.timeout");
     }
     return warnings;
+  }
+
+  private static List<String> uniqueInAPair(SpeakerSettings config) {
+    boolean pair = config.kubernetes() == null && config.peers().size() == 1;
+    return IntStream.range(0, config.services().size())
+        .filter(i -> pair && config.services().get(i).unique())
+        .mapToObj(
+            i ->
+                "services["
+                    + i
+                    + "].policy: unique needs a quorum, which is both nodes of a pair, so the IPs go"
+                    + " silent when either node stops; add a third node, or use available")
+        .toList();
   }
 
   private static boolean aimsAt(Probe probe, ServiceSettings service) {

@@ -54,4 +54,46 @@ class CheckWarningsTest {
     assertThat(config.detection().stallGrace()).hasMillis(millis);
     assertThat(CheckWarnings.about(Path.of("starling.yaml"), config)).hasSize(warnings);
   }
+
+  @ParameterizedTest
+  @CsvSource({"'', 1", "', when: owner', 0"})
+  void aCheckOfTheServiceIpIsAWarningOnlyIfStandbysRunIt(String when, int warnings) {
+    String yaml =
+        """
+        node: n1
+        keyFile: key
+        peers: [{name: n1, address: 192.0.2.1}, {name: n2, address: 192.0.2.2}]
+        services:
+          - name: web
+            ips: [192.0.2.100]
+            address: owner
+            onClaim: [/bin/true]
+            onRelease: [/bin/true]
+            checks: [{tcp: '192.0.2.100:80'%s}]
+        """
+            .formatted(when);
+    assertThat(CheckWarnings.about(Path.of("starling.yaml"), Configs.extended(yaml)))
+        .hasSize(warnings)
+        .allMatch(each -> each.contains("when: owner"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2,unique,1", "3,unique,0", "2,available,0"})
+  void uniqueInAPairIsAWarning(int nodes, String policy, int warnings) {
+    String peers =
+        IntStream.rangeClosed(1, nodes)
+            .mapToObj(i -> "{name: n" + i + ", address: 192.0.2." + i + "}")
+            .collect(Collectors.joining(", "));
+    String yaml =
+        """
+        node: n1
+        keyFile: key
+        peers: [%s]
+        services: [{name: web, ips: [192.0.2.100], policy: %s}]
+        """
+            .formatted(peers, policy);
+    assertThat(CheckWarnings.about(Path.of("starling.yaml"), Configs.extended(yaml)))
+        .hasSize(warnings)
+        .allMatch(each -> each.startsWith("services[0].policy: unique needs a quorum"));
+  }
 }
