@@ -324,17 +324,25 @@ final class IpExplainer {
     facts.values().stream()
         .flatMap(it -> it.drains().stream())
         .forEach(it -> byNode.merge(it.node(), it, (a, b) -> a.progress() == null ? b : a));
-    byNode.forEach((node, drain) -> details.add(node + " still serves " + served(drain) + "."));
+    byNode.forEach((node, drain) -> details.add(node + " " + served(drain) + "."));
   }
 
   private String served(Drain drain) {
     var progress = drain.progress();
     if (progress == null) {
-      return "any open connections to " + ip + (drain.absent() ? ", without a speaker" : "");
+      return "still serves any open connections to "
+          + ip
+          + (drain.absent() ? ", without a speaker" : "");
     }
     String open = Objects.toString(progress.open(), "any");
-    return "%s open connection%s to %s; the drain ends in %s"
-        .formatted(open, open.equals("1") ? "" : "s", ip, Prose.age(progress.remainingMillis()));
+    String state =
+        switch (open) {
+          case "0" -> "has no open connection";
+          case "1" -> "still serves 1 open connection";
+          default -> "still serves " + open + " open connections";
+        };
+    return "%s to %s; the drain ends in %s"
+        .formatted(state, ip, Prose.age(progress.remainingMillis()));
   }
 
   private void disagreement() {

@@ -27,6 +27,15 @@ class ExplainerTest {
   }
 
   @Test
+  void aDrainWithoutConnectionsServesNothing() throws IOException {
+    SortedMap<String, IpFacts> facts = new TreeMap<>();
+    facts.put(
+        "n2", read("{'drains':[{'node':'n2','open':0,'remainingMillis':9000}]}", IpFacts.class));
+    assertThat(new IpExplainer("10.0.0.9", "n2", facts, List.of()).sentences())
+        .containsExactly("n2 has no open connection to 10.0.0.9; the drain ends in 9 s.");
+  }
+
+  @Test
   void aDampedNodeIsNamedWithTheDelayThatEndsLast() throws IOException {
     String n2 = "{'node':'n2','failures':3,'delayMillis':10000,'remainingMillis':6200}";
     String shorter =
