@@ -77,6 +77,14 @@ spec:
           annotations:
             summary: A stranger claims a service IP on {{ $labels.link }} of {{ $labels.node }}
             description: The log of that speaker has its MAC address ("claims our").
+        - alert: StarlingAddressConflict
+          expr: starling_problems{cause="address_conflict"} == 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: 'Another machine ({{ $labels.peer }}) uses a service IP of {{ $labels.node }}'
+            description: Clients may reach that machine instead of the service. `starling status` names the IP and the remedy.
         # Not noServableEndpoint, which is the Service's own matter, nor noIPAllocated: its
         # controller's.
         - alert: StarlingNotAnnounced
@@ -124,7 +132,7 @@ spec:
             description: It answers for nothing. docs/guides/troubleshooting.md says what each state means, and what to do.
         - alert: StarlingProblem
           # Other rules cover these causes. A node without a peer for some route may be intended.
-          expr: starling_problems{cause!~"settings_differ|bgp_session_down|bfd_down|bgp_route_unsent|assign_waiting|assign_failing|assign_contested|service_pending|pool_faulty|ip_kept"} == 1
+          expr: starling_problems{cause!~"address_conflict|settings_differ|bgp_session_down|bfd_down|bgp_route_unsent|assign_waiting|assign_failing|assign_contested|service_pending|pool_faulty|ip_kept"} == 1
           for: 2m
           labels:
             severity: warning

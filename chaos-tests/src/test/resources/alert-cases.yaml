@@ -106,6 +106,21 @@ tests:
             exp_annotations: {summary: 'A stranger claims a service IP on eth0 of n1'}
       - {alertname: StarlingStrangerClaims, eval_time: 17m, exp_alerts: []}
 
+  - name: another machine has an IP, and then leaves
+    interval: 1m
+    input_series:
+      - series: 'starling_problems{node="n1", cause="address_conflict", peer="02:00:00:00:00:99"}'
+        values: 1x9 stale
+    alert_rule_test:
+      - {alertname: StarlingAddressConflict, eval_time: 0m, exp_alerts: []}
+      - alertname: StarlingAddressConflict
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, node: n1, cause: address_conflict, peer: '02:00:00:00:00:99'}
+            exp_annotations: {summary: 'Another machine (02:00:00:00:00:99) uses a service IP of n1'}
+      - {alertname: StarlingProblem, eval_time: 5m, exp_alerts: []}
+      - {alertname: StarlingAddressConflict, eval_time: 11m, exp_alerts: []}
+
   - name: a stranger claims an IP before the first scrape
     interval: 1m
     input_series:

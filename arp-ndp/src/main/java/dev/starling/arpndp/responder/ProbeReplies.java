@@ -19,6 +19,8 @@ final class ProbeReplies {
   /** Several times the rate at which a link is probed. */
   private static final int REPLIES_PER_SECOND = 200;
 
+  private static final long SURVEY_NANOS = 1_000_000_000L;
+
   private record Targets(List<InetAddress> addresses, AddressIndex index) {
     Targets(Collection<InetAddress> addresses) {
       this(List.copyOf(addresses), new AddressIndex(addresses.toArray(InetAddress[]::new)));
@@ -28,8 +30,11 @@ final class ProbeReplies {
   private final Radar radar;
   private final LongSupplier clock;
   private final TokenBucket limit = new TokenBucket(REPLIES_PER_SECOND, TARGETS_MAX);
+  private final TokenBucket surveyLimit = new TokenBucket(REPLIES_PER_SECOND, REPLIES_PER_SECOND);
   private final SequencedSet<InetAddress> latest = new LinkedHashSet<>();
   private volatile Targets targets = new Targets(latest);
+  private volatile boolean surveying;
+  private volatile long surveyNanos;
 
   ProbeReplies(Radar radar, LongSupplier clock) {
     this.radar = radar;
@@ -44,6 +49,23 @@ final class ProbeReplies {
         latest.removeFirst();
       }
       targets = new Targets(latest);
+    }
+  }
+
+  void surveying(boolean begins) {
+    if (begins) {
+      surveyNanos = clock.getAsLong();
+    }
+    surveying = begins;
+  }
+
+  boolean isSurveying(long nowNanos) {
+    return surveying && nowNanos - surveyNanos < SURVEY_NANOS;
+  }
+
+  void surveyAnswered(InetAddress ip, long mac, long nowNanos) {
+    if (surveyLimit.take(nowNanos)) {
+      radar.probeAnswered(ip, new MacAddress(mac));
     }
   }
 

@@ -101,6 +101,15 @@ public final class Responder {
     replies.expect(neighbour);
   }
 
+  /**
+   * Begins or ends a survey, which lasts a second at most. Meanwhile a reply to this link about an
+   * owned IP goes to {@link Radar#probeAnswered}, and is no claim.
+   */
+  @Internal
+  public void surveying(boolean begins) {
+    replies.surveying(begins);
+  }
+
   /** Leaves the probes of peers unanswered as {@code next} says, from the next frame on. */
   @Internal
   public void defer(Deferral next) {
@@ -317,7 +326,9 @@ public final class Responder {
       return;
     }
     long now = clock.getAsLong();
-    if (table.isService(number)) {
+    if (statement == Statement.TO_US && table.isOwned(number) && replies.isSurveying(now)) {
+      replies.surveyAnswered(table.address(number), mac, now);
+    } else if (table.isService(number)) {
       radar.foreignClaim(table.address(number), table.isOwned(number), mac, statement, now);
     }
     if (statement == Statement.TO_US && table.isWitness(number)) {

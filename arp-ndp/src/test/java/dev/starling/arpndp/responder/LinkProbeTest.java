@@ -17,13 +17,17 @@ class LinkProbeTest {
   private static final MacAddress PEER = ReferenceTable.ASKER;
 
   private final List<String> replies = new ArrayList<>();
+  private final List<MacAddress> claims = new ArrayList<>();
+  private long nanos;
   private final Responder responder =
       new Responder(
-          () -> 0,
+          () -> nanos,
           () -> Long.MAX_VALUE,
           new Radar() {
             @Override
-            public void foreignClaim(InetAddress ip, MacAddress claimant, boolean states) {}
+            public void foreignClaim(InetAddress ip, MacAddress claimant, boolean states) {
+              claims.add(claimant);
+            }
 
             @Override
             public void witnessHeard(InetAddress witness) {}
@@ -54,6 +58,28 @@ class LinkProbeTest {
 
     IntStream.range(0, 1_000).forEach(_ -> respond(FramesToUs.answer(neighbour, PEER)));
     assertThat(replies).as("a flood").hasSize(ProbeReplies.TARGETS_MAX);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAReplyToASurveyIsNoClaim(boolean ipv6) {
+    InetAddress ip = targetOf(ipv6);
+    responder.surveying(true);
+    respond(FramesToUs.answer(ip, PEER));
+    assertThat(claims).isEmpty();
+    respond(Announcements.frames(ip, PEER).getFirst());
+    assertThat(claims).as("an announcement").hasSize(1);
+
+    nanos += 1_000_000_000L;
+    respond(FramesToUs.answer(ip, PEER));
+    assertThat(claims).as("a late reply").hasSize(2);
+
+    nanos += 1_000_000_000L;
+    responder.surveying(true);
+    responder.surveying(false);
+    respond(FramesToUs.answer(ip, PEER));
+    assertThat(claims).as("a reply to a duplicate address probe").hasSize(3);
+    assertThat(replies).containsExactly(ip.getHostAddress() + " at " + PEER);
   }
 
   @ParameterizedTest

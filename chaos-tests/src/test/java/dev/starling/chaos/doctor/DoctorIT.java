@@ -2,6 +2,7 @@ package dev.starling.chaos.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
@@ -17,6 +18,9 @@ import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +83,15 @@ final class DoctorIT {
     doctor(third).has("announcers", "failure", heir + " (" + Plan.macOf(heir), "not the owner");
     sh(heir, sick.has("kernel-arp", "failure", ipv4(), "arp_ignore is 0"));
     sh(heir, sick.has("rp-filter", "warning", "eth0", "up.7"));
+    awaitConflict(true);
+    doctor(owner).has("announcers", "failure", "Another machine", Plan.macOf(Plan.STRANGER));
+    Patience.await(
+        "a finding in a standby's verdict",
+        LIMIT,
+        () -> verdict(heir).contains("address_conflict"),
+        () -> verdict(heir));
+    assertThat(Ledger.page(lab, owner, "/metrics"))
+        .contains("{cause=\"address_conflict\",peer=\"" + Plan.macOf(Plan.STRANGER) + "\"} 1");
     sh(STRANGER, "ip link set eth0 down");
     // Strict filtering is harmless where the replies leave by the same link.
     sh(third, "sysctl -w net.ipv4.conf.all.rp_filter=1");
@@ -91,6 +104,7 @@ final class DoctorIT {
       well.passes("speaker", "capabilities", "addresses", "kernel-arp", "rp-filter", "announcers");
       well.passes("peer-path", "peer-clock", "peer-key", "settings");
     }
+    awaitConflict(false);
   }
 
   @Test
@@ -259,6 +273,15 @@ final class DoctorIT {
     }
   }
 
+  private String verdict(String node) {
+    try {
+      String page = Ledger.page(lab, node, "/api/cluster");
+      return new ObjectMapper().readTree(page).path("verdict").toString();
+    } catch (IOException | LabException | UncheckedIOException e) {
+      return e.toString();
+    }
+  }
+
   private String ipv4() {
     return lab.plan().ipv4();
   }
@@ -267,6 +290,30 @@ final class DoctorIT {
     lab.network().attach(STRANGER, Plan.STRANGER);
     sh(STRANGER, "ip address add " + ipv4() + "/32 dev eth0");
     sh(STRANGER, "ip address add " + lab.plan().ipv6() + "/128 dev eth0 nodad");
+    // One datagram from each IP spares the test the wait for the owner's next sweep.
+    sendAsStranger(ipv4(), Plan.ipv4Of(owner));
+    sendAsStranger(lab.plan().ipv6(), Plan.ipv6Of(Plan.number(owner)));
+  }
+
+  private void sendAsStranger(String from, String to) {
+    lab.network()
+        .node(STRANGER)
+        .call(
+            () -> {
+              try (var socket = new DatagramSocket(new InetSocketAddress(from, 0))) {
+                socket.send(new DatagramPacket(new byte[1], 1, new InetSocketAddress(to, 9)));
+              }
+              return true;
+            });
+  }
+
+  private void awaitConflict(boolean reported) {
+    String both = "uses " + ipv4() + ", " + lab.plan().ipv6() + " on eth0";
+    Patience.await(
+        reported ? "the owner reports the stranger" : "the report ends",
+        Duration.ofMinutes(1),
+        () -> status(owner).contains(reported ? both : "\"problems\":[]"),
+        () -> status(owner));
   }
 
   /** Returns a copy of the third node's settings with one change. */

@@ -137,7 +137,7 @@ final class AlertRulesTest {
     List<String> causes = new ArrayList<>(words(FlightRecord.Cause.values()));
     causes.addAll(List.of("settings_differ", "bgp_session_down", "bfd_down", "bgp_route_unsent"));
     causes.addAll(List.of("assign_waiting", "assign_failing", "assign_contested"));
-    causes.addAll(List.of("service_pending", "pool_faulty", "ip_kept"));
+    causes.addAll(List.of("service_pending", "pool_faulty", "ip_kept", "address_conflict"));
     Stream.of(Finding.Cause.values()).map(Finding.Cause::word).forEach(causes::add);
     return causes;
   }

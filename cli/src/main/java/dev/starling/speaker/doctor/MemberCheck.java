@@ -85,6 +85,7 @@ public final class MemberCheck {
           Topic.SETTINGS;
       case "kube_proxy_arp" -> Topic.KERNEL_ARP;
       case "rp_filter_strict" -> Topic.RP_FILTER;
+      case "address_conflict" -> Topic.ANNOUNCERS;
       case "address_denied" -> Topic.CAPABILITIES;
       case String key when key.startsWith("key_") -> Topic.PEER_KEY;
       case String bgp when bgp.matches("(bgp|bfd|frr|fast_withdrawal)_.*") -> Topic.BGP;

@@ -58,6 +58,7 @@ import dev.starling.speaker.report.node.BindLinkProblems;
 import dev.starling.speaker.report.node.GraceFilter;
 import dev.starling.speaker.report.node.HostProbeMonitor;
 import dev.starling.speaker.report.node.NoteReporter;
+import dev.starling.speaker.report.node.OwnCardFilter;
 import dev.starling.speaker.report.node.ProblemMonitor;
 import dev.starling.speaker.report.node.ProgressDeadline;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
@@ -279,7 +280,7 @@ final class RunningSpeaker {
   private List<Supplier<List<Problem>>> problemSources(SpeakerSettings config) {
     return List.of(
         deadline,
-        () -> loop.diagnosis().problems(),
+        new OwnCardFilter(() -> loop.diagnosis().problems()),
         new GraceFilter(
             new BindLinkProblems(config.bind(), membership::problems),
             () -> loop.diagnosis().graces()),

@@ -107,6 +107,7 @@ public final class EffectExecutor {
         case Effect.Send send -> membership.send(send.to(), PeerMessage.encode(send.message()));
         case Effect.AskWitness(String link) -> ports.askWitness(link);
         case Effect.Ask ask -> ports.ask(ask.link(), ask.ips());
+        case Effect.Survey survey -> ports.survey(survey);
         case Effect.ProbeLink probe -> ports.probe(probe);
         case Effect.Defer defer -> ports.defer(defer);
         case Effect.DemandQuorum request -> membership.demandQuorum(request.demand());

@@ -29,6 +29,9 @@ public interface LinkOutput {
   /** Probes a link for hosts that answer for these IPs. */
   void ask(String link, List<ServiceIp> ips);
 
+  /** Probes a link for other machines that have owned IPs. */
+  void survey(Effect.Survey survey);
+
   /** Sends one probe of a link check. */
   void probe(Effect.ProbeLink probe);
 

@@ -70,7 +70,12 @@ public final class SpeakerMetrics {
       case Note.Suspected suspected -> counters.add(Metrics.SUSPICIONS, 1);
       case Note.Claimed claimed -> counters.add(Metrics.CLAIMS, 1, word(claimed.cause()));
       case Note.Released released -> counters.add(Metrics.RELEASES, 1);
-      case Note.Failover(FlightRecord flight) -> flights.add(flight);
+      case Note.Failover(FlightRecord flight) -> {
+        // A first announcement replaces no owner.
+        if (!flight.from().isEmpty()) {
+          flights.add(flight);
+        }
+      }
       case Note.PermitChanged changed -> counters.add(Metrics.PERMIT_LOST, changed.held() ? 0 : 1);
       case Note.LinkChanged changed -> links.changed(changed.link(), changed.usable());
       case Note.ConflictHeard conflict -> links.conflict(conflict.link());

@@ -8,6 +8,7 @@ import dev.starling.speaker.PageTable;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.announce.bgp.observe.BgpFields;
 import dev.starling.speaker.announce.bgp.observe.BgpSamples;
+import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.metrics.MetricSources.Count;
@@ -273,6 +274,15 @@ class SpeakerMetricsTest {
         .contains(
             "starling_lost_total{kind=\"ForeignClaim\"} 0.0",
             "starling_lost_total{kind=\"Note\"} 3.0");
+  }
+
+  @Test
+  void aFirstAnnouncementIsNoFailover() {
+    var first =
+        new FlightRecord(
+            FlightRecord.Cause.RETURN, "", "n1", "1", List.of(), 1, 0, 0, 0, 5, 900_000);
+    metrics.note(new Note.Failover(first));
+    assertThat(metrics.scrape()).doesNotContain("starling_failover_");
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.starling.speaker.core.bgp.BgpAdvertiser;
 import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.connections.Connections;
 import dev.starling.speaker.core.damping.FailbackDamping;
+import dev.starling.speaker.core.l2.L2Advertiser;
 import dev.starling.speaker.core.linkcheck.LinkChecks;
 import dev.starling.speaker.core.ownership.HeadStart;
 import dev.starling.speaker.core.placement.Placement;
@@ -51,10 +52,11 @@ record DescriptionFields(
     return field == null ? 0 : field.size();
   }
 
-  /** Returns what these parts, and the two without a field of their own, have found. */
-  Diagnosis diagnosis(UniqueGuard guard, EvenSpread spread) {
+  /** Returns what these parts, and the three without a field of their own, have found. */
+  Diagnosis diagnosis(UniqueGuard guard, EvenSpread spread, L2Advertiser l2) {
     List<Problem> problems = new ArrayList<>(linkChecks.problems());
     Stream.of(
+            l2.problems(),
             placement.problems(),
             spread.problems(),
             bgp.problems(),

@@ -88,6 +88,13 @@ public sealed interface Effect {
   record ProbeLink(String link, ServiceIp target, @Nullable MacAddress mac) implements Effect {}
 
   /**
+   * Probe for other machines that have these owned IPs. A reply arrives as {@link
+   * Event.ProbeAnswered}, so it is no claim and causes no defence.
+   */
+  @Internal
+  record Survey(String link, List<ServiceIp> ips) implements Effect {}
+
+  /**
    * From now on, leave the peers' probes for these IPs unanswered, and probe for them without a
    * source address. A peer that can serve them then claims them, although the two share no view.
    *

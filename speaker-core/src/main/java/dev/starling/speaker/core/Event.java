@@ -264,7 +264,10 @@ public sealed interface Event {
   @Internal
   record BondPortsChanged(Set<MacAddress> macs) implements Event {}
 
-  /** The target of an {@link Effect.ProbeLink} has replied from {@code mac}. */
+  /**
+   * The target of an {@link Effect.ProbeLink} or {@link Effect.Survey} has replied from {@code
+   * mac}.
+   */
   @Internal
   record ProbeAnswered(String link, ServiceIp target, MacAddress mac) implements Event {}
 

@@ -361,7 +361,7 @@ public final class Speaker {
   /** Returns what the link checks and the comparison of the files have found. */
   @Internal
   public Diagnosis diagnosis() {
-    return fields.diagnosis(guard, spread);
+    return fields.diagnosis(guard, spread, l2);
   }
 
   /** Returns, for each capability of this build, the members that lack it. */
@@ -561,6 +561,7 @@ public final class Speaker {
     ownership.place(placement.standings());
     stale.update(facts, nowNanos, out);
     ownership.resume(restarts.isResuming());
+    ownership.stands(own.wanted().settled());
     ownership.guard(guard.verdict(), guard.isSparse());
     Assignment assignment = ownership.reconcile(group, nowNanos, out);
     var unforwarded = connections.elected(assignment, facts, drainState.isLeaving(), nowNanos, out);

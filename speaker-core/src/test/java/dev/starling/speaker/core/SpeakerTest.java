@@ -219,7 +219,10 @@ class SpeakerTest {
     hand.runMillis(9999);
     assertThat(hand.step(new Event.ForeignClaim(OURS, ETH0, MAC, true))).isEmpty();
     hand.after(1);
-    assertThat(hand.last).as("the same once more, against the late claim").hasSize(2);
+    assertThat(hand.last)
+        .filteredOn(effect -> !(effect instanceof Effect.Survey))
+        .as("the same once more, against the late claim")
+        .hasSize(2);
     assertThat(hand.step(new Event.ForeignClaim(OURS, ETH0, MAC, true))).isEmpty();
     assertThat(hand.step(new Event.ForeignClaim(THEIRS, ETH0, MAC, true))).as("not ours").isEmpty();
     assertThat(hand.step(new Event.ForeignClaim(OURS, "eth1", MAC, true))).as("not here").isEmpty();

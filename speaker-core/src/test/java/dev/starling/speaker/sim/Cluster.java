@@ -356,6 +356,7 @@ final class Cluster {
           links.requireConfigured(node, asked);
           segment.ask(node, asked);
         }
+        case Effect.Survey survey -> segment.survey(node, survey);
         case Effect.ProbeLink probe -> network.probe(node, probe);
         case Effect.Defer defer -> node.deferred = defer.ips();
         case Effect.DemandQuorum(var demand) -> demand(node, demand);

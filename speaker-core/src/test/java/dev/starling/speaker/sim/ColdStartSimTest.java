@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.Rendezvous;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.Note;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +34,23 @@ class ColdStartSimTest {
     List<String> names = cluster.nodes.stream().map(node -> node.name).toList();
     cluster.ips.forEach(ip -> owners.put(ip, Rendezvous.order(ip, names).getFirst()));
     cluster.timing = SimNode.Timing.standard().withSettle(MINUTE_NANOS);
+    List<String> moves = new ArrayList<>();
+    cluster.afterStep =
+        (_, effects) -> {
+          for (Effect effect : effects) {
+            if (effect instanceof Effect.Tell(Note.Failover(var flight))
+                && !flight.from().isEmpty()) {
+              moves.add(flight.from() + " to " + flight.to());
+            }
+          }
+        };
     cluster.delayMaxNanos = random.nextLong(MS, 60 * MS);
     for (int index = 0; index < cluster.nodes.size(); index++) {
       int each = index;
       cluster.timeline.in(random.nextLong(3_000 * MS), () -> cluster.start(each));
     }
     cluster.runMillis(8_000);
+    assertThat(moves).as("reported failovers").isEmpty();
 
     for (ServiceIp ip : cluster.ips) {
       assertThat(answering(cluster, ip)).as("%s", ip).containsExactly(owners.get(ip));

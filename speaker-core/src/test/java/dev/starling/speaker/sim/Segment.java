@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import dev.starling.arpndp.responder.Radar;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,12 @@ import java.util.TreeSet;
 
 /** The layer 2 segment: frames that ask, answer and announce, whatever becomes of datagrams. */
 final class Segment {
+  /** The MAC address of a machine outside the cluster. */
+  static final MacAddress STRANGER = new MacAddress(0x02ffffffff01L);
+
+  /** The IPs that this machine answers for. It announces none. */
+  final Set<ServiceIp> strangerHas = new TreeSet<>();
+
   private final Cluster cluster;
   private final SplittableRandom random;
   private final List<String> macs = new ArrayList<>();
@@ -63,6 +70,30 @@ final class Segment {
             });
       }
     }
+  }
+
+  /** The stranger, and each node or kernel that has one of the IPs, replies to {@code asker}. */
+  void survey(SimNode asker, Effect.Survey survey) {
+    for (ServiceIp ip : survey.ips()) {
+      if (strangerHas.contains(ip)) {
+        reply(asker, new Event.ProbeAnswered(survey.link(), ip, STRANGER));
+      }
+      for (SimNode other : cluster.nodes) {
+        if (other != asker
+            && other.linkUp
+            && cluster.faults.reaches(asker.index, other.index)
+            && cluster.faults.reaches(other.index, asker.index)
+            && (other.answers(ip, cluster.nowNanos())
+                || cluster.addresses.isOnCard(other.index, ip))) {
+          MacAddress mac = MacAddress.parse(macOf(other.index)).orElseThrow();
+          reply(asker, new Event.ProbeAnswered(survey.link(), ip, mac));
+        }
+      }
+    }
+  }
+
+  private void reply(SimNode asker, Event reply) {
+    cluster.timeline.in(100_000, () -> cluster.whenAwake(asker, () -> cluster.step(asker, reply)));
   }
 
   /** Everybody hears that {@code node} has {@code ips}. */

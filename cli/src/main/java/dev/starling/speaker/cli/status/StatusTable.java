@@ -476,6 +476,10 @@ public final class StatusTable {
   private void failovers(NodeStatus status) {
     Table table = new Table("FAILOVER", "FROM", "TO", "IPS", "AGO", "TOOK ms", "PHASES ms");
     for (var flight : status.failovers().reversed()) {
+      if (flight.from().isEmpty()) {
+        // A first announcement replaces no owner.
+        continue;
+      }
       String phases =
           flight.phases().stream()
               .map(phase -> phase.name() + " " + phase.millis())

@@ -308,6 +308,7 @@ public final class Port {
   void ask(List<ServiceIp> ips) {
     Link open = link;
     if (open != null) {
+      responder().surveying(false);
       Map<Boolean, List<InetAddress>> byDeferral =
           ips.stream().map(ServiceIp::address).collect(Collectors.partitioningBy(deferral::has));
       LinkInfo now = info;
@@ -316,6 +317,17 @@ public final class Port {
           (deferred, asked) ->
               questions(now, asked, sources(now, deferred ? List.of() : now.addresses()))
                   .forEach(frame -> open.send(frame, frame.length)));
+    }
+  }
+
+  /** Probes for owned IPs. A probe from 0.0.0.0 changes no cache, and Linux does not proxy it. */
+  void survey(List<ServiceIp> ips) {
+    Link open = link;
+    if (open != null) {
+      responder().surveying(true);
+      LinkInfo now = info;
+      questions(now, ips.stream().map(ServiceIp::address).toList(), sources(now, List.of()))
+          .forEach(frame -> open.send(frame, frame.length));
     }
   }
 

@@ -130,6 +130,14 @@ public final class PortTable implements LinkOutput {
   }
 
   @Override
+  public void survey(Effect.Survey survey) {
+    Port port = ports.get(survey.link());
+    if (port != null) {
+      port.survey(survey.ips());
+    }
+  }
+
+  @Override
   public void probe(Effect.ProbeLink probe) {
     Port port = ports.get(probe.link());
     if (port != null) {

@@ -3,6 +3,7 @@ package dev.starling.speaker.core.l2;
 import dev.starling.election.NodeFacts;
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.membership.Problem;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
@@ -56,6 +57,7 @@ public final class L2Advertiser implements Advertiser {
   private final PlannedMoves moves = new PlannedMoves();
   private final DrainHandover handover = new DrainHandover();
   private final Deference deference;
+  private final AddressConflicts conflicts;
   private SortedSet<String> deadLinks = Collections.emptySortedSet();
 
   private @Nullable Plan plan;
@@ -98,12 +100,22 @@ public final class L2Advertiser implements Advertiser {
     configuration = new LinkConfiguration(node);
     announcer = new Announcer(seed);
     deference = new Deference(members);
+    conflicts = new AddressConflicts(node, this::isOfTheCluster);
     probe = new DuplicateAddressProbe(seed, listening);
   }
 
   /** Returns how many IPs are not claimed because a host outside the group answers for them. */
   public int answeredElsewhere() {
     return probe.held();
+  }
+
+  /** Returns the other machines that have an IP of this speaker. */
+  public List<Problem> problems() {
+    return conflicts.problems();
+  }
+
+  private boolean isOfTheCluster(String mac) {
+    return links.hasMac(mac) || members.claimant(mac) != null || deference.isPeer(mac);
   }
 
   /** Neither answers for nor announces these owned IPs, which wait for the kernel. */
@@ -135,6 +147,8 @@ public final class L2Advertiser implements Advertiser {
       case Event.LinkSeen(LinkState link) -> linkSeen(link, nowNanos, out);
       case Event.BondPortsChanged changed -> links.bondPorts(changed.macs());
       case Event.ForeignClaim claim -> foreignClaim(claim, nowNanos, out);
+      case Event.ProbeAnswered reply ->
+          sighted(reply.link(), reply.target(), reply.mac().toString(), nowNanos);
       default -> {}
     }
   }
@@ -206,11 +220,20 @@ public final class L2Advertiser implements Advertiser {
     links.siblingsOf(failed).forEach(sibling -> announcer.announceAgain(sibling, nowNanos));
   }
 
+  private void sighted(String name, ServiceIp ip, String mac, long nowNanos) {
+    LinkState link = links.get(name);
+    // On a general link without an address, a member cannot be told from another machine.
+    if (link != null && (link.addressed() || !link.general())) {
+      conflicts.heard(name, ip, mac, nowNanos);
+    }
+  }
+
   private void foreignClaim(Event.ForeignClaim claim, long nowNanos, StepEffects out) {
     LinkState link = links.get(claim.link());
     if (link == null || links.hasMac(claim.mac())) {
       return;
     }
+    sighted(claim.link(), claim.ip(), claim.mac(), nowNanos);
     MemberId member = members.claimant(claim.mac());
     // Members do not send the MACs of general links that have no IP address.
     boolean byMember = claim.states() && (member != null || (link.general() && !link.addressed()));
@@ -414,6 +437,9 @@ public final class L2Advertiser implements Advertiser {
       announcer.defendLate(draining, nowNanos).forEach(claim -> noteConflict(claim, out));
       announcer.due(nowNanos).forEach((link, due) -> out.frame(new Effect.Announce(link, due)));
     }
+    // Without a quorum the duplicate address probe asks, and the speaker yields to any reply.
+    boolean undisputed = permitHeld && !draining && !input.mustProbe();
+    conflicts.update(announcer.answers(), undisputed, nowNanos, out);
     sendProbes(nowNanos, out);
     noteAnsweredElsewhere(out);
   }
@@ -468,6 +494,7 @@ public final class L2Advertiser implements Advertiser {
   public long deadlineNanos() {
     long next = Instants.earlier(listening.when(probe.deadlineNanos()), moves.deadlineNanos());
     next = Instants.earlier(next, handover.deadlineNanos());
+    next = Instants.earlier(next, conflicts.deadlineNanos());
     return permitHeld ? Instants.earlier(next, announcer.deadlineNanos()) : next;
   }
 }

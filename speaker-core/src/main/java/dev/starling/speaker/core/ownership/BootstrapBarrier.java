@@ -58,6 +58,11 @@ public final class BootstrapBarrier {
     return over;
   }
 
+  /** Whether a member has settled, and waits for the others. */
+  boolean holdsBack(SortedMap<String, NodeFacts> facts) {
+    return !over && facts.values().stream().anyMatch(NodeFacts::settled);
+  }
+
   private static boolean isReady(NodeFacts of) {
     return of.settled() && !of.usableLinks().isEmpty();
   }

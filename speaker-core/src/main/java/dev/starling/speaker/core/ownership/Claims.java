@@ -35,9 +35,11 @@ final class Claims {
 
   private final String self;
 
+  private final FirstClaims first;
   private boolean resuming;
 
-  Claims(String self) {
+  Claims(String self, FirstClaims first) {
+    this.first = first;
     this.self = self;
   }
 
@@ -77,7 +79,9 @@ final class Claims {
           owned.put(ip, service);
           if (!self.equals(before.get(ip))) {
             String previous =
-                resuming ? null : before.getOrDefault(ip, ownership.lastOwnerBefore(ip));
+                resuming || first.has(ip)
+                    ? null
+                    : before.getOrDefault(ip, ownership.lastOwnerBefore(ip));
             previous = previous == null || onlyWon(previous, ip, ownership) ? null : previous;
             FlightRecord.Cause cause =
                 causeOf(previous, facts, gone, trigger, of -> ownership.isCutOff(of, ip));

@@ -27,6 +27,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,7 @@ public final class OwnershipReconciler {
   private final FencingDelay fencing;
   private final BootstrapBarrier bootstrap;
   private final DrainSuccessors successors;
+  private final FirstClaims firstClaims = new FirstClaims();
   private final Claims claims;
   private final LastOwners lastOwners;
   private final FailoverTracker failovers = new FailoverTracker();
@@ -85,6 +87,7 @@ public final class OwnershipReconciler {
   private Assignment assignment = Assignment.NONE;
   private UniqueGuard.Verdict guard = UniqueGuard.Verdict.FREE;
   private boolean ownsUnique;
+  private boolean stands;
 
   /** The IPs that the last election left free for their last owners. */
   private List<ServiceIp> deferred = List.of();
@@ -100,7 +103,7 @@ public final class OwnershipReconciler {
     this.table = table;
     this.node = node;
     this.advertisers = List.copyOf(advertisers);
-    claims = new Claims(node);
+    claims = new Claims(node, firstClaims);
     fencing = new FencingDelay(leaseNanos);
     bootstrap = new BootstrapBarrier(node);
     successors = new DrainSuccessors(node);
@@ -171,6 +174,11 @@ public final class OwnershipReconciler {
   /** Sets whether the IPs that this node claims were held for it, and so do not move. */
   public void resume(boolean held) {
     claims.resume(held);
+  }
+
+  /** Sets whether this speaker has told its peers that it has settled. */
+  public void stands(boolean settled) {
+    stands = settled;
   }
 
   /** Sets the health, preference and failback state of the nodes. */
@@ -261,6 +269,9 @@ public final class OwnershipReconciler {
     QuorumStatus quorum = group.quorum();
     fencing.update(quorum.majority(), nowNanos);
     bootstrap.update(group.facts(), group.established(), nowNanos);
+    if (bootstrap.isOver() && !stands) {
+      firstClaims.missed();
+    }
     long revisions = group.carryOver().revision();
     for (Advertiser advertiser : advertisers) {
       revisions += advertiser.revision();
@@ -312,6 +323,7 @@ public final class OwnershipReconciler {
     SortedSet<ServiceIp> without = table.linkless(input.facts());
     linkless = without.equals(linkless) ? linkless : without;
     Claims.Outcome outcome = claims.compare(before, table, input.facts(), gone, trigger);
+    followFirstClaims(input);
     assignment =
         new Assignment(
             assignment.election() + 1,
@@ -323,6 +335,19 @@ public final class OwnershipReconciler {
     failovers.retain(ip -> outcome.owned().containsKey(ip));
     failovers.claimed(outcome.claims(), node, epoch, viewNanos, nowNanos);
     outcome.notes().forEach(out::note);
+  }
+
+  private void followFirstClaims(Input input) {
+    NodeFacts self = input.facts().get(node);
+    if (self != null && self.settled() && !self.usableLinks().isEmpty()) {
+      firstClaims.elected(table.owners());
+    } else if (bootstrap.holdsBack(input.facts())) {
+      firstClaims.await(
+          table.wanted().values().stream()
+              .filter(want -> !bootstrap.isForAnotherNode(want, input.expectedFacts()))
+              .map(OwnerTable.Wanted::ip)
+              .collect(Collectors.toSet()));
+    }
   }
 
   private OwnerTable.Holder holder(Input input, MergeCarryOver carryOver) {

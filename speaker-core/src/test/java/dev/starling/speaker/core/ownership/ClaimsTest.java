@@ -31,7 +31,7 @@ class ClaimsTest {
 
   private final ServiceIp ip = ipOf("a", "b");
   private final OwnerTable ownership = new OwnerTable();
-  private final Claims claims = new Claims("a");
+  private final Claims claims = new Claims("a", new FirstClaims());
 
   @BeforeEach
   void planTwo() {

@@ -35,6 +35,7 @@ final class ReportedProblems {
   /** The fault is in an object of the cluster, or in a host that the message names. */
   private static final Set<String> NOT_THE_REPORTER =
       Set.of(
+          "address_conflict",
           "unique_needs_observers",
           "fast_withdrawal_waiting",
           "bgp_rejected",

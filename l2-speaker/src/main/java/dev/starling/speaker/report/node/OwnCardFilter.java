@@ -1,0 +1,53 @@
+package dev.starling.speaker.report.node;
+
+import dev.starling.arpndp.link.Interfaces;
+import dev.starling.arpndp.wire.MacAddress;
+import dev.starling.membership.Problem;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/** Drops address conflicts with this host's own cards. The core knows only the service links. */
+@Internal
+public final class OwnCardFilter implements Supplier<List<Problem>> {
+  private static final String CAUSE = "address_conflict";
+
+  private final Supplier<List<Problem>> source;
+  private final Supplier<Set<String>> ownMacs;
+  private List<String> judged = List.of();
+  private Set<String> own = Set.of();
+
+  public OwnCardFilter(Supplier<List<Problem>> source) {
+    this(source, OwnCardFilter::macsOfThisHost);
+  }
+
+  OwnCardFilter(Supplier<List<Problem>> source, Supplier<Set<String>> ownMacs) {
+    this.source = source;
+    this.ownMacs = ownMacs;
+  }
+
+  @Override
+  public List<Problem> get() {
+    List<Problem> all = source.get();
+    List<String> macs =
+        all.stream().filter(each -> each.cause().equals(CAUSE)).map(Problem::peer).toList();
+    if (!macs.equals(judged)) {
+      judged = macs;
+      own = macs.isEmpty() ? Set.of() : ownMacs.get();
+    }
+    return all.stream()
+        .filter(it -> !it.cause().equals(CAUSE) || !own.contains(it.peer()))
+        .toList();
+  }
+
+  private static Set<String> macsOfThisHost() {
+    return Interfaces.ethernet().stream()
+        .map(name -> Interfaces.read(name).mac())
+        .filter(Objects::nonNull)
+        .map(MacAddress::toString)
+        .collect(Collectors.toSet());
+  }
+}

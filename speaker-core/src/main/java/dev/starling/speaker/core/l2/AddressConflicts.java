@@ -1,0 +1,200 @@
+package dev.starling.speaker.core.l2;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.Effect;
+import dev.starling.speaker.core.StepEffects;
+import dev.starling.speaker.core.time.Instants;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Finds other machines that have an IP which this speaker answers for. A slow sweep probes each IP,
+ * because such a machine may never announce it. The result changes no decision.
+ */
+final class AddressConflicts {
+  private static final long ROUND_NANOS = 2_000_000_000L;
+
+  /** Before the first sweep, so that it follows the first announcements. */
+  private static final long FIRST_SWEEP_NANOS = 5_000_000_000L;
+
+  private static final long BETWEEN_SWEEPS_NANOS = 30_000_000_000L;
+
+  /** Longer than a handover from another program, or than a dead speaker's address lasts. */
+  private static final long CONFIRM_NANOS = 5_500_000_000L;
+
+  /** The unanswered rounds after which a machine is gone. */
+  private static final int SILENT_ROUNDS = 4;
+
+  /** The limit of a round's probes for the sweep, and that of the suspects. */
+  static final int BATCH = 16;
+
+  private record Place(String link, ServiceIp ip) {}
+
+  private record Holder(Place place, String mac) {}
+
+  private static final class Sighting {
+    final long firstNanos;
+    int silentRounds;
+    boolean confirmed;
+
+    Sighting(long nowNanos) {
+      firstNanos = nowNanos;
+    }
+  }
+
+  private final String node;
+  private final Predicate<String> isOfTheCluster;
+  private final Map<Holder, Sighting> suspects = new LinkedHashMap<>();
+  private final Deque<Place> sweep = new ArrayDeque<>();
+  private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
+  private long roundNanos = Instants.NEVER;
+  private long sweepNanos = Instants.NEVER;
+  private List<Problem> problems = List.of();
+
+  /** {@code isOfTheCluster} tests a MAC address. */
+  AddressConflicts(String node, Predicate<String> isOfTheCluster) {
+    this.node = node;
+    this.isOfTheCluster = isOfTheCluster;
+  }
+
+  /** Records that {@code mac} has claimed an IP, used it as a sender, or answered for it. */
+  void heard(String link, ServiceIp ip, String mac, long nowNanos) {
+    var holder = new Holder(new Place(link, ip), mac);
+    if (!isAnswered(holder.place()) || isOfTheCluster.test(mac)) {
+      return;
+    }
+    Sighting seen = suspects.get(holder);
+    if (seen != null) {
+      seen.silentRounds = 0;
+      if (!seen.confirmed && nowNanos - seen.firstNanos >= CONFIRM_NANOS) {
+        seen.confirmed = true;
+        describe();
+      }
+    } else if (suspects.size() < BATCH) {
+      suspects.put(holder, new Sighting(nowNanos));
+      roundNanos = Instants.earlier(roundNanos, nowNanos + ROUND_NANOS);
+    }
+  }
+
+  /**
+   * Sends the probes that are due.
+   *
+   * @param answered the IPs that this speaker answers for, by link
+   * @param mayProbe false while the speaker's claims are in doubt; what is known stays
+   */
+  void update(
+      SortedMap<String, SortedSet<ServiceIp>> answered,
+      boolean mayProbe,
+      long nowNanos,
+      StepEffects out) {
+    answers = answered;
+    if (suspects.keySet().removeIf(each -> !isAnswered(each.place()))) {
+      describe();
+    }
+    if (answers.isEmpty()) {
+      sweep.clear();
+      sweepNanos = Instants.NEVER;
+      roundNanos = Instants.NEVER;
+    } else if (sweepNanos == Instants.NEVER) {
+      sweepNanos = nowNanos + FIRST_SWEEP_NANOS;
+      roundNanos = sweepNanos;
+    } else if (Instants.hasCome(roundNanos, nowNanos)) {
+      if (mayProbe) {
+        probe(nowNanos, out);
+      }
+      boolean rests = suspects.isEmpty() && sweep.isEmpty();
+      roundNanos = nowNanos + ROUND_NANOS;
+      if (rests && sweepNanos - roundNanos > 0) {
+        roundNanos = sweepNanos;
+      } else if (rests && !mayProbe) {
+        roundNanos = nowNanos + BETWEEN_SWEEPS_NANOS;
+      }
+    }
+  }
+
+  private void probe(long nowNanos, StepEffects out) {
+    // A member's MAC addresses may become known after its frames.
+    if (suspects
+        .entrySet()
+        .removeIf(
+            each ->
+                each.getValue().silentRounds >= SILENT_ROUNDS
+                    || isOfTheCluster.test(each.getKey().mac()))) {
+      describe();
+    }
+    SortedMap<String, SortedSet<ServiceIp>> due = new TreeMap<>();
+    suspects.forEach(
+        (holder, seen) -> {
+          seen.silentRounds++;
+          add(holder.place(), due);
+        });
+    if (sweep.isEmpty() && Instants.hasCome(sweepNanos, nowNanos)) {
+      answers.forEach((link, ips) -> ips.forEach(ip -> sweep.add(new Place(link, ip))));
+    }
+    for (int i = 0; i < BATCH && !sweep.isEmpty(); i++) {
+      add(sweep.removeFirst(), due);
+      sweepNanos = nowNanos + BETWEEN_SWEEPS_NANOS;
+    }
+    due.forEach((link, ips) -> out.frame(new Effect.Survey(link, List.copyOf(ips))));
+  }
+
+  private void add(Place place, SortedMap<String, SortedSet<ServiceIp>> due) {
+    if (isAnswered(place)) {
+      due.computeIfAbsent(place.link(), _ -> new TreeSet<>()).add(place.ip());
+    }
+  }
+
+  private boolean isAnswered(Place place) {
+    SortedSet<ServiceIp> ips = answers.get(place.link());
+    return ips != null && ips.contains(place.ip());
+  }
+
+  private void describe() {
+    SortedMap<String, SortedMap<String, SortedSet<ServiceIp>>> byMac = new TreeMap<>();
+    suspects.forEach(
+        (holder, seen) -> {
+          if (seen.confirmed) {
+            add(holder.place(), byMac.computeIfAbsent(holder.mac(), _ -> new TreeMap<>()));
+          }
+        });
+    problems = byMac.entrySet().stream().map(it -> problem(it.getKey(), it.getValue())).toList();
+  }
+
+  private Problem problem(String mac, SortedMap<String, SortedSet<ServiceIp>> byLink) {
+    List<ServiceIp> ips =
+        byLink.values().stream().flatMap(SortedSet::stream).distinct().sorted().toList();
+    String named = ips.stream().limit(3).map(ServiceIp::text).collect(Collectors.joining(", "));
+    return new Problem(
+        "address_conflict",
+        mac,
+        "Another machine (%s) uses %s%s on %s, so clients may reach it instead of %s."
+            .formatted(
+                mac,
+                named,
+                ips.size() > 3 ? " and more IPs" : "",
+                String.join(" and ", byLink.keySet()),
+                node),
+        "Find that MAC address in the switch's table. Remove the IP from that machine and from DHCP"
+            + " pools, stop its announcer or ARP proxy, or change the service IP.");
+  }
+
+  /** Returns one problem for each MAC address. */
+  List<Problem> problems() {
+    return problems;
+  }
+
+  long deadlineNanos() {
+    return roundNanos;
+  }
+}

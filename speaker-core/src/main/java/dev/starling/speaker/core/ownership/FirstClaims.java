@@ -1,0 +1,34 @@
+package dev.starling.speaker.core.ownership;
+
+import dev.starling.election.ServiceIp;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The IPs that the peers leave free for this node while the group forms. The election gives them to
+ * a peer that settles earlier, but that peer never claims them, so they do not move.
+ */
+final class FirstClaims {
+  private final Set<ServiceIp> free = new HashSet<>();
+
+  /** Replaces the IPs, during the {@link BootstrapBarrier}. */
+  void await(Set<ServiceIp> ips) {
+    free.clear();
+    free.addAll(ips);
+  }
+
+  /** The peers have stopped waiting for this node, and serve the IPs themselves. */
+  void missed() {
+    free.clear();
+  }
+
+  /** Forgets the IPs that have an owner by an election in which this node took part. */
+  void elected(Map<ServiceIp, String> owners) {
+    free.removeIf(owners::containsKey);
+  }
+
+  boolean has(ServiceIp ip) {
+    return free.contains(ip);
+  }
+}
