@@ -185,6 +185,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "doctor.probe.KernelFiles", "the kernel's numbers, by patterns"),
           Map.entry(SPEAKER + "doctor.probe.ProcessProbe", "the kernel's numbers, by patterns"),
           Map.entry("dev.starling.frr.driver.KernelTopology", "the kernel's table of routes"),
+          Map.entry(SPEAKER + "serve.control.RingFile", "hands over to Json and HolderReport"),
           Map.entry(SPEAKER + "host.Account", "splits the lines of /etc/passwd"),
           Map.entry(SPEAKER + "apps.exec.Descendants", "the kernel's numbers of processes"),
           Map.entry(SPEAKER + "apps.exec.Output", "only shows the text"),

@@ -14,8 +14,15 @@ import java.util.Set;
  */
 public record Detour(
     String link, Set<ServiceIp> ips, int ttlMax, int firstTtl, List<Gateway> gateways) {
-  /** A neighbour that gets the packets with a TTL above {@code ttlAbove}, lowered by one. */
-  public record Gateway(int ttlAbove, ServiceIp address) {}
+  static final int TTL_ANY = 255;
+
+  /** A neighbour that gets the packets with a TTL in this range, lowered by one. */
+  public record Gateway(int ttlAbove, int ttlAtMost, ServiceIp address) {
+    /** A neighbour for every TTL above {@code ttlAbove}. */
+    public Gateway(int ttlAbove, ServiceIp address) {
+      this(ttlAbove, TTL_ANY, address);
+    }
+  }
 
   Family family() {
     return Family.of(ips.iterator().next());

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -180,11 +181,12 @@ public final class ForwardingTable implements AutoCloseable {
       each.get().ttlAbove(detour.ttlMax()).destinationIn(set).setTtl(detour.firstTtl()).proceed();
     }
     for (Detour.Gateway gateway : detour.gateways()) {
-      remote.get().ttlAbove(gateway.ttlAbove()).destinationIn(set).dup(gateway.address()).drop();
+      UnaryOperator<Rule> fits =
+          it -> it.ttlAbove(gateway.ttlAbove()).ttlAtMost(gateway.ttlAtMost()).destinationIn(set);
+      fits.apply(remote.get()).dup(gateway.address()).drop();
       // No route tells the link of such an IPv6 address. The host's own clients are then reset.
       if (!(gateway.address().isIpv6() && gateway.address().address().isLinkLocalAddress())) {
-        Rule own = local.get().ttlAbove(gateway.ttlAbove()).destinationIn(set);
-        own.dupByRoute(gateway.address()).drop();
+        fits.apply(local.get()).dupByRoute(gateway.address()).drop();
       }
     }
   }

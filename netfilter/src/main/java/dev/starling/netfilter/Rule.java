@@ -35,6 +35,7 @@ final class Rule {
   private static final int LOOKUP_INVERTED = 1;
   private static final int EQUAL = 0;
   private static final int UNEQUAL = 1;
+  private static final int AT_MOST = 3;
   private static final int GREATER = 4;
   private static final int DROP = 0;
   private static final int JUMP = -3;
@@ -168,6 +169,12 @@ final class Rule {
 
   Rule ttlAbove(int ttl) {
     return load(NETWORK_HEADER, family.ttl, 1).compare(GREATER, (byte) ttl);
+  }
+
+  Rule ttlAtMost(int ttl) {
+    return ttl >= Detour.TTL_ANY
+        ? this
+        : load(NETWORK_HEADER, family.ttl, 1).compare(AT_MOST, (byte) ttl);
   }
 
   Rule count() {

@@ -19,9 +19,9 @@ public record Outcome(
     findings = List.copyOf(findings);
   }
 
-  /** Whether it ran to its end without a finding that fails it. */
+  /** Whether it ran to its end without a finding. */
   public boolean passed() {
-    return error.isEmpty() && findings.stream().noneMatch(finding -> finding.rule().fails());
+    return error.isEmpty() && findings.isEmpty();
   }
 
   /** One line with the number of findings of each rule. */

@@ -45,8 +45,7 @@ final class Story {
           new Line(run.at(), "command", "%s %s (%s)".formatted(run.host(), command, run.reason())));
     }
     for (Finding finding : findings) {
-      String label = finding.rule().fails() ? "FINDING" : "note";
-      lines.add(new Line(finding.at(), label, finding.rule().words() + ": " + finding.text()));
+      lines.add(new Line(finding.at(), "FINDING", finding.rule().words() + ": " + finding.text()));
     }
     return lines.stream()
         .sorted(Comparator.comparingDouble(Line::at))

@@ -91,6 +91,11 @@ final class KernelHost {
   }
 
   Map<Hop, Set<ServiceIp>> hops(int size, @Nullable KernelHost next, @Nullable KernelHost tail) {
+    return hops(size, next, tail, tail);
+  }
+
+  Map<Hop, Set<ServiceIp>> hops(
+      int size, @Nullable KernelHost next, @Nullable KernelHost tail, @Nullable KernelHost onward) {
     String link = support().cards().firstKey();
     return IPS.stream()
         .collect(
@@ -100,7 +105,8 @@ final class KernelHost {
                         link,
                         size,
                         next == null ? null : next.address(ip.isIpv6()),
-                        tail == null ? null : tail.address(ip.isIpv6())),
+                        tail == null ? null : tail.address(ip.isIpv6()),
+                        onward == null ? null : onward.address(ip.isIpv6())),
                 Set::of));
   }
 

@@ -69,7 +69,13 @@ class KernelWorkerIT extends KernelCase {
                     .containsOnlyOnce("set hops"));
     assertThat(owner.worker.problems()).isEmpty();
 
-    owner.forward(owner.hops(2, ring.get(1), null));
+    KernelHost middle = ring.get(1);
+    middle.forward(middle.hops(2, owner, null, ring.getFirst()));
+    owner.forward(owner.hops(0, null, middle));
+    assertAlive(streams);
+
+    // Only a tail begins the chain, so the end of the ring does not lead onward.
+    owner.forward(owner.hops(2, middle, null, ring.getFirst()));
     assertReset(streams.subList(0, 2));
     assertAlive(streams.subList(2, 6));
   }

@@ -96,6 +96,11 @@ final class Applications {
     hooks.expectRestart();
   }
 
+  /** Sets whether the stop leaves the {@code onRelease} of draining IPs to the next speaker. */
+  void leaveDrains(boolean leave) {
+    hooks.leaveDrains(leave);
+  }
+
   /** Runs the remaining {@code onRelease} commands, after the speaker has fallen silent. */
   void finishStop() throws InterruptedException {
     hooks.stop(stopLimit());

@@ -456,6 +456,7 @@ final class RunningSpeaker {
     executor.runChecksBy(applications::rerun);
     executor.askKernelBy(kernel::ask);
     executor.askKernelBy(addresses::ask);
+    executor.askKernelBy(control::ask);
     executor.setRoutesBy(bgp::apply);
     executor.probeSourceBy(plans.monitor(queue::post));
     executor.restartBy(this::onRestart);
@@ -511,6 +512,7 @@ final class RunningSpeaker {
       addresses.expectRestart();
       bgp.beginRestart();
     } else {
+      applications.leaveDrains(restart);
       bgp.beginStop(RECONNECT_LIMIT.minusNanos(System.nanoTime() - beganNanos));
     }
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
@@ -538,6 +540,7 @@ final class RunningSpeaker {
     if (state != null && inForce.kubernetes() == null) {
       control.save(state);
     }
+    control.awaitStored();
     peers.close();
     resets.close();
     applications.finishStop();

@@ -47,10 +47,6 @@ final class MixedClients {
     promised.removeIf(it -> it.host() == host.index);
   }
 
-  void excuseAllBut(@Nullable MixedHost primary) {
-    promised.removeIf(it -> !isDatabase(it) || hosts.get(it.host()) != primary);
-  }
-
   /** A stop runs {@code onRelease}. */
   void excuseDatabase(MixedHost host) {
     promised.removeIf(it -> it.host() == host.index && isDatabase(it));
@@ -60,7 +56,7 @@ final class MixedClients {
   void check() {
     promised.removeIf(
         it ->
-            isFailing(hosts.get(it.host()))
+            hosts.get(it.host()).sick
                 || (isDatabase(it)
                     && !hosts.stream().allMatch(host -> host.ips.contains(it.ip()))));
     for (Connection each : promised) {
@@ -72,11 +68,6 @@ final class MixedClients {
             tcp.send(each, first) != Fate.RESET, each, "is reset by way of " + hosts.get(first));
       }
     }
-  }
-
-  /** A host with a failing check is not drained to, whatever the check's weight. */
-  private boolean isFailing(MixedHost host) {
-    return host.sick || host.sharedCheckFails || settings.minorCheckFails();
   }
 
   private Collection<Integer> firstHops(Connection connection) {

@@ -176,18 +176,12 @@ final class MixedHistory {
       // A unique IP ends with the quorum.
       invariants.primary = null;
     }
-    int restarts = 0;
     for (MixedHost host : hosts) {
       if (host == first || random.nextInt(5) > 0) {
-        restarts++;
         long stopNanos = random.nextLong(random.nextBoolean() ? 20 : 1_500) * MS;
         cluster.timeline.in(stopNanos, host::restart);
         cluster.timeline.in(stopNanos + random.nextLong(1_300, 4_000) * MS, host::start);
       }
-    }
-    if (restarts > 2 || restarts == hosts.size()) {
-      // A rule leads to one host without a speaker, and only speakers remember the holders.
-      clients.excuseAllBut(invariants.primary);
     }
     pass(5_500);
   }
@@ -288,7 +282,6 @@ final class MixedHistory {
     if (kind == 2) {
       clients.excuseDatabase(host);
     } else {
-      clients.excuseAllBut(invariants.primary);
       clients.excuse(host);
     }
     switch (kind) {

@@ -60,6 +60,7 @@ final class MixedHost {
   private final MixedSettings settings;
   private final SplittableRandom random;
   private SpeakerSettings file;
+  private boolean restarting;
   private CommandScheduler<Hooks> commands;
   private CommandScheduler.Election election = CommandScheduler.Election.NONE;
   private boolean tested;
@@ -110,6 +111,7 @@ final class MixedHost {
   /** Starts a speaker. Half of the first checks take seconds. */
   void start() {
     tested = false;
+    restarting = false;
     ownerCheck = newOwnerCheck();
     election = CommandScheduler.Election.NONE;
     commands = new CommandScheduler<>(name, _ -> !sick);
@@ -134,6 +136,7 @@ final class MixedHost {
   void restart() {
     SimNode node = node();
     cluster.say("restart " + name);
+    restarting = true;
     cluster.whenAwake(node, () -> cluster.step(node, new Event.RestartRequested()));
   }
 
@@ -264,6 +267,7 @@ final class MixedHost {
       } else if (effect instanceof Effect.RunChecks request) {
         later(node, RUN_NANOS, () -> rerunChecks(request));
       } else if (effect instanceof Effect.Leave) {
+        commands.leaveDrains(restarting);
         commands.stop();
         runCommands();
       }

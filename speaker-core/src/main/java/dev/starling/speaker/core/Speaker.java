@@ -564,6 +564,7 @@ public final class Speaker {
     ownership.stands(own.wanted().settled());
     ownership.guard(guard.verdict(), guard.isSparse());
     Assignment assignment = ownership.reconcile(group, nowNanos, out);
+    connections.isolate(isolation.isCutOff());
     var unforwarded = connections.elected(assignment, facts, drainState.isLeaving(), nowNanos, out);
     bgp.withhold(connections.unjoined());
     addresses.keep(connections.status().draining().keySet());

@@ -167,6 +167,7 @@ final class Cluster {
     if (state != null) {
       step(node, new Event.Restored(state));
     }
+    connections.recall(node);
     step(node, new Event.StallConfigured(stallNanos));
     step(node, configuration.change(node, false));
     link(node, true);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The setting {@code connections}, with placement, addresses, restarts, stalls and BGP. */
 class ConnectionsSimTest {
-  private static final Duration DRAIN = Duration.ofMinutes(5);
+  static final Duration DRAIN = Duration.ofMinutes(5);
 
   @Test
   void noPlannedMoveBreaksAConnection() {
@@ -155,6 +155,19 @@ class ConnectionsSimTest {
           run.cluster.runMillis(50);
           assertThat(run.send(run.first))
               .isEqualTo(run.cluster.fromFiles ? Fate.RESET : Fate.DELIVERED);
+        });
+  }
+
+  @Test
+  void aMinorCheckThatFailsEndsNoDrain() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.drainOwner();
+          var failure = new Event.HealthChanged("web", ServiceHealth.DEMOTED, 15);
+          run.cluster.step(run.cluster.nodes.get(run.owner), failure);
+          run.talk(5_000);
+          run.expectDelivered();
         });
   }
 
@@ -346,7 +359,7 @@ class ConnectionsSimTest {
             if (!node.alive) {
               routed.start(node.index);
               cluster.connections.start(cluster.nodes.get(node.index));
-            } else if (mayStop(cluster) && routed.random.nextBoolean()) {
+            } else if (routed.random.nextBoolean()) {
               cluster.terminate(node.index);
             } else {
               cluster.drain(node.index, !node.draining);
@@ -380,12 +393,7 @@ class ConnectionsSimTest {
         });
   }
 
-  /** The rule that a stopped speaker leaves cannot change, so it leads to one other host only. */
-  private static boolean mayStop(Cluster cluster) {
-    return cluster.nodes.stream().filter(node -> !node.alive).count() < 2;
-  }
-
-  private static void simulate(Duration drain, Consumer<Run> history) {
+  static void simulate(Duration drain, Consumer<Run> history) {
     assertThat(
             Histories.firstFailure(
                 Math.max(2, Histories.COUNT / 100),
@@ -394,7 +402,7 @@ class ConnectionsSimTest {
   }
 
   /** A settled cluster, whose clients connect to each host that announces an IP. */
-  private static final class Run {
+  static final class Run {
     final PlacedCluster placed;
     final Cluster cluster;
     final SimConnections tcp;
@@ -406,6 +414,7 @@ class ConnectionsSimTest {
       this.placed = placed;
       cluster = placed.cluster;
       tcp = cluster.connections;
+      tcp.hasFolder = cluster.fromFiles;
       ips = cluster.ips.subList(0, 3);
       cluster.stallNanos = 3_000_000_000L;
       cluster.graceNanos = placed.random.nextInt(2) * 10_000_000_000L;
@@ -445,7 +454,7 @@ class ConnectionsSimTest {
         start(index);
         return;
       }
-      switch (placed.random.nextInt(last ? 2 : mayStop(cluster) ? 5 : 3)) {
+      switch (placed.random.nextInt(last ? 2 : 5)) {
         case 0 -> cluster.pause(index, 1_500);
         case 1 -> {
           Collections.fill(placed.prefer, placed.someNodes());

@@ -7,6 +7,7 @@ import dev.starling.speaker.core.LinkAddress;
 import dev.starling.speaker.core.connections.Hop;
 import dev.starling.speaker.core.connections.KernelReport;
 import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.connections.RingMemory;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -53,11 +54,15 @@ final class SimConnections {
   /** The host that announced each IP last, which is where clients send to. */
   final Map<ServiceIp, Integer> neighbours = new HashMap<>();
 
+  /** Whether the speakers have a folder for their state, as on hosts. A Pod has none. */
+  boolean hasFolder = true;
+
   /** The longest wait for a change of the rules. */
   long applyNanos = 3_000_000;
 
   private final Cluster cluster;
   private final Set<Listed> listed = new HashSet<>();
+  private final Map<Integer, RingMemory> stored = new HashMap<>();
   private final SplittableRandom random = new SplittableRandom(37);
   private final Map<Integer, Rules> rules = new HashMap<>();
   private final Map<SimNode, KernelRequest.Forward> pending = new HashMap<>();
@@ -77,6 +82,14 @@ final class SimConnections {
     boolean able = !unable.contains(node.index);
     report(node, new KernelReport.Support(able, able, new TreeMap<>(Map.of(SimNode.LINK, card))));
     poll(node, 0);
+  }
+
+  /** Hands a starting speaker the file of its predecessor. */
+  void recall(SimNode node) {
+    RingMemory memory = stored.get(node.index);
+    if (memory != null && hasFolder) {
+      report(node, new KernelReport.Recalled(memory));
+    }
   }
 
   private static int hostOf(ServiceIp address) {
@@ -139,6 +152,7 @@ final class SimConnections {
       }
       case KernelRequest.Reset(String dead, var ips, _) ->
           reset(node, Integer.parseInt(dead.substring(1)) - 1, ips);
+      case KernelRequest.Remember(var memory) -> stored.put(node.index, memory);
       case KernelRequest.CancelReset(String alive) -> spared.add(alive);
       case KernelRequest.Wake(var ips) -> ips.forEach(ip -> wake(new Connection(ip, node.index)));
       case KernelRequest.WakeFormer(String former, var ips) ->
@@ -220,8 +234,9 @@ final class SimConnections {
       if (hop == null) {
         return Fate.RESET;
       }
-      ttl = ttl > Hop.TTL_MAX ? Hop.TTL_BASE + hop.size() : ttl;
-      ServiceIp to = ttl > Hop.TTL_BASE && hop.next() != null ? hop.next() : hop.tail();
+      ttl = ttl > hop.ttlMax() ? Hop.TTL_BASE + hop.size() : ttl;
+      ServiceIp to =
+          ttl > Hop.TTL_BASE ? hop.next() : ttl == Hop.TTL_BASE ? hop.tail() : hop.onward();
       if (to == null || --ttl == 0) {
         return Fate.RESET;
       }

@@ -16,11 +16,6 @@ public record Finding(Rule rule, double at, String text) {
     CRASH,
     BROKEN_CONNECTION;
 
-    /** Whether it fails the history. A broken connection is only reported. */
-    public boolean fails() {
-      return this != BROKEN_CONNECTION;
-    }
-
     /** Its name in a report. */
     public String words() {
       return name().toLowerCase(Locale.ROOT).replace('_', ' ');

@@ -52,10 +52,10 @@ class ClientRulesTest {
   }
 
   @Test
-  void aBrokenConnectionIsReportedUnlessItsHostFailed() {
+  void aBrokenConnectionIsAFindingUnlessItsHostFailed() {
     three.broken("n1", 5, 12).fault(Kind.PORT, "n1", 10, 10.5);
 
-    assertThat(three.broken()).containsExactly(Rule.BROKEN_CONNECTION).noneMatch(Rule::fails);
+    assertThat(three.broken()).containsExactly(Rule.BROKEN_CONNECTION);
     assertThat(three.fault(Kind.WEB, "n1", 11, 13).broken()).isEmpty();
   }
 

@@ -168,6 +168,11 @@ public final class HookRunner {
     scheduler.expectRestart();
   }
 
+  /** Sets whether the stop leaves the {@code onRelease} of draining IPs to the next speaker. */
+  public synchronized void leaveDrains(boolean leave) {
+    scheduler.leaveDrains(leave);
+  }
+
   /**
    * Releases every IP and waits for the commands. It kills an {@code onClaim} after half of {@code
    * limit}, which leaves time for its {@code onRelease}, and every command at the end.

@@ -228,7 +228,10 @@ final class Forwarder {
         gateways.add(new Detour.Gateway(Hop.TTL_BASE, hop.next()));
       }
       if (hop.tail() != null) {
-        gateways.add(new Detour.Gateway(1, hop.tail()));
+        gateways.add(new Detour.Gateway(Hop.TTL_BASE - 1, hop.tail()));
+      }
+      if (hop.onward() != null) {
+        gateways.add(new Detour.Gateway(1, Hop.TTL_BASE - 1, hop.onward()));
       }
       Card card = cards.get(hop.link());
       Set<ServiceIp> ips = rule.getValue();
@@ -238,7 +241,7 @@ final class Forwarder {
         boolean onLink =
             card.addresses().stream().anyMatch(it -> ips.stream().anyMatch(it.subnet()::contains));
         detours.add(
-            onLink ? 0 : detours.size(), new Detour(hop.link(), ips, Hop.TTL_MAX, ttl, gateways));
+            onLink ? 0 : detours.size(), new Detour(hop.link(), ips, hop.ttlMax(), ttl, gateways));
       }
     }
     return detours;

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,7 +135,7 @@ final class Prober {
   private void resolveGateways(String link, Card card) {
     hops.get().stream()
         .filter(hop -> hop.link().equals(link))
-        .flatMap(hop -> Stream.concat(Stream.ofNullable(hop.next()), Stream.ofNullable(hop.tail())))
+        .flatMap(Hop::gateways)
         .distinct()
         .forEach(gateway -> socketsFor(card, gateway).solicit(gateway, null));
   }

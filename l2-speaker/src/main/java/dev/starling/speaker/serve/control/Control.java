@@ -3,6 +3,9 @@ package dev.starling.speaker.serve.control;
 import dev.starling.speaker.control.ControlReply;
 import dev.starling.speaker.control.ControlRequest;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.connections.KernelReport;
+import dev.starling.speaker.core.connections.KernelRequest;
+import dev.starling.speaker.core.connections.RingMemory;
 import dev.starling.speaker.core.restart.RestartState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -31,6 +34,7 @@ public final class Control implements AutoCloseable {
   private final @Nullable Path folder;
   private final @Nullable DrainFile file;
   private final @Nullable RestartFile restartFile;
+  private final @Nullable RingWriter ring;
   private @Nullable ControlSocket socket;
 
   /** What a client needs to find this speaker's HTTP port, and to recognize the speaker there. */
@@ -47,6 +51,10 @@ public final class Control implements AutoCloseable {
     file = stored.isEmpty() ? null : new DrainFile(Path.of(stored), self.cluster());
     restartFile =
         stored.isEmpty() ? null : new RestartFile(Path.of(stored), self.cluster(), BOOT_ID);
+    ring =
+        stored.isEmpty()
+            ? null
+            : new RingWriter(new RingFile(Path.of(stored), self.cluster(), self.node(), BOOT_ID));
     if (file != null && file.exists()) {
       plans.set(true);
       LOG.info("drained until 'starling undrain', because {} exists", file.path());
@@ -62,6 +70,10 @@ public final class Control implements AutoCloseable {
 
   /** Posts what the previous speaker left at its restart, if anything. */
   public void restore(Consumer<Event> loop) {
+    RingMemory memory = ring == null ? RingMemory.NONE : ring.load();
+    if (!memory.equals(RingMemory.NONE)) {
+      loop.accept(new Event.KernelReported(new KernelReport.Recalled(memory)));
+    }
     if (restartFile == null) {
       return;
     }
@@ -87,6 +99,20 @@ public final class Control implements AutoCloseable {
       restartFile.save(state);
     } catch (IOException e) {
       LOG.warn("cannot store the owners in {}: {}", restartFile.path(), cause(e));
+    }
+  }
+
+  /** Stores the holders of connections for the next speaker, and ignores other requests. */
+  public void ask(KernelRequest request) {
+    if (ring != null && request instanceof KernelRequest.Remember(var memory)) {
+      ring.store(memory);
+    }
+  }
+
+  /** Waits until the last request is stored. */
+  public void awaitStored() throws InterruptedException {
+    if (ring != null) {
+      ring.close();
     }
   }
 
@@ -133,7 +159,7 @@ public final class Control implements AutoCloseable {
     }
   }
 
-  private static String cause(IOException e) {
+  static String cause(IOException e) {
     return switch (e) {
       case AccessDeniedException _ -> "permission denied for " + e.getMessage();
       case NoSuchFileException _ -> "cannot create " + e.getMessage();

@@ -26,7 +26,7 @@ public record ConnectionStatus(
   /**
    * What the drains do not keep.
    *
-   * @param ipsWithoutDrain the served IPs that lack the setting, or have a failing check
+   * @param ipsWithoutDrain the served IPs that lack the setting, or fail a check that is not minor
    * @param brokenConnections those that were open when their drain ended, since the start
    */
   public record Coverage(int ipsWithoutDrain, long brokenConnections) {}

@@ -11,7 +11,6 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.ownership.Assignment;
 import dev.starling.speaker.core.ownership.OwnerTable;
 import dev.starling.speaker.core.placement.LocalHealth;
-import dev.starling.speaker.core.placement.ServiceHealth;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class Connections {
   /** What no announcement depends on waits for a later step. */
   private static final long AFTERWARDS_NANOS = 20_000_000L;
-
-  /** Covers a silence that resets no connection, and the merge after it. */
-  private static final long CUT_OFF_NANOS = 5_000_000_000L;
 
   /** A start waits this long for the first {@link KernelReport.Support}. */
   private static final long SUPPORT_NANOS = 5_000_000_000L;
@@ -53,6 +50,9 @@ public final class Connections {
   private final Replicas replicas;
   private final ResetRequests resets;
   private final HostWatch hosts;
+  private final Ranks ranks;
+  private final CutOff cutOff;
+  private final MemoryRequests memory;
   private final RouteGate routeGate = new RouteGate();
   private final LocalDrains drains = new LocalDrains();
   private final HostSilence silence = new HostSilence();
@@ -82,6 +82,7 @@ public final class Connections {
   private boolean ready;
   private boolean restarting;
   private long viewNanos;
+  private @Nullable RingMemory recalled;
   private boolean permitHeld = true;
   private long updateNanos = Instants.NEVER;
   private long afterwardsNanos = Instants.NEVER;
@@ -94,15 +95,21 @@ public final class Connections {
     replicas = new Replicas(node, members, table, peers);
     resets = new ResetRequests(node, peers);
     hosts = new HostWatch(peers, silence);
+    cutOff = new CutOff(peers, silence);
+    ranks = new Ranks(node);
+    memory = new MemoryRequests(node, peers, drains);
   }
 
   /** Records an event, before the election of its step. */
   public void handle(Event event, long nowNanos) {
     forwarding.handle(event, nowNanos);
+    cutOff.handle(event, nowNanos);
     supportNanos = Instants.hasCome(supportNanos, nowNanos) ? Instants.NEVER : supportNanos;
     switch (event) {
       case Event.PlanChanged changed -> plan(changed, nowNanos);
       case Event.ViewInstalled _ -> viewNanos = nowNanos;
+      case Event.SessionsChanged _ -> {}
+      case Event.KernelReported(KernelReport.Recalled(var stored)) -> recalled = stored;
       case Event.RestartRequested _ -> restarting = true;
       case Event.PermitChanged(boolean held) -> permitHeld = held;
       case Event.KernelReported(KernelReport.Support next) -> {
@@ -146,6 +153,7 @@ public final class Connections {
       supportNanos = nowNanos + SUPPORT_NANOS;
     }
     planned = true;
+    forwarding.outlast(ips.values().stream().mapToLong(KeptIp::afterStopNanos).max().orElse(0));
 
     inheritable = drained;
   }
@@ -153,6 +161,11 @@ public final class Connections {
   /** Whether a starting speaker must not claim yet, because it could not forward packets. */
   public boolean delaysCandidacy() {
     return supportNanos != Instants.NEVER;
+  }
+
+  /** Sets whether this node reaches no neighbour, so that a peer's silence proves nothing. */
+  public void isolate(boolean isolated) {
+    input = cutOff.isolate(isolated) ? null : input;
   }
 
   /** Follows an election, and returns the owned IPs that must wait for their rules. */
@@ -188,14 +201,25 @@ public final class Connections {
       hosts.update(report, support, status.draining().keySet(), nowNanos, out);
       prepareResets(nowNanos, out);
       summarize();
+      memory.due(report, null).forEach(out::send);
     }
     return forwarding.gate.waiting();
   }
 
-  private void update(Input now, long nowNanos, StepEffects out) {
-    peers.read(ips.values(), !ready, forwarding.lifetimeNanos(), nowNanos);
+  private void followPeers(long nowNanos) {
+    if (recalled != null) {
+      peers.recall(recalled, ips.values(), forwarding.lifetimeNanos(), nowNanos);
+      drains.recall(recalled.drainsSinceNanos());
+      recalled = null;
+    }
+    peers.read(ips.values(), report, forwarding.lifetimeNanos(), nowNanos);
     peers.forgetDisabled(this::isSettled);
-    updateNanos = peers.expire(silence, nowNanos);
+    updateNanos = cutOff.update(members.others().isEmpty(), nowNanos);
+    updateNanos = Instants.earlier(updateNanos, peers.expire(silence, nowNanos));
+  }
+
+  private void update(Input now, long nowNanos, StepEffects out) {
+    followPeers(nowNanos);
     Set<ServiceIp> before = serving;
     serving = served();
     routesChanged = false;
@@ -211,6 +235,7 @@ public final class Connections {
     joining.removeAll(before);
     if (!ready && now.settled) {
       ready = true;
+      Optional.ofNullable(peers.predecessor()).ifPresent(ranks::inherit);
       joining.addAll(drains.all().keySet());
     }
     drains.review(ips, ip -> obstacle(ip, nowNanos), nowNanos, out);
@@ -241,8 +266,9 @@ public final class Connections {
                 now.stopping,
                 List.copyOf(support.cards().values()),
                 keys(drains.all().keySet()),
-                keys(serving),
-                ready ? peers.absences(viewNanos) : List.of());
+                servingKeys(),
+                ready ? peers.absences(viewNanos) : List.of(),
+                ranks.aboveZero());
     field.set(next);
     report = next;
     updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
@@ -270,7 +296,7 @@ public final class Connections {
     } else {
       inheritable =
           ips.values().stream()
-              .filter(peers::wasHeldHere)
+              .filter(ip -> peers.wasHeldHere(ip, nowNanos))
               .map(KeptIp::ip)
               .collect(Collectors.toSet());
     }
@@ -298,13 +324,19 @@ public final class Connections {
     return keys;
   }
 
+  private Set<Integer> servingKeys() {
+    Set<Integer> keys = new HashSet<>(ranks.declared());
+    keys.removeAll(keys(drains.all().keySet()));
+    return keys;
+  }
+
   private void beginDrains(Set<ServiceIp> before, long nowNanos, StepEffects out) {
 
     List<KeptIp> lost = new ArrayList<>();
     for (KeptIp ip : ips.values()) {
       boolean held =
           before.contains(ip.ip())
-              || (!ready && peers.wasHeldHere(ip) && !drains.passesOn(ip.ip()));
+              || (!ready && peers.wasHeldHere(ip, nowNanos) && !drains.passesOn(ip.ip()));
       if (held && isForwarded(ip) && !serving.contains(ip.ip())) {
         if (isSick(ip)) {
           drains.linger(ip.ip(), nowNanos);
@@ -318,8 +350,7 @@ public final class Connections {
 
   /* A speaker has its first check results before it is ready. */
   private boolean isSick(KeptIp ip) {
-    return ready
-        && (!ip.rule().hasBackend() || health.of(ip.rule().service()) != ServiceHealth.HEALTHY);
+    return ready && (!ip.rule().hasBackend() || health.isDown(ip.rule().service()));
   }
 
   private LocalDrains.@Nullable End obstacle(KeptIp ip, long nowNanos) {
@@ -340,13 +371,13 @@ public final class Connections {
   }
 
   private void forward(Set<ServiceIp> joining, long nowNanos) {
-    var next = new Rings(node, support.cards(), peers, silence);
-    boolean cutOff = mayBeCutOff(nowNanos);
+    var next = new Rings(node, support.cards(), peers, silence, ranks, members.knownNodes().size());
+    boolean doubts = mayBeCutOff(nowNanos);
 
     for (KeptIp ip : ips.values()) {
       boolean own = serving.contains(ip.ip()) || drains.all().containsKey(ip.ip());
       if (isForwarded(ip) && (own || drains.passesOn(ip.ip()) || isHopOfAbsent(ip))) {
-        next.add(ip, own, cutOff ? replicas.successor(ip, lastMajority) : null);
+        next.add(ip, own, doubts ? replicas.successor(ip, lastMajority) : null);
       }
     }
     rings = next;
@@ -361,10 +392,10 @@ public final class Connections {
       lastMajority.remove(node);
     }
     if (peers.live().keySet().containsAll(lastMajority.keySet())
-        || nowNanos - viewNanos >= CUT_OFF_NANOS) {
+        || Instants.hasCome(cutOff.rejoinedNanos(), nowNanos)) {
       return false;
     }
-    updateNanos = Instants.earlier(updateNanos, viewNanos + CUT_OFF_NANOS);
+    updateNanos = Instants.earlier(updateNanos, cutOff.rejoinedNanos());
     return true;
   }
 
@@ -431,6 +462,9 @@ public final class Connections {
       } else if (effect instanceof Effect.Leave && used) {
         all = Stream.concat(beforeStop().stream(), effects.stream()).toList();
       }
+      if (used && (effect instanceof Effect.Leave || effect instanceof Effect.Restart)) {
+        all = Stream.concat(memory.due(report, nowNanos).stream(), all.stream()).toList();
+      }
     }
     return forwarding.gate.filter(all);
   }
@@ -444,10 +478,10 @@ public final class Connections {
   /** The host serves on without its speaker, and leads to the hosts that stopped before it. */
   private List<Effect> beforeStop() {
     Map<ServiceIp, Integer> seconds = new HashMap<>();
-    long longestNanos = 0;
+    Set<ServiceIp> held = new HashSet<>();
     for (KeptIp ip : ips.values()) {
-      if (drains.all().containsKey(ip.ip())) {
-        longestNanos = Math.max(longestNanos, ip.afterStopNanos());
+      if (drains.all().containsKey(ip.ip()) || (isForwarded(ip) && serving.contains(ip.ip()))) {
+        held.add(ip.ip());
         if (ip.managed()) {
           seconds.put(ip.ip(), (int) Math.ceilDiv(ip.afterStopNanos(), 1_000_000_000L));
         }
@@ -455,10 +489,10 @@ public final class Connections {
     }
     Effect keep = new Effect.AskKernel(new KernelRequest.KeepAddresses(seconds));
     if (forwarding.isDispensable()) {
-      var remove = new KernelRequest.RemoveTable(Set.copyOf(drains.all().keySet()));
+      var remove = new KernelRequest.RemoveTable(held);
       return List.of(keep, new Effect.AskKernel(remove));
     }
-    return forwarding.hasTail() ? List.of(keep, forwarding.request(longestNanos)) : List.of(keep);
+    return Stream.concat(Stream.of(keep), forwarding.lastRequest().stream()).toList();
   }
 
   /** Returns the IPs whose other holders this speaker does not know yet. */

@@ -9,6 +9,7 @@ import dev.starling.speaker.core.time.Instants;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -34,6 +35,7 @@ final class Forwarding {
   private boolean idleAtStop;
   private long restartNanos;
   private long stallNanos;
+  private long drainNanos;
 
   void handle(Event event, long nowNanos) {
     switch (event) {
@@ -51,6 +53,11 @@ final class Forwarding {
    */
   long lifetimeNanos() {
     return LIFETIME_SECONDS * SECOND_NANOS + stallNanos + restartNanos;
+  }
+
+  /** Sets the longest time for which a host without a speaker keeps connections. */
+  void outlast(long nanos) {
+    drainNanos = nanos;
   }
 
   /**
@@ -78,7 +85,8 @@ final class Forwarding {
 
   void sendIfDue(long nowNanos, StepEffects out) {
     if (Instants.hasCome(renewNanos, nowNanos)) {
-      out.frame(request(0));
+      // After a crash, the hosts without a speaker must stay within reach.
+      out.frame(request(hasTail() ? drainNanos : 0));
       renewNanos = forwarded.isEmpty() ? Instants.NEVER : nowNanos + SECOND_NANOS;
     }
     // The step that elects 1,000 IPs would use up the short wait, so a later one starts it.
@@ -95,8 +103,14 @@ final class Forwarding {
     return claiming;
   }
 
+  /** Returns the request of a stop, if the rules must last for other hosts' connections. */
+  Optional<Effect> lastRequest() {
+    boolean leadsOn = rules != null && rules.keySet().stream().anyMatch(it -> it.onward() != null);
+    return leadsOn ? Optional.of(request(drainNanos)) : Optional.empty();
+  }
+
   /** Returns a request for the present rules, which then last for {@code nanos} or more. */
-  Effect request(long nanos) {
+  private Effect request(long nanos) {
     int seconds = (int) Math.ceilDiv(Math.max(nanos, lifetimeNanos()), SECOND_NANOS);
     return new Effect.AskKernel(
         new KernelRequest.Forward(
@@ -115,7 +129,7 @@ final class Forwarding {
     return idleAtStop && !hasTail();
   }
 
-  boolean hasTail() {
+  private boolean hasTail() {
     return rules != null && rules.keySet().stream().anyMatch(hop -> hop.tail() != null);
   }
 

@@ -3,11 +3,14 @@ package dev.starling.speaker.core.connections;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.FieldCodec;
 import dev.starling.speaker.core.LinkAddress;
+import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,10 +24,15 @@ import org.jspecify.annotations.Nullable;
  * {@code serving}. Keys (4 each) follow their number (2). The field has the sender as a holder, the
  * number of absent nodes (1), and for each its name, its age (4) and a holder.
  *
+ * <p>An extension may follow, which older releases ignore: further absent nodes in the same form,
+ * and then the ranks of the sender and of each absent node. They are a mode (1), and with {@link
+ * #LISTED} one byte for each key in ascending order.
+ *
  * @param ready whether the speaker has taken over what its predecessor on that host held
  * @param leaving whether the speaker is about to end
  * @param stopping whether that is a stop, which prolongs its addresses
  * @param absent the absent holders, for members that have joined since
+ * @param ranks the {@link Ranks} above 0 by key; null for an older release
  */
 record HolderReport(
     boolean forwards,
@@ -35,10 +43,15 @@ record HolderReport(
     List<List<LinkAddress>> cards,
     Set<Integer> draining,
     Set<Integer> serving,
-    List<Absence> absent) {
+    List<Absence> absent,
+    @Nullable Map<Integer, Integer> ranks) {
   private static final int CARDS_MAX = 4;
   private static final int ADDRESSES_MAX = 6;
   private static final int ABSENT_MAX = 3;
+  private static final int FURTHER_MAX = 13;
+  private static final int UNRANKED = 0;
+  private static final int ALL_ZERO = 1;
+  private static final int LISTED = 2;
 
   /** The most bytes beside the keys. */
   static final int HEAD_BYTES =
@@ -61,15 +74,67 @@ record HolderReport(
     return serving.contains(key) || draining.contains(key);
   }
 
+  int rank(int key) {
+    return ranks == null ? 0 : ranks.getOrDefault(key, 0);
+  }
+
+  private HolderReport with(List<Absence> others, @Nullable Map<Integer, Integer> ranked) {
+    return new HolderReport(
+        forwards, resets, ready, leaving, stopping, cards, draining, serving, others, ranked);
+  }
+
+  /** Returns the holder with all its keys, and without the absent nodes. */
+  List<Byte> encodeAlone() {
+    return with(List.of(), ranks).encode(2 * keyCount());
+  }
+
+  private int keyCount() {
+    return draining.size() + serving.size();
+  }
+
   /** Returns the field, without the keys beyond {@code keysMax}. */
   List<Byte> encode(int keysMax) {
     ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + 4 * keysMax);
     int left = write(out, keysMax);
     for (Absence each : counted(out, absent, ABSENT_MAX)) {
-      FieldCodec.putBytes(out, each.node.getBytes(StandardCharsets.ISO_8859_1));
-      left = each.last.write(out.putInt(each.ageMillis), left);
+      left = write(out, each, left);
+    }
+    int end = out.position();
+    try {
+      // A rank is found by its key's position, so no key may be missing.
+      if (keyCount() + absent.stream().limit(ABSENT_MAX).mapToInt(it -> it.last.keyCount()).sum()
+          <= keysMax) {
+        writeExtension(out);
+      }
+    } catch (BufferOverflowException _) {
+      out.position(end);
     }
     return FieldCodec.written(out);
+  }
+
+  private void writeExtension(ByteBuffer out) {
+    for (Absence each : counted(out, absent.stream().skip(ABSENT_MAX).toList(), FURTHER_MAX)) {
+      write(out, each, Integer.MAX_VALUE);
+    }
+    writeRanks(out);
+    absent.stream().limit(ABSENT_MAX + FURTHER_MAX).forEach(each -> each.last.writeRanks(out));
+  }
+
+  private void writeRanks(ByteBuffer out) {
+    int mode = ranks == null ? UNRANKED : ranks.isEmpty() ? ALL_ZERO : LISTED;
+    out.put((byte) mode);
+    if (mode == LISTED) {
+      sortedKeys().forEach(key -> out.put((byte) rank(key)));
+    }
+  }
+
+  private List<Integer> sortedKeys() {
+    return Stream.concat(draining.stream(), serving.stream()).distinct().sorted().toList();
+  }
+
+  private static int write(ByteBuffer out, Absence absence, int keysMax) {
+    FieldCodec.putBytes(out, absence.node.getBytes(StandardCharsets.ISO_8859_1));
+    return absence.last.write(out.putInt(absence.ageMillis), keysMax);
   }
 
   /** Returns how many more keys may follow. */
@@ -100,7 +165,38 @@ record HolderReport(
 
   /** Returns null for a malformed field. */
   static @Nullable HolderReport decode(List<Byte> field) {
-    return FieldCodec.read(field, in -> read(in, true));
+    return FieldCodec.read(field, in -> read(in, true).readExtension(in));
+  }
+
+  private HolderReport readExtension(ByteBuffer in) {
+    if (!in.hasRemaining()) {
+      return this;
+    }
+    List<Absence> all = new ArrayList<>(absent);
+    all.addAll(readAbsences(in, FURTHER_MAX));
+    Map<Integer, Integer> own = readRanks(in);
+    all.replaceAll(
+        it -> new Absence(it.node, it.ageMillis, it.last.with(List.of(), it.last.readRanks(in))));
+    return with(all, own);
+  }
+
+  private @Nullable Map<Integer, Integer> readRanks(ByteBuffer in) {
+    int mode = count(in, LISTED);
+    Map<Integer, Integer> found = new HashMap<>();
+    if (mode == LISTED) {
+      sortedKeys().forEach(key -> found.put(key, Byte.toUnsignedInt(in.get())));
+      found.values().removeIf(rank -> rank == 0);
+    }
+    return mode == UNRANKED ? null : found;
+  }
+
+  private static List<Absence> readAbsences(ByteBuffer in, int max) {
+    List<Absence> absent = new ArrayList<>();
+    for (int left = count(in, max); left > 0; left--) {
+      String node = new String(FieldCodec.getBytes(in), StandardCharsets.ISO_8859_1);
+      absent.add(new Absence(node, Math.max(0, in.getInt()), read(in, false)));
+    }
+    return absent;
   }
 
   private static HolderReport read(ByteBuffer in, boolean sender) {
@@ -114,11 +210,6 @@ record HolderReport(
     }
     Set<Integer> draining = keys(in);
     Set<Integer> serving = keys(in);
-    List<Absence> absent = new ArrayList<>();
-    for (int left = sender ? count(in, ABSENT_MAX) : 0; left > 0; left--) {
-      String node = new String(FieldCodec.getBytes(in), StandardCharsets.ISO_8859_1);
-      absent.add(new Absence(node, Math.max(0, in.getInt()), read(in, false)));
-    }
     return new HolderReport(
         (flags & 1) != 0,
         (flags & 2) != 0,
@@ -128,7 +219,8 @@ record HolderReport(
         cards,
         draining,
         serving,
-        absent);
+        sender ? readAbsences(in, ABSENT_MAX) : List.of(),
+        null);
   }
 
   private static int count(ByteBuffer in, int max) {

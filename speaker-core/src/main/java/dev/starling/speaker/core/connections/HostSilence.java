@@ -17,6 +17,7 @@ final class HostSilence {
     long sinceNanos;
     int misses;
     boolean silent;
+    boolean answered;
 
     Probes(long nowNanos) {
       sinceNanos = nowNanos;
@@ -24,6 +25,7 @@ final class HostSilence {
   }
 
   private final Map<Neighbour, Probes> watched = new HashMap<>();
+  private boolean doubted;
 
   void watch(Set<Neighbour> hosts, long nowNanos) {
     watched.keySet().retainAll(hosts);
@@ -33,6 +35,7 @@ final class HostSilence {
   /** Records a round of probes, and returns whether a verdict has changed. */
   boolean probed(Map<Neighbour, Boolean> answered, long nowNanos) {
     boolean changed = false;
+    boolean anyAnswered = anyAnswers();
     for (var each : answered.entrySet()) {
       Probes probes = watched.get(each.getKey());
       if (probes != null) {
@@ -41,26 +44,44 @@ final class HostSilence {
         boolean silent = probes.misses == MISSES_MIN && nowNanos - probes.sinceNanos >= WAIT_NANOS;
         changed |= silent != probes.silent;
         probes.silent = silent;
+        probes.answered = each.getValue();
       }
     }
-    return changed;
+    return changed || anyAnswered != anyAnswers();
+  }
+
+  /** Suspends the verdicts while this node's own port may explain them, and then begins anew. */
+  void doubt(boolean now) {
+    if (doubted && !now) {
+      for (Probes probes : watched.values()) {
+        probes.misses = 0;
+        probes.silent = false;
+      }
+    }
+    doubted = now;
+  }
+
+  boolean anyAnswers() {
+    return watched.values().stream().anyMatch(it -> it.answered);
   }
 
   boolean isSilent(String node, String link) {
-    return watched.entrySet().stream()
-        .anyMatch(
-            it ->
-                it.getValue().silent
-                    && it.getKey().node().equals(node)
-                    && it.getKey().link().equals(link));
+    return !doubted
+        && watched.entrySet().stream()
+            .anyMatch(
+                it ->
+                    it.getValue().silent
+                        && it.getKey().node().equals(node)
+                        && it.getKey().link().equals(link));
   }
 
   /** Whether the host is probed, and answers on no link. */
   boolean isDead(String node) {
-    return watched.entrySet().stream()
-        .filter(it -> it.getKey().node().equals(node))
-        .map(it -> it.getValue().silent)
-        .reduce(Boolean::logicalAnd)
-        .orElse(false);
+    return !doubted
+        && watched.entrySet().stream()
+            .filter(it -> it.getKey().node().equals(node))
+            .map(it -> it.getValue().silent)
+            .reduce(Boolean::logicalAnd)
+            .orElse(false);
   }
 }

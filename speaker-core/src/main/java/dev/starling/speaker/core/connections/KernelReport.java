@@ -27,4 +27,7 @@ public sealed interface KernelReport {
 
   /** Whether each host has answered its last probe. A silent host is probed every 100 ms. */
   record Probed(Map<Neighbour, Boolean> answered) implements KernelReport {}
+
+  /** What the host's previous speaker stored; reported before the first plan. */
+  record Recalled(RingMemory memory) implements KernelReport {}
 }

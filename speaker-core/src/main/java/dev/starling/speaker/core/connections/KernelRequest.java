@@ -48,4 +48,7 @@ public sealed interface KernelRequest {
    * unless conntrack needs it to follow this host's connections to the {@code drained} IPs.
    */
   record RemoveTable(Set<ServiceIp> drained) implements KernelRequest {}
+
+  /** Store this for the host's next speaker. Replaces the last request. */
+  record Remember(RingMemory memory) implements KernelRequest {}
 }

@@ -55,7 +55,13 @@ final class LocalDrains {
   private final Set<ServiceIp> empty = new HashSet<>();
 
   private final Set<ServiceIp> prolonged = new HashSet<>();
+  private Map<ServiceIp, Long> recalledNanos = Map.of();
   private long broken;
+
+  /** Sets when the previous speaker began the drains that this one may inherit. */
+  void recall(Map<ServiceIp, Long> sinceNanos) {
+    recalledNanos = sinceNanos;
+  }
 
   /** Returns how many connections were still open when their drains ended. */
   long broken() {
@@ -75,8 +81,8 @@ final class LocalDrains {
   void begin(List<KeptIp> ips, boolean inherited, long nowNanos, StepEffects out) {
     for (KeptIp ip : ips) {
       lingering.remove(ip.ip());
-      draining.put(
-          ip.ip(), new Drain(ip.rule().service(), null, nowNanos, nowNanos + ip.drainNanos()));
+      long since = inherited ? recalledNanos.getOrDefault(ip.ip(), nowNanos) : nowNanos;
+      draining.put(ip.ip(), new Drain(ip.rule().service(), null, since, since + ip.drainNanos()));
     }
     if (inherited) {
       ips.forEach(ip -> unlogged.add(ip.ip()));

@@ -1,6 +1,7 @@
 package dev.starling.speaker.core.connections;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
 import dev.starling.speaker.core.FieldCodec;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.time.Instants;
@@ -17,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The members' reports, and the last report of each node whose speaker is gone. */
 final class PeerHolders {
@@ -30,6 +32,12 @@ final class PeerHolders {
 
   /** A node that is back stays a tail until every member has it in the ring. */
   private static final long RETURNED_NANOS = 1_000_000_000L;
+
+  /** A node that is gone stays in the ring until every member has it as a tail. */
+  private static final long SKEW_NANOS = 500_000_000L;
+
+  /** A node that was cut off has rejoined its peers within this time. */
+  static final long REJOIN_NANOS = 5_000_000_000L;
 
   /** A node whose speaker has left the view. */
   static final class Absent {
@@ -47,12 +55,44 @@ final class PeerHolders {
     long forgetNanos;
     boolean dead;
 
+    /** Whether it left while this node had no speaker, so that it may have served any IP. */
+    boolean assumed;
+
+    /** This node's own report when the other left, for as long as that one stays in the ring. */
+    private @Nullable HolderReport beside;
+
+    private @Nullable MemberId speaker;
+
+    /** Whether the same speaker is in the view again, and its report is on the way. */
+    private boolean merging;
+
+    private long rulesEndNanos = Instants.NEVER;
+    private boolean rulesExpired;
+
     Absent(String node, HolderReport report, long nowNanos) {
       this.node = node;
       this.report = report;
 
       sinceNanos = nowNanos;
       forgetNanos = nowNanos + REMEMBERED_NANOS;
+    }
+
+    /** A host without rules passes nothing on, so it goes to the end of the chain. */
+    int rank(int key) {
+      return rulesExpired ? -1 : report.rank(key);
+    }
+
+    boolean isInRing(int key) {
+      return merging || (beside != null && beside.holds(key));
+    }
+
+    /** Follows the age of its rules, and returns when that matters next. */
+    private long age(long nowNanos) {
+      beside = Instants.hasCome(sinceNanos + SKEW_NANOS, nowNanos) ? null : beside;
+      rulesExpired = Instants.hasCome(rulesEndNanos, nowNanos);
+      return beside != null
+          ? sinceNanos + SKEW_NANOS
+          : rulesExpired ? Instants.NEVER : rulesEndNanos;
     }
   }
 
@@ -61,6 +101,8 @@ final class PeerHolders {
   private final SortedMap<String, HolderReport> live = new TreeMap<>();
   private final List<Absent> absent = new ArrayList<>();
   private Map<String, List<Byte>> fields = Map.of();
+  private final Map<String, MemberId> speakers = new HashMap<>();
+  private @Nullable Absent predecessor;
 
   PeerHolders(String self, MemberTable members) {
     this.self = self;
@@ -71,7 +113,7 @@ final class PeerHolders {
     return live;
   }
 
-  /** Returns the last to leave first: when it stopped, it left a rule that leads to the others. */
+  /** Returns the last to leave first. */
   List<Absent> absent() {
     return absent;
   }
@@ -79,9 +121,11 @@ final class PeerHolders {
   /**
    * Follows the members' descriptions.
    *
-   * @param addressNanos how long a managed address outlasts a speaker that did not stop
+   * @param own this node's last report
+   * @param addressNanos how long rules and managed addresses outlast a speaker that did not stop
    */
-  void read(Collection<KeptIp> ips, boolean starting, long addressNanos, long nowNanos) {
+  void read(Collection<KeptIp> ips, @Nullable HolderReport own, long addressNanos, long nowNanos) {
+    boolean starting = own == null || !own.ready();
     Map<String, HolderReport> before = new TreeMap<>(live);
     Map<String, List<Byte>> next = members.field(FieldCodec.CONNECTIONS);
     live.keySet().retainAll(next.keySet());
@@ -95,24 +139,71 @@ final class PeerHolders {
     before.forEach(
         (node, report) -> {
           if (report.ready() && !isReady(node)) {
-            remember(new Absent(node, report, nowNanos), ips, addressNanos);
+            var gone = new Absent(node, report, nowNanos);
+            gone.speaker = speakers.get(node);
+            gone.beside = report.stopping() ? null : own;
+            remember(gone, ips, addressNanos);
           }
         });
+    // A member that saw this node leave knows better what has happened since.
+    boolean witnessed = starting && told().anyMatch(it -> it.node().equals(self));
+    absent.removeIf(it -> it.assumed && (witnessed || isReady(it.node)));
     for (HolderReport.Absence told : starting ? told().toList() : List.<HolderReport.Absence>of()) {
       if (!told.node().equals(self)
           && members.knownNodes().contains(told.node())
-          && absent.stream().noneMatch(it -> it.node.equals(told.node()))) {
+          && absent.stream().noneMatch(it -> it.node.equals(told.node()) && !it.assumed)) {
         remember(
             new Absent(told.node(), told.last(), nowNanos - told.ageMillis() * 1_000_000L),
             ips,
             addressNanos);
       }
     }
+    speakers.clear();
+    members.others().forEach(member -> speakers.put(members.nameOf(member), member));
     for (Absent each : absent) {
+      each.merging = !live.containsKey(each.node) && speakers.containsValue(each.speaker);
       if (isReady(each.node)) {
         each.forgetNanos = Instants.earlier(each.forgetNanos, nowNanos + RETURNED_NANOS);
       }
     }
+  }
+
+  /** Takes over what this node's previous speaker knew. Call it before the first {@link #read}. */
+  void recall(RingMemory memory, Collection<KeptIp> ips, long addressNanos, long nowNanos) {
+    for (RingMemory.Holder holder : memory.holders()) {
+      HolderReport report = HolderReport.decode(holder.report());
+      if (report == null || !members.knownNodes().contains(holder.node())) {
+        continue;
+      }
+      var gone =
+          new Absent(
+              holder.node(), report, Objects.requireNonNullElse(holder.leftNanos(), nowNanos));
+      if (holder.node().equals(self)) {
+        predecessor = gone;
+      } else {
+        gone.assumed = holder.leftNanos() == null;
+        remember(gone, ips, addressNanos);
+      }
+    }
+  }
+
+  /** Returns the other nodes that this node's next speaker should know, the holders first. */
+  Stream<RingMemory.Holder> toRemember() {
+    Stream<RingMemory.Holder> gone =
+        absent.stream()
+            .filter(it -> !isReady(it.node) && (it.assumed || !it.dead))
+            .map(
+                it ->
+                    new RingMemory.Holder(
+                        it.node, it.report.encodeAlone(), it.assumed ? null : it.sinceNanos));
+    Stream<RingMemory.Holder> present =
+        live.entrySet().stream()
+            .filter(it -> it.getValue().ready() && it.getValue().forwards())
+            .sorted(
+                Comparator.comparing(
+                    it -> it.getValue().serving().isEmpty() && it.getValue().draining().isEmpty()))
+            .map(it -> new RingMemory.Holder(it.getKey(), it.getValue().encodeAlone(), null));
+    return Stream.concat(gone, present.limit(ABSENT_MAX));
   }
 
   /** A member that has dropped the setting removes its addresses, so its clients would hang. */
@@ -125,27 +216,57 @@ final class PeerHolders {
     return live.values().stream().flatMap(it -> it.absent().stream());
   }
 
-  private boolean isReady(String node) {
+  boolean hasJustReturned(String node) {
+    for (Absent each : absent) {
+      if (each.node.equals(node)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean isReady(String node) {
     HolderReport report = live.get(node);
     return report != null && report.ready();
   }
 
   private void remember(Absent gone, Collection<KeptIp> ips, long addressNanos) {
+    boolean crashed = !gone.report.stopping() && !gone.assumed;
     for (KeptIp ip : ips) {
+      long untilNanos =
+          gone.sinceNanos
+              + Math.min(
+                  ip.afterStopNanos(), ip.managed() && crashed ? addressNanos : Long.MAX_VALUE);
       if (gone.report.holds(ip.key())) {
-        boolean expires = ip.managed() && !gone.report.stopping();
-        long untilNanos =
-            gone.sinceNanos
-                + Math.min(ip.afterStopNanos(), expires ? addressNanos : Long.MAX_VALUE);
         gone.held.put(ip.key(), untilNanos);
+      }
+      if (gone.report.holds(ip.key()) || gone.assumed) {
         gone.forgetNanos = Instants.later(gone.forgetNanos, untilNanos);
       }
+    }
+    // Rules with a tail last for the drain time.
+    if (crashed && absent.stream().allMatch(it -> it.held.isEmpty())) {
+      gone.rulesEndNanos = gone.sinceNanos + addressNanos;
     }
     absent.removeIf(it -> it.node.equals(gone.node));
     absent.addFirst(gone);
     absent.sort(Comparator.comparingLong(it -> gone.sinceNanos - it.sinceNanos));
     if (absent.size() > ABSENT_MAX) {
       absent.removeLast();
+    }
+  }
+
+  /**
+   * Keeps the absent nodes, which may all be well, because this node is the one that is cut off.
+   */
+  void prolong(long nowNanos) {
+    long untilNanos = nowNanos + REJOIN_NANOS;
+    for (Absent each : absent) {
+      if (!each.report.stopping() && !isReady(each.node)) {
+        each.forgetNanos = Instants.later(each.forgetNanos, untilNanos);
+        each.held.replaceAll((_, until) -> Instants.later(until, untilNanos));
+        each.rulesEndNanos = Instants.NEVER;
+      }
     }
   }
 
@@ -165,6 +286,7 @@ final class PeerHolders {
         each.forgetNanos = each.held.values().stream().reduce(each.forgetNanos, Instants::later);
       }
       each.dead = dead;
+      next = Instants.earlier(next, each.age(nowNanos));
       each.held.values().removeIf(until -> dead || Instants.hasCome(until, nowNanos));
       next =
           each.held.values().stream()
@@ -179,7 +301,7 @@ final class PeerHolders {
       return List.of();
     }
     return absent.stream()
-        .filter(it -> !it.held.isEmpty())
+        .filter(it -> !it.held.isEmpty() && !it.assumed)
         .map(
             it ->
                 new HolderReport.Absence(
@@ -200,9 +322,22 @@ final class PeerHolders {
     return live.values().stream().anyMatch(it -> it.holds(key));
   }
 
-  /** Whether this node's previous speaker held the IP, as far as the members know. */
-  boolean wasHeldHere(KeptIp ip) {
-    return told().anyMatch(it -> it.node().equals(self) && it.last().holds(ip.key()));
+  /** Whether this node's previous speaker held the IP, by its own word or that of the members. */
+  boolean wasHeldHere(KeptIp ip, long nowNanos) {
+    Absent stored = predecessor;
+    return (stored != null
+            && stored.report.holds(ip.key())
+            && nowNanos - stored.sinceNanos < ip.drainNanos())
+        || told().anyMatch(it -> it.node().equals(self) && it.last().holds(ip.key()));
+  }
+
+  /** Returns the last report of this node's previous speaker, or null. */
+  @Nullable HolderReport predecessor() {
+    return told()
+        .filter(it -> it.node().equals(self))
+        .map(HolderReport.Absence::last)
+        .findFirst()
+        .orElse(predecessor == null ? null : predecessor.report);
   }
 
   /** Returns the last report of a ready speaker, because a starting one may know no card yet. */

@@ -2,6 +2,7 @@ package dev.starling.speaker.core.connections;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.LinkAddress;
+import dev.starling.speaker.core.connections.Ranks.Place;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +26,12 @@ final class Rings {
   /**
    * The nodes that may have a connection to an IP.
    *
-   * @param members the other live holders
-   * @param tails the holders whose speakers are leaving or gone
+   * @param members the other holders in the ring
+   * @param tails the holders whose speakers are leaving or gone, youngest first
+   * @param chain the candidates for {@link Hop#onward}, best first
    */
-  private record Holders(boolean ipv6, boolean own, List<String> members, List<String> tails) {}
+  private record Holders(
+      boolean ipv6, boolean own, List<String> members, List<String> tails, List<String> chain) {}
 
   final Map<Hop, Set<ServiceIp>> rules = new HashMap<>();
 
@@ -40,13 +44,21 @@ final class Rings {
   private final SortedMap<String, List<LinkAddress>> cards;
   private final PeerHolders peers;
   private final HostSilence silence;
+  private final Ranks ranks;
+  private final int nodes;
   private final Map<Holders, List<Set<ServiceIp>>> known = new HashMap<>();
 
+  /** Begins the rules of a node in a cluster of so many {@code nodes}. */
   Rings(
       String node,
       SortedMap<String, List<LinkAddress>> cards,
       PeerHolders peers,
-      HostSilence silence) {
+      HostSilence silence,
+      Ranks ranks,
+      int nodes) {
+    this.ranks = ranks;
+    this.nodes = nodes;
+    ranks.begin();
     this.node = node;
     this.cards = cards;
     this.peers = peers;
@@ -60,27 +72,57 @@ final class Rings {
    * @param interim a node that may have served the IP without this node's knowledge
    */
   void add(KeptIp ip, boolean own, @Nullable String interim) {
+    int key = ip.key();
     List<String> members = new ArrayList<>();
+    List<Place> places = new ArrayList<>();
+    boolean ranked = true;
     for (var peer : peers.live().entrySet()) {
-      if (peer.getValue().holds(ip.key())) {
+      HolderReport theirs = peer.getValue();
+      if (theirs.holds(key)) {
         members.add(peer.getKey());
+        // Some member may take a leaving node out of the ring before this one does.
+        boolean away = theirs.leaving() || peers.hasJustReturned(peer.getKey());
+        places.add(new Place(peer.getKey(), theirs.rank(key), away));
+        ranked &= theirs.ranks() != null;
       }
     }
-    // Some member may take a leaving node out of the ring before this one does.
-    List<String> tails = new ArrayList<>(members);
-    tails.removeIf(peer -> !peers.reportOf(peer).leaving());
     for (PeerHolders.Absent each : peers.absent()) {
-      if (each.held.containsKey(ip.key())) {
-        tails.add(each.node);
+      if (each.held.containsKey(key) && !peers.isReady(each.node)) {
+        places.add(new Place(each.node, each.rank(key), true));
+        ranked &= each.report.ranks() != null;
+        if (each.isInRing(key)) {
+          members.add(each.node);
+        }
       }
     }
-    peers.absent().stream()
-        .filter(it -> it.node.equals(interim) && !it.report.leaving())
-        .forEach(it -> tails.add(it.node));
-    for (Set<ServiceIp> ips :
-        known.computeIfAbsent(new Holders(ip.ip().isIpv6(), own, members, tails), this::rulesOf)) {
+    // An older release leads to the host that left last, and the list has that order.
+    List<Place> byRank = places.stream().sorted(Place.OLDEST_FIRST.reversed()).toList();
+    Place self = ranks.place(key, own, byRank);
+    List<String> tails = names((ranked ? byRank : places).stream().filter(Place::away));
+    List<String> chain = names(byRank.stream().filter(it -> self != null && it.isOlderThan(self)));
+    if (!ranked) {
+      chain.clear();
+      chain.addAll(tails);
+    }
+    // A host that may not have served has no rule, so it comes last.
+    for (PeerHolders.Absent each : peers.absent()) {
+      boolean mayHaveServed = each.assumed || (each.node.equals(interim) && !each.report.leaving());
+      if (mayHaveServed && !tails.contains(each.node)) {
+        tails.add(each.node);
+        chain.add(each.node);
+      }
+    }
+    // The oldest holder leads back to the front, where a host may have lost its rule.
+    chain.addAll(tails);
+    var holders =
+        new Holders(ip.ip().isIpv6(), ranks.declared().contains(key), members, tails, chain);
+    for (Set<ServiceIp> ips : known.computeIfAbsent(holders, this::rulesOf)) {
       ips.add(ip.ip());
     }
+  }
+
+  private static List<String> names(Stream<Place> places) {
+    return places.map(Place::node).collect(Collectors.toCollection(ArrayList::new));
   }
 
   private List<Set<ServiceIp>> rulesOf(Holders holders) {
@@ -102,21 +144,29 @@ final class Rings {
   private Hop hop(String link, Holders holders) {
     Predicate<String> usable =
         peer -> addressOf(peer, link, holders.ipv6) != null && !silence.isSilent(peer, link);
-    ServiceIp tail =
-        holders.tails.stream()
-            .filter(usable)
-            .findFirst()
-            .map(peer -> addressOf(peer, link, holders.ipv6))
-            .orElse(null);
+    ServiceIp tail = firstOf(holders.tails.stream().filter(usable), link, holders);
+    ServiceIp onward = firstOf(holders.chain.stream().filter(usable), link, holders);
     TreeSet<String> ring =
         holders.members.stream().filter(usable).collect(Collectors.toCollection(TreeSet::new));
     if (ring.isEmpty()) {
-      return new Hop(link, 0, null, tail);
+      return new Hop(link, 0, null, tail, onward);
     }
     int size = ring.size() + (holders.own ? 1 : 0);
     tooLarge |= size > Hop.SIZE_MAX;
     String next = Objects.requireNonNullElse(ring.higher(node), ring.first());
-    return new Hop(link, Math.min(size, Hop.SIZE_MAX), addressOf(next, link, holders.ipv6), tail);
+    return new Hop(link, hops(size), addressOf(next, link, holders.ipv6), tail, onward);
+  }
+
+  /**
+   * Returns enough hops for a ring of all nodes, because others may join before this node hears of
+   * them. Whole rounds bring a packet that nobody knows back to its first node.
+   */
+  private int hops(int size) {
+    return Math.min(Math.ceilDiv(Math.max(nodes, size), size) * size, Hop.SIZE_MAX);
+  }
+
+  private @Nullable ServiceIp firstOf(Stream<String> names, String link, Holders holders) {
+    return names.findFirst().map(peer -> addressOf(peer, link, holders.ipv6)).orElse(null);
   }
 
   private @Nullable ServiceIp addressOf(String peer, String link, boolean ipv6) {

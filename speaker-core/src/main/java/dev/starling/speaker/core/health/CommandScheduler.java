@@ -105,6 +105,7 @@ public final class CommandScheduler<T> {
   private boolean begun;
   private boolean stopped;
   private boolean restarting;
+  private boolean leavesDrains;
 
   /** Until when a start runs no command, unless the speaker has settled. */
   private long quietUntilNanos = Instants.NEVER;
@@ -195,6 +196,11 @@ public final class CommandScheduler<T> {
     restarting = true;
   }
 
+  /** Sets whether a stop spares the draining IPs, because the next speaker inherits them. */
+  public void leaveDrains(boolean leave) {
+    leavesDrains = leave;
+  }
+
   /** Releases every IP with the next update. */
   public void stop() {
     stopped = true;
@@ -270,7 +276,7 @@ public final class CommandScheduler<T> {
                 owners.nodes(),
                 election.settled,
                 silence,
-                stopped ? Set.of() : election.draining);
+                silence == null || (stopped && leavesDrains) ? election.draining : Set.of());
     entries.forEach(
         (name, entry) -> {
           if (!restarting || !entry.service.survivesRestart) {

@@ -83,7 +83,7 @@ public final class ServiceTracker {
     boolean drains = together && ips.stream().anyMatch(now.draining()::contains);
     for (ServiceIp ip : ips) {
       String owner = together ? shared : now.owners().get(ip);
-      if (now.silence() == null && !node.equals(owner) && (drains || now.draining().contains(ip))) {
+      if (!node.equals(owner) && (drains || now.draining().contains(ip))) {
         doubtedNanos.remove(ip);
         continue;
       }

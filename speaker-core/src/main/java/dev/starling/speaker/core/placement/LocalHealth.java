@@ -149,6 +149,11 @@ public final class LocalHealth {
         : states.getOrDefault(service, UNCHECKED).weight;
   }
 
+  /** Whether a service fails by more than minor checks, which are those with a weight. */
+  public boolean isDown(String service) {
+    return of(service) == ServiceHealth.EXCLUDED || weight(service) >= ServiceHealth.FULL_WEIGHT;
+  }
+
   /** A node that cannot hold the addresses would drop the packets, so it is the last resort. */
   ServiceHealth ofAddresses(String service) {
     return refused.contains(service) ? ServiceHealth.DEMOTED : ServiceHealth.HEALTHY;

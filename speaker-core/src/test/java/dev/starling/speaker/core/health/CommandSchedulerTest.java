@@ -1,0 +1,66 @@
+package dev.starling.speaker.core.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Cast;
+import dev.starling.speaker.core.Owners;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class CommandSchedulerTest {
+  private static final ServiceIp IP = ServiceIp.of("192.0.2.100");
+
+  @Test
+  void aStopDuringADrainRunsOnReleaseAtOnce() {
+    var scheduler = draining();
+    scheduler.stop();
+    assertThat(commands(scheduler, "b", Set.of(IP))).containsExactly("onRelease");
+  }
+
+  @Test
+  void aRestartDuringADrainRunsOnReleaseOnceAtTheEndOfTheDrain() {
+    var first = draining();
+    first.leaveDrains(true);
+    first.stop();
+    assertThat(commands(first, "b", Set.of(IP))).isEmpty();
+
+    var second = started();
+    assertThat(commands(second, "b", Set.of(IP))).isEmpty();
+    assertThat(commands(second, "b", Set.of())).containsExactly("onRelease");
+  }
+
+  private static CommandScheduler<String> started() {
+    var scheduler = new CommandScheduler<String>("a", _ -> true);
+    var web =
+        new CommandScheduler.Service<>("web", List.of(IP), false, true, true, true, false, "");
+    scheduler.configure(List.of(web), Duration.ZERO, Duration.ZERO, 0);
+    return scheduler;
+  }
+
+  private static CommandScheduler<String> draining() {
+    var scheduler = started();
+    assertThat(commands(scheduler, "a", Set.of())).containsExactly("onClaim");
+    assertThat(commands(scheduler, "b", Set.of(IP))).isEmpty();
+    return scheduler;
+  }
+
+  private static List<String> commands(
+      CommandScheduler<String> scheduler, String owner, Set<ServiceIp> draining) {
+    SortedSet<String> nodes = Cast.setOf("a", "b");
+    var owners =
+        new Owners(
+            new TreeMap<>(Map.of(IP, owner)), new TreeSet<>(), Cast.plan(nodes), nodes, false);
+    var starts =
+        scheduler.update(
+            CommandScheduler.Election.NONE.next(owners, true, false, draining), true, 0, 0);
+    starts.forEach(scheduler::ended);
+    return starts.stream().map(it -> it.run().change().owned() ? "onClaim" : "onRelease").toList();
+  }
+}
