@@ -101,6 +101,7 @@ class ParsersTest {
           Map.entry("dev.starling.frr.model.Community", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.health.ProbeReader", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "core.connections.HolderReport", "HolderReportFuzzTest"),
+          Map.entry(SPEAKER + "core.connections.PathField", "PathFieldFuzzTest"),
           Map.entry(SPEAKER + "core.placement.Seniority", "SeniorityFuzzTest"),
           Map.entry(SPEAKER + "core.stale.SourceReport", "SourceReportFuzzTest"),
           Map.entry(SPEAKER + "core.reset.ListMessage", "ListMessageFuzzTest"),

@@ -49,6 +49,8 @@ public final class ForwardingTable implements AutoCloseable {
   /** The chain of each rule that this object has written. */
   private final Map<Family, List<String>> written = new EnumMap<>(Family.class);
 
+  private long probeToken;
+
   public ForwardingTable(String cluster) {
     name = nameOf(escaped(cluster));
     formerName = nameOf(cluster);
@@ -67,6 +69,11 @@ public final class ForwardingTable implements AutoCloseable {
 
   public String name() {
     return name;
+  }
+
+  /** Has the next writes include a {@link ProbeChain} with this token; none for 0. */
+  public void forwardProbes(long token) {
+    probeToken = token;
   }
 
   /** Whether the table is there with its hook's rules, whichever process wrote it. */
@@ -115,6 +122,9 @@ public final class ForwardingTable implements AutoCloseable {
     inForce.run();
     for (Family family : families) {
       deleteOthers(batch, family, chain, ips.containsKey(family));
+      if (probeToken != 0) {
+        ProbeChain.add(batch, family, probeToken);
+      }
     }
     batch.commit();
     for (Family family : families) {
@@ -195,12 +205,14 @@ public final class ForwardingTable implements AutoCloseable {
       throws IOException {
     for (String old : Set.copyOf(names(query(Batch.GET_RULE, family), Batch.RULE_CHAIN))) {
       boolean used = old.equals(HOOK_CHAIN) || (detours && old.equals(ForeignFlows.CHAIN));
+      used |= old.equals(ProbeChain.NAME) && probeToken != 0;
       if (!old.equals(chain) && !used) {
         batch.delete(Batch.DELETE_CHAIN, family).text(Batch.CHAIN_NAME, old);
       }
     }
     for (String old : Set.copyOf(names(query(Batch.GET_SET, family), Batch.SET_NAME))) {
-      if (!old.startsWith(chain) && !(detours && ForeignFlows.SETS.contains(old))) {
+      boolean probes = old.equals(ProbeGateways.NAME) && probeToken != 0;
+      if (!probes && !old.startsWith(chain) && !(detours && ForeignFlows.SETS.contains(old))) {
         batch.delete(Batch.DELETE_SET, family).text(Batch.SET_NAME, old);
         batch.commitIfLarge();
       }

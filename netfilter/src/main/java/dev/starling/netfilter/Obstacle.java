@@ -17,7 +17,8 @@ public enum Obstacle {
   NO_DUP(
       "connections_no_dup",
       "the kernel's nf_tables has no dup statement",
-      "run 'modprobe -a nft_dup_ipv4 nft_dup_ipv6' on the host"),
+      "run 'modprobe -a nft_dup_ipv4 nft_dup_ipv6' on the host; where the kernel lacks them, as"
+          + " on Talos, set connections.drain: 0s"),
   CILIUM(
       "connections_ebpf",
       "Cilium's kube-proxy replacement bypasses netfilter",
@@ -25,7 +26,11 @@ public enum Obstacle {
   CALICO(
       "connections_ebpf",
       "Calico's eBPF data plane bypasses netfilter",
-      "use kube-proxy, or turn connections off");
+      "use kube-proxy, or turn connections off"),
+  OVN(
+      "connections_ovn",
+      "OVN-Kubernetes bypasses netfilter in its shared gateway mode",
+      "use its local gateway mode (routingViaHost), or set connections.drain: 0s");
 
   private final String code;
   private final String cause;
@@ -51,6 +56,11 @@ public enum Obstacle {
 
   /** Whether connections can still be listed, which is all that a reset needs. */
   public boolean allowsReset() {
-    return this == NO_DUP;
+    return this == NO_DUP || this == OVN;
+  }
+
+  /** Whether forwarding is sure to be useless. Older releases of OVN-Kubernetes hide their mode. */
+  public boolean isCertain() {
+    return this != OVN;
   }
 }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 public final class Obstacles {
   private static final String TABLE = "starling_check";
   private static final String CHAIN = "check";
+  private static final int INET = 1;
   private static final int CT_GET_STATS = 0x105;
 
   /** So many that the JIT compiles the encoder before the first failover; they fit one batch. */
@@ -66,13 +67,17 @@ public final class Obstacles {
   }
 
   /**
-   * Looks for an eBPF data plane. It matters only to Kubernetes Services: packets for a host's own
-   * sockets still pass netfilter.
+   * Looks for a data plane that bypasses netfilter for the ports of Services, which no probe can
+   * find. It matters only to Kubernetes Services: packets for a host's own sockets still pass
+   * netfilter.
    */
   public static Optional<Obstacle> ofDataPlane() throws IOException {
     List<String> links = new Netlink().devices().stream().map(HostNetwork.Device::name).toList();
     if (links.contains("bpfin.cali")) {
       return Optional.of(Obstacle.CALICO);
+    }
+    if (links.contains("ovn-k8s-mp0") && !hasLocalGateway()) {
+      return Optional.of(Obstacle.OVN);
     }
     boolean replaced =
         links.contains("cilium_host")
@@ -80,6 +85,15 @@ public final class Obstacles {
             && !kubeProxyListens("tcp6")
             && !hasKubeProxyRules();
     return replaced ? Optional.of(Obstacle.CILIUM) : Optional.empty();
+  }
+
+  /** OVN-Kubernetes has this chain only in its local gateway mode. */
+  private static boolean hasLocalGateway() throws IOException {
+    try (var netlink = new Nfnetlink()) {
+      Request query = new Request().message(Batch.GET_CHAIN, 0, INET);
+      query.text(Batch.TABLE, "ovn-kubernetes").text(Batch.CHAIN_NAME, "ovn-kube-local-gw-masq");
+      return netlink.ifPresent(query, _ -> true);
+    }
   }
 
   /** Its metrics port, 10249, also shows a kube-proxy that uses legacy iptables. */

@@ -213,6 +213,37 @@ final class Rule {
     end(verdict(JUMP).text(2, chain).end().end()).proceed();
   }
 
+  Rule tcpTo(int port) {
+    meta(META_L4PROTO).compare(EQUAL, TCP);
+    return load(TRANSPORT_HEADER, 2, 2).compare(EQUAL, (byte) (port >> 8), (byte) port);
+  }
+
+  /** Matches the bytes at an offset from the transport header. */
+  Rule carries(int offset, byte[] value) {
+    return load(TRANSPORT_HEADER, offset, value.length).compare(EQUAL, value);
+  }
+
+  /** Like {@link #dup}, to the packet's own destination. */
+  Rule dupToDestination() {
+    load(NETWORK_HEADER, family.destination, family.addressBytes);
+    return dupLoaded(true);
+  }
+
+  /** Sends a copy to the neighbour that a map has for the source port, if need be by a route. */
+  Rule dupByPort(String map, boolean sameLink) {
+    load(TRANSPORT_HEADER, 0, 2);
+    end(expression("lookup").text(1, map).u32(2, REGISTER).u32(3, REGISTER));
+    return dupLoaded(sameLink);
+  }
+
+  private Rule dupLoaded(boolean sameLink) {
+    if (!sameLink) {
+      return end(expression("dup").u32(1, REGISTER));
+    }
+    end(expression("meta").u32(1, SECOND_REGISTER).u32(2, META_IIF));
+    return end(expression("dup").u32(1, REGISTER).u32(2, SECOND_REGISTER));
+  }
+
   void drop() {
     end(verdict(DROP).end().end()).proceed();
   }

@@ -7,6 +7,7 @@ import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
+import dev.starling.chaos.doctor.Diagnosis;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
@@ -171,6 +172,38 @@ class KeptConnectionsIT extends ConnectionsCase {
       nodes.forEach(node -> load(node, "flush ruleset\n" + FIREWALL));
       await("the restored rules", () -> forwards(owner) && forwards(heir));
       assertThat(clients.broken()).containsOnly(0);
+    }
+  }
+
+  @Test
+  void aStrictDrainIsRefusedBehindAnOutputFilterUntilItsRemedyKeepsEveryConnection()
+      throws IOException {
+    var drains = new StrictDrain(lab, owner, setup().launcher());
+    Steadiness.await(lab);
+    try {
+      Command drain;
+      try (Clients clients = clientsOf(owner)) {
+        run(heir, "nft", StrictDrain.OUTPUT_FILTER);
+        try (Command refused = drains.begin()) {
+          assertThat(refused.finish())
+              .contains("Refused", "does not come back from the peer", "exit 3");
+        }
+        assertThat(ownerOf(lab.plan().ipv4())).isEqualTo(owner);
+        Diagnosis.of(lab.network().node(heir).command(List.of()), lab.files().configuration(heir))
+            .has("connections", "warning", "firewall drops the packets that it forwards");
+
+        run(heir, "nft", "insert rule inet egress out ct state untracked accept");
+        await("a healthy verdict", () -> starling("status").contains("healthy"));
+        drain = drains.begin();
+        awaitMoveTo(heir);
+        assertThat(clients.broken()).containsOnly(0);
+      }
+      try (drain) {
+        assertThat(drain.finish()).contains("no connections left to drain", "exit 0");
+      }
+    } finally {
+      run(heir, "nft", "delete table inet egress");
+      drains.undo();
     }
   }
 

@@ -206,6 +206,8 @@ class KernelWorkerIT extends KernelCase {
     }
     host.worker.ask(new KernelRequest.Watch(IPS, Set.of()));
     host.expect(new KernelReport.Counted(Map.of(IPV4, 1, IPV6, 1)));
+    host.worker.ask(new KernelRequest.TestPaths(1, Set.of(), IPS));
+    host.expect(new KernelReport.PathsTested(1, Map.of(), 2));
 
     Supplier<String> entries = () -> host.run("cat", "/proc/net/nf_conntrack");
     assertThat(entries.get()).contains("TIME_WAIT");
@@ -293,5 +295,19 @@ class KernelWorkerIT extends KernelCase {
     }
     plain.run("nft", "add table ip nat; add chain ip nat KUBE-SERVICES");
     assertThat(withoutPort("n2", true).support().forwards()).isTrue();
+  }
+
+  @Test
+  void ovnKubernetesIsAProblemUnlessItsGatewayIsLocal() {
+    lab.network().node("n1").ip("link add ovn-k8s-mp0 type veth");
+    KernelHost shared = withoutPort("n1", true);
+    assertThat(shared.support().resets()).isTrue();
+    assertThat(shared.worker.problems()).extracting(Problem::cause).containsOnly("connections_ovn");
+    shared.run(
+        "nft",
+        "add table inet ovn-kubernetes; add chain inet ovn-kubernetes ovn-kube-local-gw-masq");
+    KernelHost local = withoutPort("n1", true);
+    assertThat(local.support().forwards()).isTrue();
+    assertThat(local.worker.problems()).isEmpty();
   }
 }

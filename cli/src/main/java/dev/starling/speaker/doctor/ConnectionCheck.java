@@ -1,13 +1,21 @@
 package dev.starling.speaker.doctor;
 
+import dev.starling.membership.Problem;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.core.connections.PathStatus;
 import dev.starling.speaker.host.HostFaults;
+import dev.starling.speaker.status.cluster.DrainCheck;
+import dev.starling.speaker.status.cluster.Verdict;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Judges whether this host can keep connections. Failover works without, so nothing fails. */
 public final class ConnectionCheck {
+  private static final String NO_OBSTACLE =
+      "The speaker reports no obstacle to keeping connections.";
+
   private ConnectionCheck() {}
 
   /** Whether the file asks for a drain or a reset. */
@@ -30,6 +38,56 @@ public final class ConnectionCheck {
     return obstacle == Obstacle.NO_NET_ADMIN
         ? Topic.CONNECTIONS.skipped("Asking the kernel needs CAP_NET_ADMIN; run as root.")
         : Topic.CONNECTIONS.warning(obstacle.message(), obstacle.remedy());
+  }
+
+  /** Returns the finding for a kernel without an obstacle, whose paths no speaker has tested. */
+  public static Finding withoutSpeaker() {
+    return Topic.CONNECTIONS.skipped(
+        "The kernel can keep connections, but only a running speaker tests the path to its peers.");
+  }
+
+  /**
+   * Judges the speaker's new test of its paths, and what the verdict says of the other nodes. It
+   * passes only if neither has a finding. {@link MemberCheck} shows the speaker's own problems.
+   */
+  public static List<Finding> ofSpeaker(SpeakerView view) {
+    List<Problem> own =
+        view.report().problems().stream().filter(it -> isOwnTopic(it.cause())).toList();
+    DrainCheck check = view.drainCheck();
+    List<Problem> news = new ArrayList<>(check == null ? List.of() : check.problems());
+    news.removeAll(own);
+    // The verdict repeats the problems of this node in other words.
+    boolean elsewhere = own.isEmpty() && news.isEmpty();
+    for (Verdict.Finding each : view.cluster().verdict().findings()) {
+      if (elsewhere && isOwnTopic(each.cause())) {
+        String nodes = each.nodes().isEmpty() ? "" : String.join(", ", each.nodes()) + ": ";
+        news.add(new Problem(each.cause(), "", nodes + each.message(), each.remedy()));
+      }
+    }
+    if (!own.isEmpty() || !news.isEmpty()) {
+      return news.stream().map(it -> Topic.CONNECTIONS.warning(it.message(), it.remedy())).toList();
+    }
+    return List.of(applies(view) ? ofPaths(check) : Topic.CONNECTIONS.pass(NO_OBSTACLE));
+  }
+
+  /** {@link #ofTable} reports a full table. */
+  private static boolean isOwnTopic(String cause) {
+    return cause.startsWith("connections_") && !cause.equals("connections_table_full");
+  }
+
+  private static Finding ofPaths(@Nullable DrainCheck check) {
+    if (check == null) {
+      return Topic.CONNECTIONS.skipped("The speaker has not tested the path to its peers.");
+    }
+    if (!check.paths().isEmpty()) {
+      PathStatus.Path path = check.paths().getFirst();
+      return Topic.CONNECTIONS.skipped(
+          "The path to %s on %s is not tested: %s."
+              .formatted(path.peer(), path.link(), path.reason()));
+    }
+    return check.passed() == 0
+        ? Topic.CONNECTIONS.skipped("The speaker has no peer to test the path to.")
+        : Topic.CONNECTIONS.pass("A forwarded packet has passed the path to each peer and back.");
   }
 
   /** Warns of a conntrack table that is nearly full. An unknown number is negative. */

@@ -3,6 +3,7 @@ package dev.starling.speaker.doctor;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.DrainCheck;
 import dev.starling.speaker.status.cluster.IpPage;
 import dev.starling.speaker.status.cluster.NodeReport;
 import dev.starling.speaker.status.json.Json;
@@ -10,16 +11,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the running speaker has answered.
  *
  * @param cluster its {@code /api/cluster}
  * @param ips one page of its {@code /api/ips}
+ * @param drainCheck a new test of its forwarding paths; null if it has made none
  */
-public record SpeakerView(ClusterStatus cluster, IpPage ips) {
+public record SpeakerView(ClusterStatus cluster, IpPage ips, @Nullable DrainCheck drainCheck) {
   /** A report lists no more problems, links or sessions than this. */
   static final int LISTED_MAX = 8;
+
+  /** A view without a test of the paths. */
+  public SpeakerView(ClusterStatus cluster, IpPage ips) {
+    this(cluster, ips, null);
+  }
 
   /** Returns the speaker's node name. */
   public String node() {

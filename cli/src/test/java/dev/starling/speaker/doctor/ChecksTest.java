@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.arpndp.link.LinkInfo;
 import dev.starling.arpndp.wire.MacAddress;
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
 import dev.starling.netfilter.Obstacle;
+import dev.starling.speaker.core.connections.PathStatus;
 import dev.starling.speaker.doctor.AnnouncerCheck.Members;
 import dev.starling.speaker.doctor.AnnouncerCheck.Question;
 import dev.starling.speaker.doctor.AnnouncerCheck.Survey;
 import dev.starling.speaker.doctor.ReversePathCheck.Ingress;
 import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.DrainCheck;
 import dev.starling.speaker.status.cluster.IpPage;
 import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
@@ -72,8 +75,33 @@ class ChecksTest {
     SpeakerView view = view("{'self':true,'report':{'problems':[{'cause':'connections_no_dup'}]}}");
     assertThat(MemberCheck.judge(view, true, List.of()))
         .contains(Topic.CONNECTIONS.warning("", ""));
-    assertThat(ConnectionCheck.ofKernel(Obstacle.NO_DUP).remedy()).contains("modprobe");
+    assertThat(ConnectionCheck.ofKernel(Obstacle.NO_DUP).remedy())
+        .contains("modprobe", "connections.drain: 0s");
     assertThat(ConnectionCheck.ofKernel(Obstacle.NO_NET_ADMIN).isBad()).isFalse();
+  }
+
+  @Test
+  void theConnectionCheckPassesOnlyWithTestedPathsAndACleanVerdict() throws IOException {
+    String self = "{'self':true,'drainCoverage':{},'report':{'problems':[%s]}}";
+    SpeakerView calm = view(self.formatted(""));
+    var passed = new DrainCheck("n1", 0L, 0, 2, List.of(), 0, List.of());
+    var old = new PathStatus.Path("n2", "eth0", "ipv4", PathStatus.UNTESTED, "it is old");
+    var lost = new Problem("connections_path_failed", "n2", "lost", "");
+    assertThat(connections(calm, passed)).containsExactly("pass");
+    assertThat(levels(ConnectionCheck.ofSpeaker(calm))).containsExactly("skipped");
+    assertThat(connections(calm, new DrainCheck("n1", 0L, 0, 1, List.of(old), 1, List.of())))
+        .containsExactly("skipped");
+    assertThat(connections(calm, new DrainCheck("n1", 0L, 0, 1, List.of(), 0, List.of(lost))))
+        .containsExactly("warning");
+    assertThat(connections(view(self.formatted("{'cause':'connections_no_dup'}")), passed))
+        .as("beside the warning of MemberCheck")
+        .isEmpty();
+    String verdict = "],'verdict':{'findings':[{'cause':'connections_path_failed'}]},'pools':[";
+    assertThat(connections(view(self.formatted("") + verdict), passed)).containsExactly("warning");
+  }
+
+  private static List<String> connections(SpeakerView view, DrainCheck check) {
+    return levels(ConnectionCheck.ofSpeaker(new SpeakerView(view.cluster(), view.ips(), check)));
   }
 
   @Test

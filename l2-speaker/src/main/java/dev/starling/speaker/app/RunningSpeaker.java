@@ -370,7 +370,7 @@ final class RunningSpeaker {
         HttpEndpoint.start(
             inForce.http().address(),
             status.pages(deadline, bgpMonitor, metrics),
-            status.serveCluster(peers, warnings, () -> services),
+            status.serveCluster(peers, warnings, () -> services, kernel::wantCheck),
             () -> HostGuard.of(inForce));
   }
 

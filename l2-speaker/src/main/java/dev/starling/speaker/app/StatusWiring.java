@@ -26,6 +26,7 @@ import dev.starling.speaker.report.node.ProblemMonitor;
 import dev.starling.speaker.report.node.ProgressDeadline;
 import dev.starling.speaker.report.node.SpeakerHealth;
 import dev.starling.speaker.report.node.StatusAssembler;
+import dev.starling.speaker.report.overview.DrainCheckRoute;
 import dev.starling.speaker.report.overview.Overview;
 import dev.starling.speaker.report.overview.OwnReport;
 import dev.starling.speaker.report.overview.peers.PeerExchange;
@@ -86,12 +87,19 @@ record StatusWiring(
 
   /** Starts to answer the peers and to warn of Services, and returns the routes under /api. */
   Map<String, Route> serveCluster(
-      PeerExchange peers, ServiceWarnings warnings, Supplier<List<ServicePlan>> services) {
+      PeerExchange peers,
+      ServiceWarnings warnings,
+      Supplier<List<ServicePlan>> services,
+      Runnable checkMove) {
     var report = new OwnReport(identity.executed(), settings, bgp::report);
     var overview =
         new Overview(membership.self(), () -> loop.snapshot(PATIENCE), this::whole, report, peers);
     var why = new WhyRoute(() -> answerer(services), subject -> peers.ask(WhyRoute.KIND, subject));
     peers.register(WhyRoute.KIND, why::answerPeer);
+    var check =
+        new DrainCheckRoute(
+            settings.get().node(), () -> loop.diagnosis().paths(), checkMove, peers);
+    peers.register(DrainCheckRoute.KIND, check::answerPeer);
     overview.start(membership::send);
     var kubernetes = settings.get().kubernetes();
     if (kubernetes != null && kubernetes.events()) {
@@ -102,6 +110,7 @@ record StatusWiring(
     }
     Map<String, Route> routes = new HashMap<>(overview.routes());
     routes.put("/api/why", why);
+    routes.put("/api/drain-check", check);
     return routes;
   }
 

@@ -277,7 +277,13 @@ public final class HttpEndpoint implements AutoCloseable {
     return switch (path) {
       case "/" -> Reply.text(200, INDEX);
       case "/healthz" -> health(Health.good());
-      case "/readyz", "/status", "/api/cluster", "/api/ips", "/api/simulate", "/api/why" ->
+      case "/readyz",
+          "/status",
+          "/api/cluster",
+          "/api/ips",
+          "/api/simulate",
+          "/api/why",
+          "/api/drain-check" ->
           Reply.text(
               503, WAITING_FOR_KEY + ": " + cause.message() + " Remedy: " + cause.remedy() + "\n");
       case "/metrics" ->

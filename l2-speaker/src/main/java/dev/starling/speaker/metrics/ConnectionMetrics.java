@@ -1,6 +1,7 @@
 package dev.starling.speaker.metrics;
 
 import dev.starling.speaker.core.Note;
+import dev.starling.speaker.core.connections.PathStatus;
 import dev.starling.speaker.status.node.ConnectionsStatus;
 import java.util.List;
 
@@ -19,6 +20,14 @@ final class ConnectionMetrics {
           "starling_connection_drains_total",
           "Ended connection drains, one for each IP.",
           "reason");
+  private static final Metric PATH =
+      TABLE.gauge(
+          "starling_connection_path_up",
+          "1 if the test of the forwarding path to a peer has passed, 0 if it has failed. An"
+              + " untested path has no series.",
+          "peer",
+          "link",
+          "family");
   private static final Metric LISTED =
       TABLE.gauge(
           "starling_connections_listed", "Connections that this node lists for its successors.");
@@ -54,6 +63,11 @@ final class ConnectionMetrics {
       sample.set(OVERFLOW, reset.overflow());
       sample.set(WOKEN, reset.woken());
       sample.set(UNANSWERED, reset.unanswered());
+    }
+    for (PathStatus.Path path : status.paths()) {
+      if (!path.result().equals(PathStatus.UNTESTED)) {
+        sample.set(PATH, path.hasPassed() ? 1 : 0, path.peer(), path.link(), path.family());
+      }
     }
     for (ConnectionsStatus.Drain drain : status.drains()) {
       ConnectionsStatus.Progress own = drain.progress();

@@ -87,6 +87,7 @@ class WireProtocolTest {
     lines.add("field " + FieldCodec.SENIORITY + " has the seniority of holds");
     lines.add("field " + FieldCodec.DAMPING + " has the failback delays");
     lines.add("field " + FieldCodec.CUT_OFF + " says that the sender was cut off");
+    lines.add("field " + FieldCodec.PATHS + " has the token of the path probes");
     Baseline.assertKept("wire-extensions.txt", lines);
   }
 }

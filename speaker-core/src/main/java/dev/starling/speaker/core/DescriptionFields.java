@@ -44,6 +44,7 @@ record DescriptionFields(
             + size(damping.field())
             + size(headStart.field())
             + placement.seniorityBytesMax()
+            + size(connections.paths().field())
             + size(stalls.field());
     return connections.fit(restarts.fit(ExtensionFields.BYTES_MAX - used));
   }
@@ -62,7 +63,8 @@ record DescriptionFields(
             bgp.problems(),
             guard.problems(),
             stale.problems(),
-            connections.problems())
+            connections.problems(),
+            connections.paths().status().problems())
         .forEach(problems::addAll);
     return new Diagnosis(
         linkChecks.evidence(),
@@ -72,7 +74,8 @@ record DescriptionFields(
         stalls.stalls(),
         connections.status(),
         damping.delays(),
-        linkChecks.peerSubnets());
+        linkChecks.peerSubnets(),
+        connections.paths().status());
   }
 
   SortedMap<Integer, List<Byte>> all() {
@@ -86,6 +89,7 @@ record DescriptionFields(
     fields.compute(FieldCodec.STALL, (_, _) -> stalls.field());
     fields.compute(FieldCodec.SOURCE, (_, _) -> stale.field());
     fields.compute(FieldCodec.CONNECTIONS, (_, _) -> connections.field());
+    fields.compute(FieldCodec.PATHS, (_, _) -> connections.paths().field());
     fields.compute(FieldCodec.SENIORITY, (_, _) -> placement.seniority());
     fields.compute(FieldCodec.CUT_OFF, (_, _) -> headStart.field());
     fields.compute(FieldCodec.DAMPING, (_, _) -> damping.field());

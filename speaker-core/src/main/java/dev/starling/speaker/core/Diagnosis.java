@@ -3,6 +3,7 @@ package dev.starling.speaker.core;
 import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.connections.ConnectionStatus;
+import dev.starling.speaker.core.connections.PathStatus;
 import dev.starling.speaker.core.damping.FailbackDelay;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.restart.Grace;
@@ -33,7 +34,8 @@ public record Diagnosis(
     StallStatus stalls,
     ConnectionStatus connections,
     List<FailbackDelay> failbackDelays,
-    List<Subnet> peerSubnets) {
+    List<Subnet> peerSubnets,
+    PathStatus paths) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
       new Diagnosis(
@@ -45,7 +47,7 @@ public record Diagnosis(
           ConnectionStatus.NONE,
           List.of());
 
-  /** One without peers' subnets. */
+  /** One without peers' subnets and paths. */
   public Diagnosis(
       SortedMap<String, LinkEvidence> links,
       List<Problem> linkProblems,
@@ -54,7 +56,16 @@ public record Diagnosis(
       StallStatus stalls,
       ConnectionStatus connections,
       List<FailbackDelay> failbackDelays) {
-    this(links, linkProblems, differences, graces, stalls, connections, failbackDelays, List.of());
+    this(
+        links,
+        linkProblems,
+        differences,
+        graces,
+        stalls,
+        connections,
+        failbackDelays,
+        List.of(),
+        PathStatus.NONE);
   }
 
   /** Returns all problems. The first call may take long. */

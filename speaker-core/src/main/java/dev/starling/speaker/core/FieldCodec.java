@@ -50,6 +50,9 @@ public final class FieldCodec {
   /** The field of a member that was just cut off, and so does not know which nodes have failed. */
   public static final int CUT_OFF = 13;
 
+  /** The field with the token of a member's path probes, and the IPs that it drains. */
+  public static final int PATHS = 16;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

@@ -60,6 +60,8 @@ final class SimConnections {
   /** The longest wait for a change of the rules. */
   long applyNanos = 3_000_000;
 
+  final SimPaths paths;
+
   private final Cluster cluster;
   private final Set<Listed> listed = new HashSet<>();
   private final Map<Integer, RingMemory> stored = new HashMap<>();
@@ -71,6 +73,7 @@ final class SimConnections {
 
   SimConnections(Cluster cluster) {
     this.cluster = cluster;
+    paths = new SimPaths(cluster, this);
   }
 
   /** Starts the threads of a speaker whose settings keep connections. */
@@ -81,6 +84,9 @@ final class SimConnections {
             new LinkAddress(ServiceIp.of("fe80::" + Integer.toHexString(node.index + 1)), 64));
     boolean able = !unable.contains(node.index);
     report(node, new KernelReport.Support(able, able, new TreeMap<>(Map.of(SimNode.LINK, card))));
+    if (able) {
+      paths.start(node);
+    }
     poll(node, 0);
   }
 
@@ -92,7 +98,7 @@ final class SimConnections {
     }
   }
 
-  private static int hostOf(ServiceIp address) {
+  static int hostOf(ServiceIp address) {
     byte[] bytes = address.address().getAddress();
     return bytes[bytes.length - 1] - 1;
   }
@@ -128,7 +134,7 @@ final class SimConnections {
         SECOND_NANOS / 10, () -> cluster.whenAwake(node, () -> poll(node, round + 1)));
   }
 
-  private boolean passes(int from, int to) {
+  boolean passes(int from, int to) {
     return cluster.faults.carriesIp(from, to) && cluster.network.passes(from, to);
   }
 
@@ -139,6 +145,7 @@ final class SimConnections {
         cluster.timeline.in(1 + random.nextLong(applyNanos), () -> apply(node));
       }
       case KernelRequest.Watch watch -> watches.put(node, watch);
+      case KernelRequest.TestPaths test -> paths.test(node, test);
       case KernelRequest.Replicate replicate -> {
         if (cluster.faults.hearsClient(node.index)) {
           replicas.put(node.index, replicate);

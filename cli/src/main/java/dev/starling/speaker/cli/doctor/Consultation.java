@@ -4,11 +4,13 @@ import dev.starling.membership.KeyFile;
 import dev.starling.membership.KeyText;
 import dev.starling.speaker.cli.Failure;
 import dev.starling.speaker.cli.check.HostWarnings;
+import dev.starling.speaker.cli.client.DrainChecks;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.Fault;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.doctor.BgpSessionCheck;
+import dev.starling.speaker.doctor.ConnectionCheck;
 import dev.starling.speaker.doctor.Finding;
 import dev.starling.speaker.doctor.MemberCheck;
 import dev.starling.speaker.doctor.Report;
@@ -17,6 +19,7 @@ import dev.starling.speaker.doctor.Topic;
 import dev.starling.speaker.doctor.probe.Examination;
 import dev.starling.speaker.host.SettingsFiles;
 import dev.starling.speaker.status.cluster.ClusterStatus;
+import dev.starling.speaker.status.cluster.DrainCheck;
 import dev.starling.speaker.status.cluster.IpPage;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
@@ -150,7 +153,7 @@ final class Consultation {
           new SpeakerView(
               client.read(cluster, ClusterStatus.class), client.read(ips, IpPage.class));
       if (config == null || view.node().equals(config.node())) {
-        return view;
+        return ConnectionCheck.applies(view) ? withDrainCheck(view) : view;
       }
       found.add(
           Topic.SPEAKER.failure(
@@ -169,6 +172,11 @@ final class Consultation {
                   "Start it once the other checks pass, or give its --address."));
     }
     return null;
+  }
+
+  private SpeakerView withDrainCheck(SpeakerView view) {
+    DrainCheck check = DrainChecks.fresh(client, view.node(), DrainChecks.PATIENCE);
+    return new SpeakerView(view.cluster(), view.ips(), check);
   }
 
   /** Only the inquiries need the key. A running speaker reports its own key file. */

@@ -24,12 +24,19 @@ final class ConnectionWait {
   private final DrainRequest request;
   private final Runnable pause;
   private final ClusterStatus before;
+  private final ConnectionAudit audit;
   private @Nullable Draining remaining;
   private boolean counting;
   private long broken;
   private boolean covered;
 
-  ConnectionWait(SpeakerClient client, DrainRequest request, ClusterStatus before, Runnable pause) {
+  ConnectionWait(
+      SpeakerClient client,
+      DrainRequest request,
+      ClusterStatus before,
+      ConnectionAudit audit,
+      Runnable pause) {
+    this.audit = audit;
     this.before = before;
     this.client = client;
     this.request = request;
@@ -67,6 +74,7 @@ final class ConnectionWait {
         .filter(
             it ->
                 it.cause().startsWith("connections_")
+                    && !MoveRisks.isOfTheCheck(it.cause())
                     && !it.cause().equals("connections_list_full"))
         .map(it -> it.message() + ". Remedy: " + it.remedy())
         .findFirst();
@@ -81,28 +89,43 @@ final class ConnectionWait {
     return coverage == null ? 0 : coverage.brokenConnections();
   }
 
-  private String ending() {
+  /** Returns what has or may have broken connections. */
+  private Optional<String> damage() {
     long lost = broken - broken(atStart());
     if (lost > 0) {
-      return "The drain has ended, and has broken "
-          + count(lost, "open connection")
-          + ". The log event connection-drain-ended has the reason.";
+      return Optional.of(
+          "The drain has ended, and has broken "
+              + count(lost, "open connection")
+              + ". The log event connection-drain-ended has the reason.");
     }
     if (!covered && atStart().entry().drainCoverage() != null) {
-      return "The drain may have broken connections: "
-          + request.node()
-          + " has lost its speaker or the setting.";
+      return Optional.of(
+          "The drain may have broken connections: "
+              + request.node()
+              + " has lost its speaker or the setting.");
     }
     return whyNotKept()
         .map(why -> "The move may have broken connections: " + why + ".")
-        .orElse(request.node() + " has no connections left to drain.");
+        .or(
+            () ->
+                audit.doubts().stream()
+                    .findAny()
+                    .map(_ -> "The drain has ended, and may have broken connections."));
+  }
+
+  private DrainResult ended(DrainResult moved) {
+    audit.end();
+    return damage()
+        .map(it -> moved.with(request.strict() ? Outcome.BROKEN : Outcome.DONE, it))
+        .orElseGet(
+            () -> moved.with(Outcome.DONE, request.node() + " has no connections left to drain."));
   }
 
   /** Adds the connections to the result of a finished move, after the wait that is asked for. */
   DrainResult after(DrainResult moved, PrintWriter progress) {
     DrainResult result = withRemaining(moved, progress);
     Coverage coverage = atStart().entry().drainCoverage();
-    return coverage == null || coverage.ipsWithoutDrain() == 0
+    return coverage == null || coverage.ipsWithoutDrain() == 0 || audit.isIdleWithoutDrain()
         ? result
         : result.with(
             result.outcome(),
@@ -116,7 +139,7 @@ final class ConnectionWait {
     if (wait != null) {
       String obstacle = await(wait, progress);
       return obstacle.isEmpty()
-          ? moved.with(Outcome.DONE, ending())
+          ? ended(moved)
           : moved.with(
               Outcome.TIMEOUT,
               "The wait for connections has timed out: "
@@ -171,6 +194,7 @@ final class ConnectionWait {
     String name = request.node();
     NodeState node = NodeState.in(cluster, client, name);
     Draining left = node.entry().connections();
+    audit.observe(cluster, node);
     remaining = left;
     broken = broken(node);
     covered = node.entry().drainCoverage() != null;

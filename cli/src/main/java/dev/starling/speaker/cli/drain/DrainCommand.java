@@ -70,6 +70,7 @@ public final class DrainCommand implements Command {
     // A bad argument is reported also where no speaker runs.
     var _ = DrainOptions.timeout(arguments);
     var _ = DrainOptions.connectionWait(arguments);
+    var _ = DrainOptions.isStrict(arguments);
     String inherited = System.getenv().getOrDefault(ControlRequest.FOLDER_VARIABLE, "");
     String folder =
         arguments.matchedOptionValue(

@@ -10,7 +10,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The options {@code --timeout}, {@code --wait-connections} and {@code --force}. */
+/**
+ * The options {@code --timeout}, {@code --wait-connections}, {@code --strict} and {@code --force}.
+ */
 public final class DrainOptions {
   private static final Duration MAX_TIMEOUT = Duration.ofHours(24);
 
@@ -37,6 +39,12 @@ public final class DrainOptions {
                   "After the move, wait this long for the node's open connections"
                       + " (the setting connections.drain). Exit code 3 if some remain.")
               .build());
+      spec.addOption(
+          OptionSpec.builder("--strict")
+              .description(
+                  "With --wait-connections: refuse a move that would break connections, and exit"
+                      + " with 3 if some broke or the count is in doubt.")
+              .build());
     }
   }
 
@@ -50,7 +58,18 @@ public final class DrainOptions {
         arguments.hasMatchedOption("--force") && arguments.matchedOptionValue("--force", false),
         timeout(arguments),
         SpeakerOption.wantsJson(arguments),
-        connectionWait(arguments));
+        connectionWait(arguments),
+        isStrict(arguments));
+  }
+
+  static boolean isStrict(ParseResult arguments) {
+    boolean strict =
+        arguments.hasMatchedOption("--strict") && arguments.matchedOptionValue("--strict", false);
+    if (strict && connectionWait(arguments) == null) {
+      throw new ParameterException(
+          arguments.commandSpec().commandLine(), "--strict needs --wait-connections DURATION");
+    }
+    return strict;
   }
 
   static Duration timeout(ParseResult arguments) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Drains or undrains a node: refuses a drain that would lose an IP, has the caller make the change,
@@ -39,8 +40,8 @@ public final class DrainProcedure {
   }
 
   /**
-   * Runs it, and returns the exit code: 0 done, 3 refused or not done in time, 4 undrained but
-   * still drained for another reason.
+   * Runs it, and returns the exit code: 0 done, 3 refused, not done in time or not strictly kept, 4
+   * undrained but still drained for another reason.
    *
    * @param change sets or clears the drain, and may throw a {@link Failure}. It runs at most once,
    *     also if the node is already in that state
@@ -48,10 +49,16 @@ public final class DrainProcedure {
   public int run(Runnable change, Console console) {
     ClusterStatus cluster = client.get("/api/cluster", ClusterStatus.class);
     boolean cutOff = !cluster.majority();
-    var connections = new ConnectionWait(client, request, cluster, this::pause);
-    DrainResult result = result(change, cutOff, connections);
+    var audit = new ConnectionAudit(client, request);
+    var connections = new ConnectionWait(client, request, cluster, audit, this::pause);
+    DrainResult result = result(change, cluster, connections, audit);
     if (request.drain() && result.outcome() == Outcome.DONE) {
       result = connections.after(result, console.err());
+    }
+    if (result.outcome() != Outcome.REFUSED) {
+      for (String doubt : audit.doubts()) {
+        result = result.with(result.outcome(), "Warning: " + doubt);
+      }
     }
     if (cutOff) {
       result = result.withoutQuorum(cluster.node());
@@ -60,7 +67,8 @@ public final class DrainProcedure {
     return result.outcome().exitCode;
   }
 
-  private DrainResult result(Runnable change, boolean cutOff, ConnectionWait connections) {
+  private DrainResult result(
+      Runnable change, ClusterStatus cluster, ConnectionWait connections, ConnectionAudit audit) {
     long losses = 0;
     if (request.drain()) {
       String node = SpeakerClient.encoded(request.node());
@@ -73,8 +81,12 @@ public final class DrainProcedure {
       if (notKept.isPresent() && !request.force()) {
         return refusal(notKept.get());
       }
+      List<String> risks = audit.begin(cluster, forecast);
+      if (!risks.isEmpty() && request.strict() && !request.force()) {
+        return strictRefusal(risks);
+      }
     }
-    var progress = new DrainProgress(request, observe(), losses, cutOff);
+    var progress = new DrainProgress(request, observe(), losses, !cluster.majority());
     change.run();
     return await(progress);
   }
@@ -87,6 +99,17 @@ public final class DrainProcedure {
         List.of(),
         0,
         List.of("Nothing has changed. To move the IPs anyway, leave out --wait-connections."));
+  }
+
+  private DrainResult strictRefusal(List<String> risks) {
+    String advice = "Nothing has changed. To move the IPs anyway, leave out --strict.";
+    return new DrainResult(
+        Outcome.REFUSED,
+        "Refused: a drain of " + request.node() + " may break connections.",
+        List.of(),
+        List.of(),
+        0,
+        Stream.concat(risks.stream(), Stream.of(advice)).toList());
   }
 
   private DrainResult refusal(Forecast forecast) {

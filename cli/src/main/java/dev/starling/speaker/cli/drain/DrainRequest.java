@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param drain false to undrain
  * @param force whether to drain even if an IP would be lost
  * @param connectionWait how long to wait for open connections after the move; null not to wait
+ * @param strict whether to refuse, or to fail, unless every connection is known to be kept
  */
 public record DrainRequest(
     String node,
@@ -19,4 +20,17 @@ public record DrainRequest(
     boolean force,
     Duration timeout,
     boolean json,
-    @Nullable Duration connectionWait) {}
+    @Nullable Duration connectionWait,
+    boolean strict) {
+  /** A request without {@code --strict}. */
+  public DrainRequest(
+      String node,
+      String reason,
+      boolean drain,
+      boolean force,
+      Duration timeout,
+      boolean json,
+      @Nullable Duration connectionWait) {
+    this(node, reason, drain, force, timeout, json, connectionWait, /* strict= */ false);
+  }
+}

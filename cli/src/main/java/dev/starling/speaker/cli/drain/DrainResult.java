@@ -29,6 +29,7 @@ record DrainResult(
     DONE("done", 0),
     REFUSED("refused", SpeakerOption.BAD_FINDING),
     TIMEOUT("timeout", SpeakerOption.BAD_FINDING),
+    BROKEN("broken", SpeakerOption.BAD_FINDING),
     STILL_DRAINED("stillDrained", 4);
 
     final String word;

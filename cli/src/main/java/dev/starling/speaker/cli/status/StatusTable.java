@@ -80,6 +80,7 @@ public final class StatusTable {
       line("ips", ips.size() + " in all; list them with --service, --node or --all");
     }
     drains(status.connections().drains());
+    section(PathTable.of(status.connections().paths(), all));
     if (status.bgp() != null) {
       new BgpTables(status.bgp()).tables(all).forEach(this::section);
     }

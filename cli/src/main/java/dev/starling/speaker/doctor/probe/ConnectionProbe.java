@@ -7,24 +7,36 @@ import dev.starling.netfilter.Obstacles;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.doctor.ConnectionCheck;
 import dev.starling.speaker.doctor.Finding;
-import dev.starling.speaker.doctor.Topic;
+import dev.starling.speaker.doctor.SpeakerView;
 import dev.starling.speaker.host.Sysctls;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Gathers the facts for {@link ConnectionCheck}. */
 final class ConnectionProbe {
   private ConnectionProbe() {}
 
-  /** A speaker that has {@code reported} lists its obstacles among its problems. */
-  static List<Finding> findings(SpeakerSettings config, boolean reported) throws IOException {
+  /** A running speaker lists its obstacles among its problems. */
+  static List<Finding> findings(SpeakerSettings config, @Nullable SpeakerView view)
+      throws IOException {
+    if (view != null) {
+      return ConnectionCheck.ofSpeaker(view);
+    }
+    Obstacle obstacle = obstacle(config).orElse(null);
     return List.of(
-        reported
-            ? Topic.CONNECTIONS.pass("The speaker reports no obstacle to keeping connections.")
-            : ConnectionCheck.ofKernel(obstacle(config).orElse(null)));
+        obstacle == null && drains(config)
+            ? ConnectionCheck.withoutSpeaker()
+            : ConnectionCheck.ofKernel(obstacle));
+  }
+
+  private static boolean drains(SpeakerSettings config) {
+    return config.kubernetes() != null
+        ? config.connections().drains()
+        : config.services().stream().anyMatch(it -> it.connections().drains());
   }
 
   /** A full table drops clients, whichever program has turned conntrack on. */

@@ -106,7 +106,7 @@ public final class Examination {
     found.addAll(ConnectionProbe.table());
     try {
       if (ConnectionCheck.applies(config) || (view != null && ConnectionCheck.applies(view))) {
-        found.addAll(ConnectionProbe.findings(config, view != null));
+        found.addAll(ConnectionProbe.findings(config, view));
       }
     } catch (IOException e) {
       found.add(unfinished(Topic.CONNECTIONS, e));

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.starling.membership.Problem;
 import dev.starling.speaker.cli.Console;
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
+import dev.starling.speaker.core.connections.PathStatus;
+import dev.starling.speaker.status.cluster.DrainCheck;
 import dev.starling.speaker.status.cluster.NodeReport.Draining;
 import dev.starling.speaker.status.json.Json;
 import java.io.IOException;
@@ -46,6 +49,10 @@ class DrainProcedureTest {
 
   private volatile @Nullable Coverage coverage = new Coverage(0, 2);
   private volatile List<Object> problems = List.of();
+  private volatile List<Object> heirProblems = List.of();
+  private volatile long uptimeMillis = 60_000;
+  private volatile @Nullable DrainCheck check = check(0, List.of(), List.of());
+  private boolean strict;
   private final AtomicInteger polls = new AtomicInteger();
 
   /** The state of n1, and the owner of all IPs. */
@@ -211,6 +218,7 @@ class DrainProcedureTest {
   void theResultNamesWhatTheDrainHasBroken() {
     connectionWait = Duration.ofMinutes(1);
     coverage = new Coverage(1, 2);
+    check = check(4, List.of(), List.of());
     Runnable change =
         () -> {
           move();
@@ -237,6 +245,97 @@ class DrainProcedureTest {
     assertThat(out.toString()).contains("may have broken connections");
   }
 
+  @Test
+  void strictRefusesEachRiskBeforeTheMoveAndIsOtherwiseAWarning() {
+    var lost = new Problem("connections_path_failed", "n2", "no packet returns", "repair it");
+    var lacking = new Problem("connections_drain_differs", "n2", "n2 lacks mail", "add it");
+    assertRisk(() -> check = check(0, List.of(), List.of(lost)), "returns. Remedy: repair it.");
+    assertRisk(() -> check = check(0, List.of(untested("n2")), List.of()), "not tested: it is old");
+    assertRisk(() -> check = null, "n1 has not tested its forwarding paths");
+    assertRisk(() -> check = check(3, List.of(), List.of()), "3 open connections go to IPs of n1");
+    assertRisk(() -> problems = List.of(lacking), "n1 reports: n2 lacks mail");
+    assertRisk(
+        () -> heirProblems = List.of(new Problem("connections_no_dup", "", "no dup", "load it")),
+        "n2 reports: no dup");
+    assertRisk(
+        () -> {
+          coverage = new Coverage(1, 2);
+          check = check(null, List.of(), List.of());
+        },
+        "Uncounted connections");
+  }
+
+  private void assertRisk(Runnable risk, String words) {
+    for (boolean refuses : List.of(true, false)) {
+      prepareWait(refuses);
+      risk.run();
+      assertThat(run(true, false, this::move)).as(words).isEqualTo(refuses ? 3 : 0);
+      assertThat(cluster.owner).isEqualTo(refuses ? "n1" : "n2");
+      assertThat(out.toString())
+          .contains(words, refuses ? "Nothing has changed" : "Warning: ")
+          .doesNotContain("no connections left");
+    }
+  }
+
+  @Test
+  void strictAcceptsAnIdleIpWithoutDrainAnUnusedPathAndARepairedOne() {
+    prepareWait(true);
+    coverage = new Coverage(1, 2);
+    check = check(0, List.of(untested("n3")), List.of());
+    problems = List.of(new Problem("connections_output_filtered", "", "", ""));
+    heirProblems = List.of(new Problem("connections_path_failed", "n1", "", ""));
+
+    assertThat(run(true, false, this::move)).isZero();
+    assertThat(out.toString()).contains("no connections left").doesNotContain("broken", "Warning");
+  }
+
+  @Test
+  void strictFailsIfConnectionsBrokeOrTheCountIsInDoubt() {
+    var lost = new Problem("connections_path_failed", "n2", "no packet returns", "repair it");
+    assertBroken(() -> coverage = new Coverage(0, 3), "has broken 1 open connection");
+    assertBroken(() -> coverage = null, "has lost its speaker or the setting");
+    assertBroken(() -> uptimeMillis = 900, "The speaker of n1 was away");
+    assertBroken(() -> check = check(0, List.of(), List.of(lost)), "no packet returns");
+    assertBroken(() -> check = null, "not tested its forwarding paths after the wait");
+    assertBroken(
+        () -> heirProblems = List.of(new Problem("connections_rules_refused", "", "refused", "")),
+        "n2 reports: refused");
+  }
+
+  private void assertBroken(Runnable meanwhile, String words) {
+    for (boolean fails : List.of(true, false)) {
+      prepareWait(fails);
+      Runnable change =
+          () -> {
+            move();
+            meanwhile.run();
+          };
+      assertThat(run(true, true, change)).as(words).isEqualTo(fails ? 3 : 0);
+      assertThat(out.toString()).contains(words, fails ? "\"broken\"" : "\"done\"");
+    }
+  }
+
+  private void prepareWait(boolean strictly) {
+    strict = strictly;
+    connectionWait = Duration.ofMinutes(1);
+    cluster = new Cluster("", "n1", false, 0, 0);
+    coverage = new Coverage(0, 2);
+    check = check(0, List.of(), List.of());
+    problems = List.of();
+    heirProblems = List.of();
+    uptimeMillis = 60_000;
+    polls.set(0);
+  }
+
+  private static DrainCheck check(
+      @Nullable Integer open, List<PathStatus.Path> paths, List<Problem> problems) {
+    return new DrainCheck("n1", 0L, open, 1, paths, paths.size(), problems);
+  }
+
+  private static PathStatus.Path untested(String peer) {
+    return new PathStatus.Path(peer, "eth0", "ipv6", PathStatus.UNTESTED, "it is old");
+  }
+
   private void move() {
     cluster = new Cluster(DRAINED, "n2", false, 0, 0);
   }
@@ -251,7 +350,8 @@ class DrainProcedureTest {
     out.getBuffer().setLength(0);
     var client = new SpeakerClient(List.of("127.0.0.1:" + server.getAddress().getPort()), _ -> {});
     var request =
-        new DrainRequest("n1", "starling drain", drain, false, Duration.ZERO, json, connectionWait);
+        new DrainRequest(
+            "n1", "starling drain", drain, false, Duration.ZERO, json, connectionWait, strict);
     var console = new Console(new PrintWriter(out), new PrintWriter(new StringWriter()));
     return new DrainProcedure(client, request, Duration.ZERO).run(change, console);
   }
@@ -260,14 +360,26 @@ class DrainProcedureTest {
     Object body =
         switch (exchange.getRequestURI().getPath()) {
           case "/api/cluster" ->
-              Map.of("node", "n1", "majority", majority, "nodes", List.of(node()));
+              Map.of("node", "n1", "majority", majority, "nodes", List.of(node(), heir()));
+          case "/api/drain-check" -> check == null ? Map.of() : check;
           case "/api/ips" -> ips(exchange.getRequestURI().getQuery());
-          default -> Map.of("lostCount", lost.size(), "lost", lost);
+          default ->
+              Map.of(
+                  "lostCount",
+                  lost.size(),
+                  "lost",
+                  lost,
+                  "owners",
+                  List.of(Map.of("node", "n2", "after", 1)));
         };
     try (exchange) {
       exchange.sendResponseHeaders(broken ? 500 : 200, 0);
       exchange.getResponseBody().write(Json.bytes(body));
     }
+  }
+
+  private Object heir() {
+    return Map.of("name", "n2", "member", true, "report", Map.of("problems", heirProblems));
   }
 
   private Object node() {
@@ -280,6 +392,8 @@ class DrainProcedureTest {
             cluster.why,
             "bgp",
             bgp,
+            "uptimeMillis",
+            uptimeMillis,
             "problems",
             problems);
     Map<String, Object> node =

@@ -32,7 +32,7 @@ final class Forwarder {
   /** A refused write may have changed the table, and must not cause the next one without end. */
   private static final int QUICK_RETRIES_MAX = 3;
 
-  private record Setup(Set<Family> families, Map<String, Card> cards) {}
+  private record Setup(Set<Family> families, Map<String, Card> cards, long probeToken) {}
 
   private record Wish(KernelRequest.Forward request, long madeNanos) {}
 
@@ -50,6 +50,7 @@ final class Forwarder {
   private boolean unconfirmed;
   private int failures;
   private final AtomicInteger installations = new AtomicInteger();
+  private long probeToken;
 
   Forwarder(String cluster, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
     table = new ForwardingTable(cluster);
@@ -101,9 +102,9 @@ final class Forwarder {
     }
   }
 
-  /** Sets the families that need a table. */
-  void configure(Set<Family> families, Map<String, Card> cards) {
-    var next = new Setup(families, cards);
+  /** Sets the families that need a table, and the token of the path probes; 0 for no probes. */
+  void configure(Set<Family> families, Map<String, Card> cards, long probeToken) {
+    var next = new Setup(families, cards, probeToken);
     if (!next.equals(wanted)) {
       wanted = next;
       routine.wake();
@@ -123,6 +124,10 @@ final class Forwarder {
   /** Returns how often the table has been set up or restored, which turns conntrack on. */
   int installations() {
     return installations.get();
+  }
+
+  String tableName() {
+    return table.name();
   }
 
   List<Problem> problems() {
@@ -181,7 +186,12 @@ final class Forwarder {
       }
     }
     if (!due.isEmpty()) {
+      table.forwardProbes(setup.probeToken);
       table.write(due, detours(setup.cards), lifetime(), this::confirm);
+      if (probeToken != setup.probeToken && due.containsAll(setup.families)) {
+        probeToken = setup.probeToken;
+        reports.accept(new KernelReport.ProbeRules(probeToken));
+      }
     }
     for (Family family : Family.values()) {
       if (changed && !setup.families.contains(family)) {

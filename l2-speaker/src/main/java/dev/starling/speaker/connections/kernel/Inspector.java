@@ -43,6 +43,7 @@ final class Inspector {
   private final Conntrack conntrack = new Conntrack();
   private final KernelWorker.Host host;
   private final Forwarder forwarder;
+  private final PathProber paths;
   private final Consumer<KernelReport> reports;
   private final CardSurvey survey;
   private final ConnectionCounter counter;
@@ -62,7 +63,12 @@ final class Inspector {
   private long countNanos = System.nanoTime();
   private String failure = "";
 
-  Inspector(KernelWorker.Host host, Forwarder forwarder, Consumer<KernelReport> reports) {
+  Inspector(
+      KernelWorker.Host host,
+      Forwarder forwarder,
+      PathProber paths,
+      Consumer<KernelReport> reports) {
+    this.paths = paths;
     this.host = host;
     this.forwarder = forwarder;
     this.reports = reports;
@@ -103,7 +109,7 @@ final class Inspector {
     }
     if (current.connections().isEmpty()) {
       problems = List.of();
-      forwarder.configure(Set.of(), Map.of());
+      forwarder.configure(Set.of(), Map.of(), 0);
       closeSockets();
       return Routine.UNTIL_WOKEN;
     }
@@ -157,10 +163,13 @@ final class Inspector {
             .filter(it -> drains || !it.allowsReset())
             .map(it -> List.of(new Problem(it.code(), "", it.message(), it.remedy())))
             .orElse(found.problems());
-    forwarder.configure(allowsReset(obstacle) ? families : Set.of(), cards);
+    boolean forwards = ofKernel.isEmpty() && obstacle.filter(Obstacle::isCertain).isEmpty();
+    Set<Family> tables = allowsReset(obstacle) ? families : Set.of();
+    forwarder.configure(tables, cards, drains && forwards ? paths.token : 0);
+    paths.configure(tables, cards);
     SortedMap<String, List<LinkAddress>> addresses = new TreeMap<>();
     cards.forEach((name, card) -> addresses.put(name, card.addresses()));
-    var next = new KernelReport.Support(obstacle.isEmpty(), allowsReset(obstacle), addresses);
+    var next = new KernelReport.Support(forwards, allowsReset(obstacle), addresses);
     if (!next.equals(support)) {
       support = next;
       reports.accept(next);

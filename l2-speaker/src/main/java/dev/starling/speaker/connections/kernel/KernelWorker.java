@@ -33,7 +33,7 @@ public final class KernelWorker {
       boolean kubernetes,
       Supplier<List<String>> ports) {}
 
-  private record Parts(Forwarder forwarder, Inspector inspector, Prober prober) {}
+  private record Parts(Forwarder forwarder, Inspector inspector, Prober prober, PathProber paths) {}
 
   private final Host host;
   private final Consumer<Event> events;
@@ -50,15 +50,19 @@ public final class KernelWorker {
   public synchronized void plan(Event.PlanChanged plan) {
     if (parts == null && !closed && !plan.connections().isEmpty()) {
       var forwarder = new Forwarder(host.cluster, () -> hasPort, this::report);
-      var inspector = new Inspector(host, forwarder, this::report);
+      var paths =
+          new PathProber(forwarder.tableName(), () -> forwarder.problems().isEmpty(), this::report);
+      var inspector = new Inspector(host, forwarder, paths, this::report);
       var prober = new Prober(inspector::cards, () -> forwarder.rules().keySet(), this::report);
-      parts = new Parts(forwarder, inspector, prober);
+      parts = new Parts(forwarder, inspector, prober, paths);
       forwarder.start();
       inspector.start();
       prober.start();
+      paths.start();
     }
     Parts running = parts;
     if (running != null) {
+      running.paths.plan(plan);
       running.inspector.plan(plan);
     }
   }
@@ -88,6 +92,8 @@ public final class KernelWorker {
       } else if (request instanceof KernelRequest.Watch watch) {
         running.inspector.count(watch.counted());
         running.prober.probe(watch.probed());
+      } else if (request instanceof KernelRequest.TestPaths test) {
+        running.paths.test(test);
       } else if (request instanceof KernelRequest.RemoveTable remove) {
         // kube-proxy keeps conntrack on.
         running.forwarder.removeAtEnd(host.kubernetes() ? Set.of() : remove.drained());
@@ -98,6 +104,11 @@ public final class KernelWorker {
   /** Has {@link #close} remove the table whatever it holds, because no later speaker will. */
   public void removeTableAtClose() {
     ask(new KernelRequest.RemoveTable(Set.of()));
+  }
+
+  /** Asks the core for a check before a move. */
+  public void wantCheck() {
+    report(new KernelReport.CheckWanted());
   }
 
   private void report(KernelReport report) {
@@ -122,6 +133,7 @@ public final class KernelWorker {
     if (running != null) {
       running.forwarder.routine.stop();
       running.prober.routine.stop();
+      running.paths.routine.stop();
       running.inspector.routine.stop();
       if (!running.forwarder.routine.awaitEnd(CLOSE_LIMIT)) {
         LOG.warn("the last forwarding rules were not applied in time");

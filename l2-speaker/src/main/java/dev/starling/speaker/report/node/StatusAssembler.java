@@ -133,7 +133,8 @@ public final class StatusAssembler {
         diagnosis.failbackDelays().stream().map(this::damping).toList(),
         core.links().stream().map(this::link).toList(),
         new MappedList<>(core.ips(), this::ip),
-        new ConnectionsStatus(drains(), reset, diagnosis.connections().coverage()),
+        new ConnectionsStatus(
+            drains(), reset, diagnosis.connections().coverage(), diagnosis.paths().paths()),
         bgp,
         assignment,
         applications,

@@ -17,6 +17,7 @@ import dev.starling.speaker.apps.hooks.ApplicationSamples;
 import dev.starling.speaker.core.Capability;
 import dev.starling.speaker.core.Diagnosis;
 import dev.starling.speaker.core.connections.ConnectionStatus;
+import dev.starling.speaker.core.connections.PathStatus;
 import dev.starling.speaker.core.damping.FailbackDelay;
 import dev.starling.speaker.core.linkcheck.LinkEvidence;
 import dev.starling.speaker.core.linkcheck.Reach;
@@ -97,7 +98,14 @@ public final class NodeSamples {
           connections(),
           List.of(
               new FailbackDelay("n1", "web", 2, Instants.NEVER),
-              new FailbackDelay("n3", "", 3, 7_000_000_000L)));
+              new FailbackDelay("n3", "", 3, 7_000_000_000L)),
+          List.of(),
+          new PathStatus(
+              List.of(
+                  new PathStatus.Path("n2", "eth0", "ipv4", PathStatus.PASSED, ""),
+                  new PathStatus.Path("n3", "eth0", "ipv4", PathStatus.UNTESTED, "it is old")),
+              List.of(),
+              null));
   private static final List<Problem> PROBLEMS =
       List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
   private static final AddressReport ADDRESSES =

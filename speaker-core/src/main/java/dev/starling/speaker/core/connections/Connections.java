@@ -53,6 +53,7 @@ public final class Connections {
   private final Ranks ranks;
   private final CutOff cutOff;
   private final MemoryRequests memory;
+  private final PathTests paths;
   private final RouteGate routeGate = new RouteGate();
   private final LocalDrains drains = new LocalDrains();
   private final HostSilence silence = new HostSilence();
@@ -72,7 +73,7 @@ public final class Connections {
   private @Nullable Input input;
   private @Nullable Rings rings;
   private @Nullable HolderReport report;
-  private int undrained;
+  private Set<ServiceIp> undrained = Set.of();
   private boolean planned;
 
   private boolean routesChanged;
@@ -98,12 +99,14 @@ public final class Connections {
     cutOff = new CutOff(peers, silence);
     ranks = new Ranks(node);
     memory = new MemoryRequests(node, peers, drains);
+    paths = new PathTests(node, members);
   }
 
   /** Records an event, before the election of its step. */
   public void handle(Event event, long nowNanos) {
     forwarding.handle(event, nowNanos);
     cutOff.handle(event, nowNanos);
+    paths.handle(event, nowNanos);
     supportNanos = Instants.hasCome(supportNanos, nowNanos) ? Instants.NEVER : supportNanos;
     switch (event) {
       case Event.PlanChanged changed -> plan(changed, nowNanos);
@@ -203,6 +206,7 @@ public final class Connections {
       summarize();
       memory.due(report, null).forEach(out::send);
     }
+    paths.advance(report, peers.live(), undrained, nowNanos, out);
     return forwarding.gate.waiting();
   }
 
@@ -223,12 +227,9 @@ public final class Connections {
     Set<ServiceIp> before = serving;
     serving = served();
     routesChanged = false;
-    undrained =
-        (int)
-            serving.stream()
-                .map(ips::get)
-                .filter(ip -> ip == null || !ip.rule().drains() || isSick(ip))
-                .count();
+    undrained = new HashSet<>(serving);
+    undrained.removeIf(
+        ip -> ips.get(ip) instanceof KeptIp kept && kept.rule().drains() && !isSick(kept));
     serving.retainAll(ips.keySet());
     beginDrains(before, nowNanos, out);
     Set<ServiceIp> joining = new HashSet<>(serving);
@@ -448,7 +449,9 @@ public final class Connections {
   }
 
   private ConnectionStatus.@Nullable Coverage coverage() {
-    return drained.isEmpty() ? null : new ConnectionStatus.Coverage(undrained, drains.broken());
+    return drained.isEmpty()
+        ? null
+        : new ConnectionStatus.Coverage(undrained.size(), drains.broken());
   }
 
   /** Completes the effects of a step: delays messages behind a claim, and provides for a stop. */
@@ -519,13 +522,17 @@ public final class Connections {
     return status;
   }
 
+  public PathTests paths() {
+    return paths;
+  }
+
   public List<Problem> problems() {
     return problems;
   }
 
   public long deadlineNanos() {
     return Instants.earlier(
-        Instants.earlier(updateNanos, afterwardsNanos),
+        Instants.earlier(Instants.earlier(updateNanos, afterwardsNanos), paths.deadlineNanos()),
         Instants.earlier(supportNanos, forwarding.deadlineNanos()));
   }
 }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /** What the edges that keep connections tell the core. The collections must not be modified. */
 public sealed interface KernelReport {
@@ -24,6 +25,22 @@ public sealed interface KernelReport {
 
   /** The open connections of each counted IP, also where there is none. */
   record Counted(Map<ServiceIp, Integer> connections) implements KernelReport {}
+
+  /** The kernel has the rules that forward the path probes with this token; 0 for no rules. */
+  record ProbeRules(long token) implements KernelReport {}
+
+  /**
+   * The outcome of the {@link KernelRequest.TestPaths} with this number.
+   *
+   * @param reaches lacks the probes that were not sent
+   * @param connections the sum for the counted IPs; null if it is unknown
+   */
+  record PathsTested(
+      long number, Map<PathProbe, PathProbe.Reach> reaches, @Nullable Integer connections)
+      implements KernelReport {}
+
+  /** A tool prepares a move, and waits for a new {@link PathStatus.Check}. */
+  record CheckWanted() implements KernelReport {}
 
   /** Whether each host has answered its last probe. A silent host is probed every 100 ms. */
   record Probed(Map<Neighbour, Boolean> answered) implements KernelReport {}

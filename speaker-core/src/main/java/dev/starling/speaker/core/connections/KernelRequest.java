@@ -18,6 +18,13 @@ public sealed interface KernelRequest {
   /** Keep counting these IPs' connections and probing these hosts. Replaces the last request. */
   record Watch(Set<ServiceIp> counted, Set<Neighbour> probed) implements KernelRequest {}
 
+  /**
+   * Send these probes and count these IPs' connections, then report {@link
+   * KernelReport.PathsTested}.
+   */
+  record TestPaths(long number, Set<PathProbe> probes, Set<ServiceIp> counted)
+      implements KernelRequest {}
+
   /** Keep sending each member the connections of these IPs. Replaces the last request. */
   record Replicate(Map<MemberId, Set<ServiceIp>> replicas) implements KernelRequest {}
 

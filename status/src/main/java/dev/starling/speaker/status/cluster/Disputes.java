@@ -14,7 +14,11 @@ final class Disputes {
   /** The reporter knows that the peer lacks something. Any other fault may be at either end. */
   private static final Set<String> ONE_SIDED =
       Set.of(
-          "connections_peer_unable", "host_probe_waiting", "placement_waiting", "spread_waiting");
+          "connections_peer_unable",
+          "connections_drain_differs",
+          "host_probe_waiting",
+          "placement_waiting",
+          "spread_waiting");
 
   private static final String INBOUND = "udp_blocked_inbound";
   private static final String OUTBOUND = "udp_blocked_outbound";

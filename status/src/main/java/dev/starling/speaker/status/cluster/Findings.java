@@ -36,6 +36,10 @@ final class Findings {
           Map.entry("settings_differ", List.of("settings_refused")),
           Map.entry("routes_differ", List.of("settings_refused", "settings_differ")),
           Map.entry("placement_differs", List.of("settings_refused", "settings_differ")),
+          Map.entry("connections_drain_differs", List.of("settings_refused", "settings_differ")),
+          Map.entry(
+              "connections_path_failed",
+              List.of("connections_output_filtered", "connections_rules_refused")),
           Map.entry(
               "connections_peer_unable",
               List.of(

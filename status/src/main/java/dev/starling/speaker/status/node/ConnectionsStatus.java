@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.node;
 
 import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
+import dev.starling.speaker.core.connections.PathStatus;
 import dev.starling.speaker.status.json.Json;
 import java.util.List;
 import java.util.Objects;
@@ -11,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param drains this node's first, then by IP
  * @param reset null until this node sends or receives a list
+ * @param paths the tests of a move to each peer; empty unless an IP has {@code connections.drain}
  * @param coverage null unless an IP has {@code connections.drain}
  */
 public record ConnectionsStatus(
     List<Drain> drains,
     @Json.OmitNull @Nullable Reset reset,
-    @Json.OmitNull @Nullable Coverage coverage) {
+    @Json.OmitNull @Nullable Coverage coverage,
+    @Json.OmitEmpty List<PathStatus.Path> paths) {
   /** Returns the drains of this node. */
   public List<Progress> own() {
     return drains.stream().map(Drain::progress).filter(Objects::nonNull).toList();

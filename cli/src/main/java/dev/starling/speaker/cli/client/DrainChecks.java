@@ -1,0 +1,52 @@
+package dev.starling.speaker.cli.client;
+
+import dev.starling.speaker.cli.Failure;
+import dev.starling.speaker.status.cluster.DrainCheck;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Has a node test its forwarding paths, and waits for the result. */
+public final class DrainChecks {
+  /** A path needs four seconds to fail. */
+  public static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final int FAILURES_MAX = 3;
+
+  private DrainChecks() {}
+
+  /** Returns a check that began during this call; null if the node gives none within the limit. */
+  public static @Nullable DrainCheck fresh(SpeakerClient client, String node, Duration limit) {
+    String route = "/api/drain-check?node=" + SpeakerClient.encoded(node);
+    long beganNanos = System.nanoTime();
+    int failures = 0;
+    while (true) {
+      Duration waited = Duration.ofNanos(System.nanoTime() - beganNanos);
+      try {
+        byte[] body = client.getIfServed(route);
+        if (body == null) {
+          return null;
+        }
+        DrainCheck check = client.read(body, DrainCheck.class);
+        if (check.ageMillis() != null && check.ageMillis() <= waited.toMillis()) {
+          return check;
+        }
+      } catch (Failure | SpeakerClient.Refused _) {
+        failures++;
+      }
+      if (failures == FAILURES_MAX || waited.compareTo(limit) >= 0) {
+        return null;
+      }
+      pause();
+    }
+  }
+
+  private static void pause() {
+    try {
+      Thread.sleep(POLL);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new Failure("interrupted while waiting for the test of the forwarding paths");
+    }
+  }
+}
