@@ -139,6 +139,23 @@ class KernelWorkerIT extends KernelCase {
   }
 
   @Test
+  void aFlushedTableReturnsWithoutWaitingForTheNextVerification() throws IOException {
+    KernelHost host = start("n1");
+    host.forward(host.hops(0, null, start("n2")));
+    List<Duration> gaps = new ArrayList<>();
+    try (var table = new ForwardingTable("lab")) {
+      for (int i = 0; i < 10; i++) {
+        host.run("nft", "flush ruleset");
+        long flushed = System.nanoTime();
+        soon().until(() -> host.namespace.call(() -> table.isInstalled(Family.IPV6)));
+        gaps.add(Duration.ofNanos(System.nanoTime() - flushed));
+      }
+    }
+    // The verification alone would need nearly a second each time.
+    assertThat(gaps.stream().sorted().toList().get(5)).isLessThan(Duration.ofMillis(500));
+  }
+
+  @Test
   void aRulesetSavedDuringADrainLoadsAtBootAndDoesNotOutlastAReload() throws IOException {
     KernelHost old = start("n1");
     KernelHost owner = start("n2");

@@ -63,6 +63,29 @@ class ConnectionsSimTest {
   }
 
   @Test
+  void aSuccessorGetsTheAddressOnlyAfterTheRuleThatItsOwnClientsNeed() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.cluster.configuration.addresses = Map.of("web", AddressMode.OWNER);
+          run.cluster.nodes.forEach(each -> run.placed.reload(each.index));
+          run.talk(2_000);
+          ServiceIp ip = run.first.ip();
+          run.tcp.applyNanos = 600_000_000L;
+          run.cluster.drain(run.owner, true);
+          for (int millis = 0; millis < 2_000; millis += 5) {
+            run.talk(5);
+            assertThat(run.cluster.nodes)
+                .filteredOn(it -> it.index != run.owner && run.cluster.addresses.has(it.index, ip))
+                .allMatch(it -> run.tcp.forwards(it.index, ip), "has the rule");
+          }
+          int successor = Objects.requireNonNull(run.tcp.neighbours.get(ip));
+          assertThat(successor).isNotEqualTo(run.owner);
+          assertThat(run.cluster.addresses.has(successor, ip)).isTrue();
+        });
+  }
+
+  @Test
   void aStuckKernelDoesNotHoldAFailoverUp() {
     simulate(
         DRAIN,

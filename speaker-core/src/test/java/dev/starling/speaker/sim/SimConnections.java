@@ -226,6 +226,11 @@ final class SimConnections {
   }
 
   /** Whether any host has a rule in force. */
+  boolean forwards(int host, ServiceIp ip) {
+    Rules own = rules.get(host);
+    return own != null && own.hops.values().stream().anyMatch(ips -> ips.contains(ip));
+  }
+
   boolean anyForwards() {
     return rules.values().stream()
         .anyMatch(it -> !it.hops.isEmpty() && it.untilNanos - cluster.nowNanos() > 0);
