@@ -172,7 +172,7 @@ class KernelWorkerIT extends KernelCase {
     routeTo(owner);
     assertAlive(streams);
     String saved = assertLoadsAtBoot(owner);
-    assertThat(saved).contains("table inet firewall", "table ip starling-b_fcro_3a1", "dup to");
+    assertThat(saved).contains("table inet firewall", "table ip starling-b_fcro_3a1", IPV4.text());
     List<String> load = owner.namespace.command(List.of("nft", "-f", "-"));
     Command.run(load, saved);
     assertAlive(streams);
@@ -180,7 +180,7 @@ class KernelWorkerIT extends KernelCase {
     owner.forward(Map.of());
     for (String first : List.of("", "flush ruleset\n")) {
       Command.run(load, first + saved);
-      soon().untilAsserted(() -> assertThat(owner.ruleset()).doesNotContain("dup to"));
+      soon().untilAsserted(() -> assertThat(owner.ruleset()).doesNotContain(IPV4.text()));
     }
     assertReset(streams);
     assertThat(owner.worker.problems()).isEmpty();
