@@ -59,6 +59,7 @@ class ParsersTest {
   private static final Map<String, String> FUZZED =
       Map.ofEntries(
           Map.entry(ARP_NDP + "link.NetlinkReply", "NetlinkReplyFuzzTest"),
+          Map.entry(ARP_NDP + "link.RouteMessages", "NetlinkReplyFuzzTest"),
           Map.entry(ARP_NDP + "link.RoutingMessages", "NetlinkReplyFuzzTest"),
           Map.entry(ARP_NDP + "wire.ArpPacket", "WireFuzzTest"),
           Map.entry(ARP_NDP + "wire.EchoPacket", "WireFuzzTest"),
@@ -93,6 +94,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "config.Encodings", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.ConfigFile", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Durations", "LiteralsFuzzTest"),
+          Map.entry(SPEAKER + "config.RoutesReader", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Section", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.Value", "ConfigFileFuzzTest"),
           Map.entry(SPEAKER + "config.yaml.YamlTree", "ConfigFileFuzzTest"),

@@ -51,4 +51,10 @@ public interface HostRouting {
    * @param vrf the index of a VRF, or 0
    */
   Route route(InetAddress destination, @Nullable InetAddress source, int vrf) throws IOException;
+
+  /** Whether the same lookup ends at a route of the {@link RouteTable}. */
+  default boolean takesOwnRoute(InetAddress destination, @Nullable InetAddress source, int vrf)
+      throws IOException {
+    return false;
+  }
 }

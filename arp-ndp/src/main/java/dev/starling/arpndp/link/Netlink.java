@@ -142,8 +142,16 @@ public final class Netlink implements HostNetwork {
    * for each request cannot hold the rest of an earlier reply.
    */
   NetlinkReply exchange(byte[] request) throws NetlinkException {
+    return exchange(request, /* filtered= */ false);
+  }
+
+  /** With {@code filtered}, a dump skips what differs from the request's header. */
+  NetlinkReply exchange(byte[] request, boolean filtered) throws NetlinkException {
     NetlinkReply reply = new NetlinkReply();
     try (NetlinkSocket socket = new NetlinkSocket(0)) {
+      if (filtered) {
+        socket.filterDumps();
+      }
       socket.send(request);
       for (int datagrams = 0; !reply.complete; datagrams++) {
         int length = socket.receive(buffer);

@@ -48,6 +48,7 @@ final class NetlinkReply {
   final List<Device> devices = new ArrayList<>();
   final List<Address> addresses = new ArrayList<>();
   final RoutingMessages routing = new RoutingMessages();
+  final List<RouteTable.Entry> ownRoutes = new ArrayList<>();
   boolean localRoute;
 
   /** The index of the link by which the route leaves; 0 without a route. */
@@ -87,6 +88,10 @@ final class NetlinkReply {
     localRoute = slice(body, 0, 12).get(7) == RTN_LOCAL;
     ByteBuffer link = find(slice(body, 12, body.limit() - 12), RTA_OIF);
     egress = link.hasRemaining() ? slice(link, 0, 4).getInt(0) : 0;
+    RouteTable.Entry own = RouteMessages.own(body);
+    if (own != null) {
+      ownRoutes.add(own);
+    }
   }
 
   private void device(ByteBuffer body) throws NetlinkException {

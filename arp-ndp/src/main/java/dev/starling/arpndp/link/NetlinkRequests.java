@@ -147,7 +147,7 @@ final class NetlinkRequests {
     return (byte) (ip instanceof Inet6Address ? AF_INET6 : AF_INET);
   }
 
-  private static ByteBuffer begin(int type, int flags) {
+  static ByteBuffer begin(int type, int flags) {
     ByteBuffer out = ByteBuffer.allocate(128).order(ByteOrder.nativeOrder());
     return out.putInt(0)
         .putShort((short) type)
@@ -155,11 +155,11 @@ final class NetlinkRequests {
         .putLong(0);
   }
 
-  private static ByteBuffer attribute(ByteBuffer out, int type, int payloadBytes) {
+  static ByteBuffer attribute(ByteBuffer out, int type, int payloadBytes) {
     return out.putShort((short) (4 + payloadBytes)).putShort((short) type);
   }
 
-  private static byte[] end(ByteBuffer out) {
+  static byte[] end(ByteBuffer out) {
     byte[] message = new byte[out.position()];
     out.putInt(0, message.length).get(0, message);
     return message;

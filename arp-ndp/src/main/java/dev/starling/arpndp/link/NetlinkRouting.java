@@ -39,4 +39,10 @@ public final class NetlinkRouting implements HostRouting {
     }
     return new Route(reply.routing.type, reply.egress, reply.routing.gateway);
   }
+
+  @Override
+  public boolean takesOwnRoute(InetAddress destination, @Nullable InetAddress source, int vrf)
+      throws IOException {
+    return !netlink.exchange(RouteMessages.match(destination, source, vrf)).ownRoutes.isEmpty();
+  }
 }

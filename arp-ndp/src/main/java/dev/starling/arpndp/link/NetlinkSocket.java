@@ -19,6 +19,8 @@ public final class NetlinkSocket implements AutoCloseable {
   private static final int MSG_TRUNC = 0x20;
   private static final int EAGAIN = 11;
   private static final int POLLIN = 1;
+  private static final int SOL_NETLINK = 270;
+  private static final int NETLINK_GET_STRICT_CHK = 12;
 
   private final int socket;
 
@@ -37,6 +39,8 @@ public final class NetlinkSocket implements AutoCloseable {
     static native NativeLong recv(int socket, ByteBuffer buffer, NativeLong length, int flags);
 
     static native int poll(int[] sockets, NativeLong count, int millis);
+
+    static native int setsockopt(int socket, int level, int name, int[] value, int length);
 
     static native int close(int socket);
 
@@ -85,6 +89,11 @@ public final class NetlinkSocket implements AutoCloseable {
 
   public static NetlinkException failure(int errno) {
     return new NetlinkException(Libc.strerror(errno));
+  }
+
+  /** Before Linux 4.20 this fails, and a dump has all entries. */
+  void filterDumps() {
+    Libc.setsockopt(socket, SOL_NETLINK, NETLINK_GET_STRICT_CHK, new int[] {1}, Integer.BYTES);
   }
 
   public void send(byte[] message) throws NetlinkException {

@@ -15,6 +15,7 @@ import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.observe.EchoServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -227,6 +228,87 @@ class ManagedAddressIT extends ServedCase {
         () -> run(heir, "cat", folder + "arp_ignore", folder + "arp_announce");
     Patience.await("safe sysctls", SOON, () -> values.get().strip().equals("1\n2"), values);
     lab.network().node(heir).ip("link del late0\n");
+  }
+
+  @Test
+  void outgoingConnectionsUseTheServiceIpWhereverItIs() throws IOException {
+    String routes =
+        """
+        owner, together: true, routes: [{to: %s, interface: eth0, source: %s}, \
+        {to: "%s", interface: eth0, source: "%s"}, {to: default, via: %1$s}]"""
+            .formatted(
+                Plan.CLIENT_IPV4, lab.plan().ipv4(), Plan.ipv6Of(Plan.CLIENT), lab.plan().ipv6());
+    for (String node : nodes) {
+      sysctl(node, "rp_filter", 1);
+      setMode(node, routes);
+    }
+    try {
+      for (String node : nodes) {
+        Supplier<String> status = () -> Ledger.page(lab, node, "/status");
+        Patience.await("the reload", SOON, () -> status.get().contains("serviceRoutes"), status);
+      }
+      Steadiness.await(lab);
+      awaitRoutes(owner, 3, SOON);
+      others(owner).forEach(node -> awaitRoutes(node, 0, SOON));
+      assertSources(owner, lab.plan().serviceIps());
+      assertSources(heir, List.of(Plan.ipv4Of(heir), Plan.ipv6Of(heir)));
+      assertThat(Ledger.page(lab, owner, "/status")).contains("\"state\":\"installed\"");
+
+      // The default route leaves with the IP, which must not count as a fault of the host.
+      Patience.pause(1_200);
+      drain(owner, true);
+      awaitRoutes(owner, 0, SOON);
+      awaitRoutes(heir, 3, SOON);
+      Patience.pause(1_500);
+      drain(owner, false);
+      awaitRoutes(owner, 3, SOON);
+      awaitRoutes(heir, 0, SOON);
+      Steadiness.await(lab);
+
+      kill(owner);
+      awaitServedBy(heir);
+      awaitRoutes(heir, 3, SOON);
+      assertSources(heir, lab.plan().serviceIps());
+      awaitRoutes(owner, 0, EXPIRY.plusSeconds(3));
+      assertSources(owner, List.of(Plan.ipv4Of(owner), Plan.ipv6Of(owner)));
+    } finally {
+      lab.files().configure(owner, withMode(lab.files().settings(owner), "owner"));
+      others(owner).forEach(node -> setMode(node, "owner"));
+      nodes.forEach(node -> sysctl(node, "rp_filter", 0));
+    }
+    awaitRoutes(heir, 0, SOON);
+  }
+
+  /** The client plays a server, which has to resolve the source again. */
+  private void assertSources(String node, List<String> sources) throws IOException {
+    lab.network().client().ip("neighbour flush all\n");
+    List<String> servers = List.of(Plan.CLIENT_IPV4, Plan.ipv6Of(Plan.CLIENT));
+    for (int i = 0; i < servers.size(); i++) {
+      try (ServerSocket server = lab.network().client().call(() -> new ServerSocket(0));
+          Socket socket = new Socket()) {
+        var target = new InetSocketAddress(servers.get(i), server.getLocalPort());
+        lab.network().node(node).call(() -> connect(socket, target));
+        try (Socket accepted = server.accept()) {
+          assertThat(accepted.getInetAddress()).isEqualTo(InetAddress.ofLiteral(sources.get(i)));
+        }
+      }
+    }
+  }
+
+  private static Socket connect(Socket socket, InetSocketAddress target) throws IOException {
+    socket.connect(target, (int) SOON.toMillis());
+    return socket;
+  }
+
+  /** The kernel lists an expired IPv6 route for a while, but does not use it. */
+  private void awaitRoutes(String node, int count, Duration limit) {
+    Supplier<String> routes =
+        () -> run(node, "ip", "route", "show", "table", "all", "proto", "146");
+    Patience.await(
+        node + " has " + count + " routes",
+        limit,
+        () -> routes.get().lines().filter(line -> !line.contains("expires -")).count() == count,
+        () -> routes.get() + speaker(node).log().lastLines());
   }
 
   @Test

@@ -2,12 +2,15 @@ package dev.starling.speaker.cli;
 
 import dev.starling.arpndp.link.HostNetwork;
 import dev.starling.arpndp.link.Netlink;
+import dev.starling.arpndp.link.NetlinkRoutes;
+import dev.starling.arpndp.link.RouteTable;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.ForwardingTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -25,7 +28,7 @@ final class CleanupCommand implements Command {
   @Override
   public void describe(CommandSpec spec) {
     spec.usageMessage()
-        .header("Remove the addresses and nftables tables that stopped speakers have left.")
+        .header("Remove the addresses, routes and nftables tables that stopped speakers have left.")
         .description(
             "Needs root, and refuses while a speaker runs. Connections that still drain break.");
   }
@@ -42,6 +45,7 @@ final class CleanupCommand implements Command {
       if (!host.mayChange()) {
         throw new Failure("this process lacks CAP_NET_ADMIN; run it as root");
       }
+      removeRoutes(console);
       for (HostNetwork.Address at : host.addresses()) {
         if (at.leased()) {
           host.remove(
@@ -55,9 +59,20 @@ final class CleanupCommand implements Command {
             .forEach(name -> console.out().println("removed the nftables table " + name));
       }
     } catch (IOException e) {
-      throw new Failure("cannot change the host's addresses or tables: " + e.getMessage());
+      throw new Failure("cannot change the host's addresses, routes or tables: " + e.getMessage());
     }
     return ExitCode.OK;
+  }
+
+  private static void removeRoutes(Console console) throws IOException {
+    RouteTable table = new NetlinkRoutes();
+    for (boolean ipv6 : List.of(false, true)) {
+      for (RouteTable.Entry route : table.list(ipv6)) {
+        table.remove(route);
+        String to = new ServiceIp(route.to()).text() + "/" + route.prefixLength();
+        console.out().println("removed the route to " + to);
+      }
+    }
   }
 
   private static boolean isSpeakerHere(ProcessHandle process) {

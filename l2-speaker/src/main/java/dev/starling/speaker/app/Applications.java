@@ -40,6 +40,11 @@ final class Applications {
     this.config = config;
   }
 
+  /** Sets what each {@code onClaim} waits for. */
+  void beforeClaim(Runnable wait) {
+    hooks.beforeClaim(wait);
+  }
+
   /** Connects the checks to the core, which must have the plan. */
   void postTo(Consumer<Event> core) {
     health.postTo(core);

@@ -178,6 +178,7 @@ final class RunningSpeaker {
     Ports.Host host = Ports.Host.real(groups, queue);
     links = new LinkWorker(thread -> new Ports(ports, queue, host, permit, thread), fatalErrors);
     addresses = new AddressWorker(config, queue::post, this::isSettled, ports::addresses);
+    applications.beforeClaim(addresses::awaitRoutes);
     reporter = new NoteReporter(identity.executed(), this::warmUp);
     reporter.forwardTo(((Consumer<Note>) plans::onNote).andThen(peers::onNote));
     notifications = new NotificationDispatcher(reporter);

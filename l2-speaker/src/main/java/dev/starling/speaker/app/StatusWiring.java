@@ -125,7 +125,8 @@ record StatusWiring(
   }
 
   private NodeStatus whole(SpeakerStatus core) {
-    StatusAssembler status = gather(core).addresses(addresses.report());
+    StatusAssembler status =
+        gather(core).addresses(addresses.report()).serviceRoutes(addresses.routes());
     if (plans.allocatorStatus() != null) {
       status.warnings(
           AssignmentReport.warnings(

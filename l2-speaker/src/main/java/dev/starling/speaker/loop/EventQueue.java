@@ -82,7 +82,8 @@ public final class EventQueue {
         later.addresses(),
         later.bgp(),
         later.connections(),
-        later.orders());
+        later.orders(),
+        later.serviceRoutes());
   }
 
   /** Adds an event that may be lost; says whether it was taken. */

@@ -56,6 +56,12 @@ final class MixedHost {
   /** Whether the application that {@code onClaim} starts has died. */
   boolean crashed;
 
+  /** The kernel route of the database; it outlives its speaker until it expires. */
+  private long routeUntilNanos;
+
+  /** Whether the running speaker has wanted the route, and so removes it. */
+  boolean holdsRoute;
+
   private final Cluster cluster;
   private final MixedSettings settings;
   private final SplittableRandom random;
@@ -74,6 +80,7 @@ final class MixedHost {
     this.settings = settings;
     this.random = random;
     name = SimNode.nameOf(index);
+    routeUntilNanos = cluster.nowNanos();
     ips = cluster.ips.subList(0, 2);
     file = settings.file(this, cluster.network);
     commands = new CommandScheduler<>(name, _ -> !sick);
@@ -112,6 +119,7 @@ final class MixedHost {
   void start() {
     tested = false;
     restarting = false;
+    holdsRoute = false;
     ownerCheck = newOwnerCheck();
     election = CommandScheduler.Election.NONE;
     commands = new CommandScheduler<>(name, _ -> !sick);
@@ -144,6 +152,7 @@ final class MixedHost {
     cluster.faults.cut(index);
     cluster.kill(index);
     cluster.addresses.clear(index);
+    routeUntilNanos = cluster.nowNanos();
     promoted = false;
   }
 
@@ -264,6 +273,8 @@ final class MixedHost {
         commands.expectRestart();
         // The loop has stopped, so the process cannot merge back in its last moments.
         cluster.pause(index, 100);
+      } else if (effect instanceof Effect.HoldAddresses request) {
+        holdRoute(request);
       } else if (effect instanceof Effect.RunChecks request) {
         later(node, RUN_NANOS, () -> rerunChecks(request));
       } else if (effect instanceof Effect.Leave) {
@@ -272,6 +283,21 @@ final class MixedHost {
         runCommands();
       }
     }
+  }
+
+  private void holdRoute(Effect.HoldAddresses request) {
+    if (!request.routes().wanted().isEmpty()) {
+      holdsRoute = true;
+      routeUntilNanos = cluster.nowNanos() + request.lifetimeSeconds() * 1_000 * MS;
+    } else if (holdsRoute && request.routes().fading().isEmpty()) {
+      cluster.say(name + " removes the route");
+      holdsRoute = false;
+      routeUntilNanos = cluster.nowNanos();
+    }
+  }
+
+  boolean hasRoute() {
+    return routeUntilNanos - cluster.nowNanos() > 0;
   }
 
   private void tick(SimNode node) {
@@ -287,6 +313,9 @@ final class MixedHost {
     for (var start : commands.update(election, node.hasPermit(now), stallNanos, now)) {
       promoted = start.run().change().owned();
       promotions += promoted ? 1 : 0;
+      if (promoted && !hasRoute()) {
+        throw new AssertionError(name + " runs onClaim without the route");
+      }
       cluster.say(
           name
               + (promoted ? " runs onClaim: " : " runs onRelease: ")

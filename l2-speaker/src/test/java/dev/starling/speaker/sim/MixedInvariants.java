@@ -98,6 +98,7 @@ final class MixedInvariants {
           "moved without a cause from %s: %s promoted, %s serving"
               .formatted(fixed, promoted, serving));
     }
+    checkRoutes(serving);
     // Only its successor answers for the unique IP of a stalled speaker.
     boolean lacksSuccessor =
         settings.unique()
@@ -135,6 +136,17 @@ final class MixedInvariants {
             hops,
             host -> !host.sick && host.isConnected()),
         ROUTE_MILLIS);
+  }
+
+  /** The primary has its route through restarts and stalls, and a draining host has none. */
+  private void checkRoutes(List<MixedHost> serving) {
+    if (primary != null && !primary.hasRoute()) {
+      throw new AssertionError("the primary " + primary + " lacks its route");
+    }
+    List<MixedHost> routing =
+        where(host -> host.holdsRoute && host.isAwake() && host.isConnected());
+    tolerate(
+        "a route on a standby", !serving.isEmpty() && !serving.containsAll(routing), MOVE_MILLIS);
   }
 
   /** Whether a sick host knows of a fit one. In a partition each side has its own last resort. */
@@ -212,6 +224,9 @@ final class MixedInvariants {
         .as("hosts with the address")
         .containsAll(serving)
         .allMatch(host -> host.retiring || serving.contains(host));
+    assertThat(where(host -> host.isAwake() && host.holdsRoute && host.hasRoute()))
+        .as("hosts with the route")
+        .isEqualTo(serving);
     for (MixedHost host : where(MixedHost::isInService)) {
       assertThat(host.report().election().status().ips())
           .as("a silence without its cause on " + host)

@@ -96,7 +96,7 @@ record MixedSettings(
         services:
           - {name: db, ips: %s, interfaces: [eth0], together: true, address: %s,
              prefer: %s, failback: %s, policy: %s, onClaim: [promote], onRelease: [demote],
-             connections: {%s},
+             connections: {%s}, routes: [{to: 198.51.100.0/24, interface: eth0}],
              checks: [{tcp: 5432, timeout: 7s, onFailure: %s}, {tcp: 5433, when: owner}]}
         """
             .formatted(

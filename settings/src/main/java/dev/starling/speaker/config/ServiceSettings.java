@@ -5,6 +5,7 @@ import dev.starling.speaker.config.bgp.Announce;
 import dev.starling.speaker.config.health.Check;
 import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.address.ServiceRoute;
 import dev.starling.speaker.core.placement.Preference;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param ipInterfaces the interfaces of the IPs that name their own
  * @param cardPrefixes with {@code address: link}, the prefix length of each IP
  * @param connections what applies to it, with the inherited keys
+ * @param routes the kernel routes of its owner
  */
 @Internal
 public record ServiceSettings(
@@ -41,7 +43,8 @@ public record ServiceSettings(
     Announce announce,
     Map<ServiceIp, SortedSet<String>> ipInterfaces,
     Map<ServiceIp, Integer> cardPrefixes,
-    ConnectionSettings connections) {
+    ConnectionSettings connections,
+    List<ServiceRoute> routes) {
   /** Copies the collections. */
   public ServiceSettings {
     ips = List.copyOf(ips);

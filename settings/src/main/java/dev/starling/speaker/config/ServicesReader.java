@@ -37,6 +37,7 @@ final class ServicesReader {
           Settings.SERVICE_TOGETHER,
           Settings.SERVICE_PREFER,
           Settings.SERVICE_FAILBACK,
+          RoutesReader.ROUTES,
           HealthSettings.ON_CLAIM,
           HealthSettings.ON_RELEASE);
 
@@ -52,6 +53,7 @@ final class ServicesReader {
   private final SortedSet<String> linkNames = new TreeSet<>();
 
   private final ChecksReader checks = new ChecksReader();
+  private final RoutesReader kernelRoutes = new RoutesReader();
   private final AnnounceReader announcements;
   private final RouteRules routes;
   private final ConnectionSettings connections;
@@ -118,7 +120,8 @@ final class ServicesReader {
             announce,
             ips.interfaces,
             address == AddressMode.LINK ? ips.prefixes : Map.of(),
-            ConnectionsReader.read(section, connections, DrainObstacle.of(unique, address, hooks)));
+            ConnectionsReader.read(section, connections, DrainObstacle.of(unique, address, hooks)),
+            kernelRoutes.read(section, name, ips.all, address));
     checkCards(section, service);
     return service;
   }

@@ -130,6 +130,7 @@ public final class Settings {
     ROWS.row("services[].connections.reset", Kind.FLAG)
         .otherwise("`connections.reset`")
         .doc("Whether its connections are reset.");
+    ROWS.include(RoutesReader.ALL);
     ROWS.include(HealthSettings.ALL);
     ROWS.include(AnnounceTable.SERVICES.all());
     ROWS.include(BgpTable.ALL);

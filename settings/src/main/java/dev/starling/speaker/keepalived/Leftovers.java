@@ -19,8 +19,8 @@ final class Leftovers {
               "notification_email.*|smtp_.*|no_email_faults",
               "mail is out of scope; alert on Starling's metrics, or send mail from onClaim"),
           missing(
-              "virtual_(routes|rules)",
-              "Starling sets no routes or rules; add them in onClaim and remove them in onRelease"),
+              "virtual_rules",
+              "Starling sets no rules; make them permanent on each host, and give the routes their table"),
           missing(
               "static_(ipaddress|routes|rules)|track_group",
               "move it to the host's network configuration"),

@@ -24,6 +24,7 @@ final class SettingsWriter {
 
   private final Cluster cluster;
   private final Report report;
+  private final RoutesWriter routes;
   private final List<Host> withoutFile;
   private final StringBuilder out = new StringBuilder();
   private final Set<String> names = new HashSet<>();
@@ -33,6 +34,7 @@ final class SettingsWriter {
   SettingsWriter(Cluster cluster, Report report) {
     this.cluster = cluster;
     this.report = report;
+    this.routes = new RoutesWriter(report);
     this.withoutFile = cluster.hosts().stream().filter(host -> !host.hasFile()).toList();
   }
 
@@ -133,6 +135,7 @@ final class SettingsWriter {
       lines.add("interfaces: " + Text.yaml(List.copyOf(links)));
     }
     lines.add("address: " + address);
+    lines.addAll(routes.lines(service, !address.equals("none")));
   }
 
   private String ip(List<Vip> same, boolean withPrefix) {

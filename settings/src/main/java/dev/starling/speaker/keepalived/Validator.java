@@ -6,6 +6,7 @@ import dev.starling.speaker.config.Surroundings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -30,6 +31,34 @@ final class Validator {
             .collect(Collectors.joining(", "));
     Fault fault = firstFault(ONE_NODE + "[{" + keys + "}]", "n");
     return fault == null ? null : fault.problem();
+  }
+
+  /** What is wrong with a route of a service with these IPs, or null. */
+  static @Nullable String faultOfRoute(List<String> ips, String route) {
+    Fault fault = firstFault(withRoute(ips, route), "n");
+    if (fault == null) {
+      return null;
+    }
+    String key = fault.path().substring(fault.path().lastIndexOf('.') + 1);
+    return (key.startsWith("routes") ? "the route" : key) + " " + fault.problem();
+  }
+
+  /** Returns the destination, metric and table of a route that has no fault. */
+  static String keyOfRoute(List<String> ips, String route) {
+    var config = ConfigFile.read(withRoute(ips, route), Surroundings.named("n")).config();
+    return Objects.requireNonNull(config)
+        .services()
+        .getFirst()
+        .routes()
+        .getFirst()
+        .key()
+        .toString();
+  }
+
+  private static String withRoute(List<String> ips, String route) {
+    return ONE_NODE
+        + "[{name: s, ips: %s, together: true, address: link, routes: [%s]}]"
+            .formatted(Text.yaml(ips), route);
   }
 
   /** Refuses settings that exceed a limit of the whole file, such as the number of checks. */

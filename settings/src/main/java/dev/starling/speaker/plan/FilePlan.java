@@ -18,6 +18,7 @@ import dev.starling.speaker.core.bgp.plan.PeerMerge;
 import dev.starling.speaker.core.bgp.plan.Peering;
 import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.core.ownership.HashOrders;
 import dev.starling.speaker.core.placement.PlacementRules;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.placement.ServiceHealth;
@@ -86,7 +87,9 @@ public final class FilePlan {
         placement(config),
         addresses(config),
         bgp(config, before),
-        connections(config));
+        connections(config),
+        HashOrders.NONE,
+        config.services().stream().flatMap(service -> service.routes().stream()).toList());
   }
 
   private static Map<ServiceIp, ConnectionRule> connections(SpeakerSettings config) {

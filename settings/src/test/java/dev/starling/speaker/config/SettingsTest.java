@@ -58,6 +58,7 @@ class SettingsTest {
                     + ChecksConfigTest.FULL
                     + PlacementConfigTest.FULL
                     + ConnectionsConfigTest.FULL
+                    + RoutesConfigTest.FULL
                     + BackendConfigTest.FULL
                     + BgpConfigTest.FULL
                     + ClusterBgpConfigTest.FULL;

@@ -312,7 +312,7 @@ class ConversionTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "use_vmac", "virtual_routes { 0.0.0.0/0 via 192.0.2.1 }", "track_file { f }", "smtp_alert",
+        "use_vmac", "virtual_rules { from 192.0.2.9 table 1 }", "track_file { f }", "smtp_alert",
         "prioritty 5", "track_script { undefined }", "virtual_ipaddress 192.0.2.10",
             "interface a b",
         "virtual_ipaddress { 192.0.2.10 label eth0:1 }", "notify_master", "{{ more }}",

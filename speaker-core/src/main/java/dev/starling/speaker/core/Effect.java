@@ -9,6 +9,7 @@ import dev.starling.membership.QuorumDemand;
 import dev.starling.membership.Stall;
 import dev.starling.membership.StallPolicy;
 import dev.starling.speaker.core.address.CardAddress;
+import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.restart.RestartState;
@@ -49,8 +50,20 @@ public sealed interface Effect {
       SortedSet<ServiceIp> wanted,
       SortedSet<ServiceIp> fading,
       int lifetimeSeconds,
-      Map<ServiceIp, CardAddress> cards)
-      implements Effect {}
+      Map<ServiceIp, CardAddress> cards,
+      RouteWish routes)
+      implements Effect {
+    /** A request without routes. */
+    public HoldAddresses(
+        long number,
+        SortedMap<ServiceIp, String> services,
+        SortedSet<ServiceIp> wanted,
+        SortedSet<ServiceIp> fading,
+        int lifetimeSeconds,
+        Map<ServiceIp, CardAddress> cards) {
+      this(number, services, wanted, fading, lifetimeSeconds, cards, RouteWish.NONE);
+    }
+  }
 
   /**
    * Run checks of a service ahead of their interval, and post {@link Event.ChecksRan}.

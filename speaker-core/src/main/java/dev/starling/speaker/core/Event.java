@@ -7,6 +7,7 @@ import dev.starling.membership.Membership;
 import dev.starling.membership.Stall;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.address.ServiceRoute;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.connections.KernelReport;
@@ -58,8 +59,33 @@ public sealed interface Event {
       Map<String, AddressMode> addresses,
       BgpPlan bgp,
       Map<ServiceIp, ConnectionRule> connections,
-      HashOrders orders)
+      HashOrders orders,
+      List<ServiceRoute> serviceRoutes)
       implements Event {
+    /** A plan whose services have no kernel routes. */
+    public PlanChanged(
+        Plan plan,
+        LinkPolicy linkPolicy,
+        boolean asked,
+        boolean fromFile,
+        PlacementRules placement,
+        Map<String, AddressMode> addresses,
+        BgpPlan bgp,
+        Map<ServiceIp, ConnectionRule> connections,
+        HashOrders orders) {
+      this(
+          plan,
+          linkPolicy,
+          asked,
+          fromFile,
+          placement,
+          addresses,
+          bgp,
+          connections,
+          orders,
+          List.of());
+    }
+
     /** A plan whose hashes the speaker computes itself. */
     public PlanChanged(
         Plan plan,

@@ -110,6 +110,7 @@ public final class CheckCommand implements Command {
     }
     console.out().println(name + ": good: " + summary(config));
     ConnectionSummary.lines(config).forEach(console.out()::println);
+    ServiceRouteSummary.lines(config).forEach(console.out()::println);
     AssignSummary.lines(config).forEach(console.out()::println);
     RoutingSummary.lines(config).forEach(console.out()::println);
     return ExitCode.OK;
@@ -121,6 +122,7 @@ public final class CheckCommand implements Command {
     warnings.addAll(ProgramAudit.warnings(config));
     warnings.addAll(CheckWarnings.about(file, config));
     warnings.addAll(AddressWarnings.about(config));
+    warnings.addAll(ServiceRouteSummary.warnings(config));
     warnings.addAll(RoutingWarnings.about(config));
     AssignReview.warnings(config).forEach(warning -> warnings.add(warning.toString()));
     List<String> faults = new ArrayList<>();

@@ -79,6 +79,7 @@ public final class StatusTable {
       ips(IpSummary.silent(ips));
       line("ips", ips.size() + " in all; list them with --service, --node or --all");
     }
+    serviceRoutes(status);
     drains(status.connections().drains());
     section(PathTable.of(status.connections().paths(), all));
     if (status.bgp() != null) {
@@ -472,6 +473,12 @@ public final class StatusTable {
   private static String address(NodeStatus.Ip ip) {
     List<String> links = Objects.requireNonNullElse(ip.addressOn(), List.of());
     return ip.address() + (links.isEmpty() ? ", not here" : ", on " + String.join(" ", links));
+  }
+
+  private void serviceRoutes(NodeStatus status) {
+    Table table = new Table("KERNEL ROUTE", "SERVICE", "STATE");
+    status.serviceRoutes().forEach(it -> table.row(it.route(), it.service(), it.state()));
+    section(table);
   }
 
   private void failovers(NodeStatus status) {

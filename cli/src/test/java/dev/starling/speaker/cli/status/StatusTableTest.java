@@ -58,6 +58,16 @@ class StatusTableTest {
   }
 
   @Test
+  void eachRouteOfAServiceHasItsState() throws IOException {
+    String json =
+        """
+        {"serviceRoutes":[{"service":"web","route":"0.0.0.0/0 via 192.0.2.1","state":"standby"}]}
+        """;
+    assertThat(table(json.getBytes(UTF_8))).containsPattern("0/0 via 192.0.2.1 +web +standby");
+    assertThat(table("{}".getBytes(UTF_8))).doesNotContain("KERNEL ROUTE");
+  }
+
+  @Test
   void whatAnOtherSpeakerDoesNotTellIsLeftOut() throws IOException {
     assertThat(table("{}".getBytes(UTF_8)))
         .contains("view       none yet")

@@ -17,6 +17,7 @@ import dev.starling.speaker.host.AddressAudit;
 import dev.starling.speaker.host.ClientPathAudit;
 import dev.starling.speaker.host.Gateways;
 import dev.starling.speaker.host.Sysctls;
+import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -64,6 +65,7 @@ public final class AddressWorker {
   private final AtomicReference<@Nullable Request> pending = new AtomicReference<>();
   private final AtomicReference<@Nullable KeepAddresses> lastLifetimes = new AtomicReference<>();
   private final AddressKeeper keeper;
+  private final HostRoutes routes;
   private final Thread thread;
   private final BooleanSupplier settled;
   private @Nullable AddressEvents changes;
@@ -88,9 +90,23 @@ public final class AddressWorker {
     this.ipsByLink = ipsByLink;
     this.settled = settled;
     this.config = config;
-    keeper = new AddressKeeper(host, events, System::nanoTime, () -> joined);
+    routes = new HostRoutes(host, () -> joined);
+    keeper = new AddressKeeper(host, event -> post(event, events), System::nanoTime, () -> joined);
     thread = Thread.ofPlatform().daemon().name("addresses").unstarted(this::run);
     thread.start();
+  }
+
+  /* The keeper confirms once it has added the addresses. The claim waits for the routes too. */
+  private void post(Event event, Consumer<Event> events) {
+    if (event instanceof Event.AddressesHeld) {
+      routes.reconcile();
+    }
+    events.accept(event);
+  }
+
+  /** Waits for the routes of a claim, for at most 1 s. For any thread but the loop's. */
+  public void awaitRoutes() {
+    routes.await();
   }
 
   /** Allows changes to the host, once the speaker has its port and a view. */
@@ -101,6 +117,7 @@ public final class AddressWorker {
 
   /** Hands a request over. It replaces one that still waits. */
   public void hold(HoldAddresses wish) {
+    routes.expect(wish);
     pending.set(new Request(wish, System.nanoTime()));
     LockSupport.unpark(thread);
   }
@@ -116,6 +133,7 @@ public final class AddressWorker {
   /** Has {@link #close} leave the addresses that survive a restart, until their lifetime ends. */
   public void expectRestart() {
     SpeakerSettings current = config;
+    routes.expectRestart(current);
     kept =
         current.services().stream()
             .filter(ServiceSettings::survivesRestart)
@@ -133,6 +151,9 @@ public final class AddressWorker {
   private void run() {
     while (!closed) {
       keep();
+      if (config.kubernetes() == null) {
+        routes.tend(settled);
+      }
       if (auditNanos - System.nanoTime() <= 0) {
         auditNanos = System.nanoTime() + AUDIT_NANOS;
         audit(config);
@@ -144,6 +165,7 @@ public final class AddressWorker {
       }
     }
     prolong();
+    routes.close();
     Set<ServiceIp> staying = new HashSet<>(kept);
     Set<ServiceIp> draining = new HashSet<>(AddressesInUse.candidates(config));
     draining.removeAll(staying);
@@ -179,10 +201,12 @@ public final class AddressWorker {
     adoptLeftovers(now);
     if (request != null) {
       verifiedNanos = now;
+      routes.take(request.wish, request.madeNanos);
       keeper.hold(request.wish, request.madeNanos);
     } else if (changed || now - verifiedNanos >= VERIFY_NANOS) {
       verifiedNanos = now;
       keeper.verify();
+      routes.reconcile();
     }
   }
 
@@ -227,7 +251,7 @@ public final class AddressWorker {
 
   /** Returns the problems of the managed addresses, and of the clients' path to this host. */
   public List<Problem> problems() {
-    return both(keeper.problems(), pathProblems);
+    return both(both(keeper.problems(), routes.problems()), pathProblems);
   }
 
   private static List<Problem> both(List<Problem> first, List<Problem> second) {
@@ -237,6 +261,11 @@ public final class AddressWorker {
   /** Returns how many netlink operations have failed. */
   public long errors() {
     return keeper.errors();
+  }
+
+  /** Returns the routes of the services. */
+  public List<NodeStatus.ServiceRoute> routes() {
+    return routes.status();
   }
 
   public AddressReport report() {

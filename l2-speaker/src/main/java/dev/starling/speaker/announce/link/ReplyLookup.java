@@ -111,11 +111,21 @@ final class ReplyLookup {
     }
     InetAddress gateway = route.gateway();
     if (gateway != null && own.subnet().contains(new ServiceIp(gateway))) {
-      withGateway.add(own.subnet());
+      if (!withGateway.contains(own.subnet()) && !isServiceRoute(ip)) {
+        withGateway.add(own.subnet());
+      }
     } else {
       withGateway.remove(own.subnet());
     }
     return false;
+  }
+
+  /* The default route of a service leaves with its IP, and the host has then lost nothing. */
+  private boolean isServiceRoute(ServiceIp ip) throws IOException {
+    InetAddress client = (ip.isIpv6() ? REMOTE_IPV6 : REMOTE_IPV4).address();
+    int table = vrf == null ? 0 : vrf.index();
+    return kernel.takesOwnRoute(client, null, table)
+        || kernel.takesOwnRoute(client, ip.address(), table);
   }
 
   /*

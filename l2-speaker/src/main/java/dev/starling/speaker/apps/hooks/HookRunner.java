@@ -57,6 +57,7 @@ public final class HookRunner {
   private volatile @Nullable Thread thread;
   private volatile boolean stopping;
   private volatile LongSupplier stallGraceNanos = () -> 0;
+  private volatile Runnable beforeClaim = () -> {};
   private boolean stopped;
 
   /**
@@ -102,6 +103,11 @@ public final class HookRunner {
   /** Sets how long the peers wait for this speaker, so that a shorter pause releases nothing. */
   public void tolerate(LongSupplier graceNanos) {
     stallGraceNanos = graceNanos;
+  }
+
+  /** Sets what each {@code onClaim} waits for on its own thread. */
+  public void beforeClaim(Runnable wait) {
+    beforeClaim = wait;
   }
 
   /** Applies new settings. */
@@ -233,7 +239,13 @@ public final class HookRunner {
     statusOf(name)
         .computeIfPresent(
             invocation.command(), (_, it) -> it.started(run.change().reason(), System.nanoTime()));
-    Runnable task = () -> ended(start, invocation, executor.apply(invocation));
+    Runnable task =
+        () -> {
+          if (invocation.isClaim()) {
+            beforeClaim.run();
+          }
+          ended(start, invocation, executor.apply(invocation));
+        };
     running.put(Thread.ofPlatform().daemon().name("command").start(task), invocation);
   }
 

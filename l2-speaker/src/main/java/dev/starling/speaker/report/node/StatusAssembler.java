@@ -37,6 +37,7 @@ public final class StatusAssembler {
   private Run process = new Run("", 0, Instant.EPOCH, "");
   private List<Problem> problems = List.of();
   private Diagnosis diagnosis = Diagnosis.NONE;
+  private List<NodeStatus.ServiceRoute> serviceRoutes = List.of();
   private AddressReport addresses = AddressReport.NONE;
   private ApplicationStatus applications = ApplicationStatus.NONE;
   private NodeStatus.Config config = new NodeStatus.Config("", "", List.of());
@@ -61,6 +62,11 @@ public final class StatusAssembler {
   public StatusAssembler addresses(AddressReport addresses) {
     this.addresses = addresses;
     return warnings(addresses.warnings());
+  }
+
+  public StatusAssembler serviceRoutes(List<NodeStatus.ServiceRoute> routes) {
+    serviceRoutes = routes;
+    return this;
   }
 
   public StatusAssembler warnings(List<Problem> more) {
@@ -133,6 +139,7 @@ public final class StatusAssembler {
         diagnosis.failbackDelays().stream().map(this::damping).toList(),
         core.links().stream().map(this::link).toList(),
         new MappedList<>(core.ips(), this::ip),
+        serviceRoutes,
         new ConnectionsStatus(
             drains(), reset, diagnosis.connections().coverage(), diagnosis.paths().paths()),
         bgp,

@@ -48,6 +48,7 @@ final class DrainSwitch {
         change.addresses(),
         change.bgp(),
         change.connections(),
-        change.orders());
+        change.orders(),
+        change.serviceRoutes());
   }
 }

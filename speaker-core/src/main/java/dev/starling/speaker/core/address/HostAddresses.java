@@ -52,6 +52,7 @@ public final class HostAddresses {
   private final LeaseOverlap overlap = new LeaseOverlap();
   private final ClaimGate gate = new ClaimGate();
   private final ReleaseGrace grace = new ReleaseGrace();
+  private final OwnerRoutes ownerRoutes = new OwnerRoutes();
   private final SortedMap<ServiceIp, Managed> managed = new TreeMap<>();
 
   private final Set<ServiceIp> retired = new HashSet<>();
@@ -94,7 +95,10 @@ public final class HostAddresses {
       case Event.StallConfigured(long graceNanos) ->
           stallSeconds = (int) Math.ceilDiv(graceNanos + RENEW_NANOS, SECOND_NANOS) + 1;
       case Event.AddressesHeld(long request) -> gate.confirmed(request);
-      case Event.ForeignClaim claim when claim.states() -> grace.claimed(claim.ip(), nowNanos);
+      case Event.ForeignClaim claim when claim.states() -> {
+        grace.claimed(claim.ip(), nowNanos);
+        ownerRoutes.claimed(claim.ip(), nowNanos);
+      }
       default -> {}
     }
     gate.expire(nowNanos);
@@ -108,6 +112,7 @@ public final class HostAddresses {
     retired.addAll(dropped.keySet());
     cards = cardsOf(changed);
     grace.onCards(cards.keySet());
+    ownerRoutes.plan(changed, cards.keySet());
     stale = true;
     for (ServicePlan service : changed.plan().services()) {
       AddressMode mode = changed.addresses().getOrDefault(service.name(), AddressMode.NONE);
@@ -217,11 +222,8 @@ public final class HostAddresses {
     stale = false;
     SortedSet<ServiceIp> served = new TreeSet<>(managed.keySet());
     served.removeIf(ip -> !assignment.owned().containsKey(ip) && !isAnswered(ip));
-    Set<ServiceIp> routed =
-        routes.stream()
-            .filter(route -> route.isAnnounced() && managed.containsKey(route.ip()))
-            .map(BgpStatus.Route::ip)
-            .collect(Collectors.toSet());
+    RouteWish wish = ownerRoutes.update(served, permitHeld, nowNanos);
+    Set<ServiceIp> routed = routed();
     served.addAll(routed);
     served.addAll(draining);
     served.retainAll(managed.keySet());
@@ -253,12 +255,13 @@ public final class HostAddresses {
             : before.services().equals(services)
                 && before.wanted().equals(wanted)
                 && before.fading().equals(fading)
-                && before.cards().equals(cards);
+                && before.cards().equals(cards)
+                && before.routes().equals(wish);
     Effect.HoldAddresses request = null;
     if (!unchanged || Instants.hasCome(renewNanos, nowNanos)) {
       request =
           new Effect.HoldAddresses(
-              gate.request(wanted), services, wanted, fading, lifetime(), cards);
+              gate.request(wanted), services, wanted, fading, lifetime(), cards, wish);
       last = services.isEmpty() ? null : request;
       renewNanos = wanted.isEmpty() ? Instants.NEVER : nowNanos + RENEW_NANOS;
     }
@@ -268,6 +271,13 @@ public final class HostAddresses {
 
   private boolean isOnHost(ServiceIp ip) {
     return last != null && (last.wanted().contains(ip) || last.fading().contains(ip));
+  }
+
+  private Set<ServiceIp> routed() {
+    return routes.stream()
+        .filter(route -> route.isAnnounced() && managed.containsKey(route.ip()))
+        .map(BgpStatus.Route::ip)
+        .collect(Collectors.toSet());
   }
 
   private int lifetime() {
@@ -296,7 +306,8 @@ public final class HostAddresses {
   }
 
   private long updateNanos() {
-    return Instants.earlier(renewNanos, grace.deadlineNanos());
+    return Instants.earlier(
+        renewNanos, Instants.earlier(grace.deadlineNanos(), ownerRoutes.deadlineNanos()));
   }
 
   /** Returns when a step is needed without an event, or {@link Instants#NEVER}. */

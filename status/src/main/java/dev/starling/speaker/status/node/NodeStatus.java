@@ -39,6 +39,7 @@ public record NodeStatus(
     @Json.OmitEmpty List<Damping> damping,
     List<Link> links,
     List<Ip> ips,
+    @Json.OmitEmpty List<ServiceRoute> serviceRoutes,
     @Json.OmitEmpty ConnectionsStatus connections,
     @Json.OmitNull @Nullable RoutingStatus bgp,
     @Json.OmitNull @Nullable AssignmentStatus assignment,
@@ -130,6 +131,14 @@ public record NodeStatus(
       return owner == null || (owned && !answering);
     }
   }
+
+  /**
+   * An element of a service's {@code routes}.
+   *
+   * @param state installed, standby or failed
+   */
+  public record ServiceRoute(
+      String service, String route, String state, @Json.OmitEmpty String error) {}
 
   public record Failover(
       String cause,

@@ -1,0 +1,44 @@
+package dev.starling.arpndp.link;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
+
+/** The kernel routes that have Starling's protocol number. It cannot change any other route. */
+@Internal
+public interface RouteTable {
+  /** Not assigned in linux/rtnetlink.h. */
+  int PROTOCOL = 146;
+
+  /**
+   * A route.
+   *
+   * @param device the index of its link; 0 lets the gateway select it
+   */
+  record Entry(
+      InetAddress to,
+      int prefixLength,
+      long metric,
+      long table,
+      @Nullable InetAddress via,
+      int device,
+      @Nullable InetAddress source,
+      boolean onLink) {}
+
+  /** Returns the routes of one family, from all tables. */
+  List<Entry> list(boolean ipv6) throws IOException;
+
+  /**
+   * Adds a route. An IPv4 route goes before the others of its metric, and has no lifetime. An IPv6
+   * route is refused beside another of its metric, because the kernel would merge the two.
+   */
+  void add(Entry route, int seconds) throws IOException;
+
+  /** Replaces the lifetime of a listed IPv6 route. */
+  void renew(Entry route, int seconds) throws IOException;
+
+  /** Removes a listed route, if it is still there. */
+  void remove(Entry route) throws IOException;
+}

@@ -1,0 +1,216 @@
+package dev.starling.chaos.links;
+
+import static dev.starling.chaos.links.KernelHost.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.Lab;
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Namespace;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.announce.address.AddressWorker;
+import dev.starling.speaker.config.ConfigFile;
+import dev.starling.speaker.config.ServiceSettings;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.config.Surroundings;
+import dev.starling.speaker.core.Effect.HoldAddresses;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.address.RouteWish;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The routes of a service in a real kernel. The test plays the core. */
+@Tag("parallel")
+class ServiceRoutesIT {
+  private static final int LONG_SECONDS = 200;
+  private static final String ROUTES =
+      """
+      {to: default, via: 10.7.0.254, source: 10.7.0.80},
+        {to: default, via: "fd07::fe", source: "fd07::80"},
+        {to: 10.8.0.0/16, via: 10.99.0.1, interface: r0, onLink: true, metric: 7},
+        {to: 10.7.0.0/24, interface: r0, source: 10.7.0.80, table: 1000}""";
+
+  private final Lab lab = new Lab(LabSetup.of(2, Needs.lab()));
+  private final Namespace host = lab.network().node("n1");
+  private final AtomicLong confirmed = new AtomicLong();
+  private SpeakerSettings config = settings(ROUTES);
+  private AddressWorker worker;
+  private String ownRoutes;
+  private long requests;
+
+  @BeforeEach
+  void start() {
+    host.ip(
+        """
+        link add r0 up type veth peer name r1
+        link set r1 up
+        address add 10.7.0.1/24 dev r0
+        address add fd07::1/64 dev r0 nodad
+        route replace default via 10.7.0.254
+        route replace ::/0 via fd07::fe
+        """);
+    ownRoutes = defaults();
+    startWorker();
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    worker.close();
+    lab.close();
+  }
+
+  @Test
+  void theRoutesPrecedeTheHostsOwnAndLeaveThemInPlace() throws InterruptedException {
+    hold(true, LONG_SECONDS);
+    assertThat(routes()).hasSize(4);
+    assertThat(ip("route get 203.0.113.1")).contains("src 10.7.0.80");
+    assertThat(ip("route get 2001:db8:9::1")).contains("src fd07::80");
+    hold(false, LONG_SECONDS);
+    soon().until(this::routes, List::isEmpty);
+    assertThat(defaults()).isEqualTo(ownRoutes);
+
+    hold(true, LONG_SECONDS);
+    worker.close();
+    assertThat(routes()).isEmpty();
+    assertThat(defaults()).isEqualTo(ownRoutes);
+  }
+
+  @Test
+  void aRouteReturnsAfterADeletionAndALinkFlap() {
+    hold(true, LONG_SECONDS);
+    host.ip("route flush table all proto 146\nlink set r0 down\n");
+    hold(true, LONG_SECONDS);
+    assertThat(problems()).contains("table 1000", "the interface is down");
+    host.ip("link set r0 up\naddress replace fd07::1/64 dev r0 nodad\n");
+    hold(true, LONG_SECONDS);
+    assertThat(routes()).hasSize(4);
+    assertThat(problems()).isEmpty();
+
+    // IPv6 keeps the route of a deleted address, without its source.
+    host.ip("address del fd07::80/128 dev lo\n");
+    hold(true, LONG_SECONDS);
+    assertThat(ip("route get 2001:db8:9::1")).contains("src fd07::80");
+  }
+
+  @Test
+  void aRefusedRouteIsAProblemWithItsCause() {
+    config =
+        settings(
+            """
+            {to: default, via: "fd07::fd", metric: 1024}, {to: 10.8.0.1, via: 10.99.0.1},
+              {to: 10.8.0.2, interface: absent0}, {to: 10.8.0.3, interface: r0}""");
+    hold(true, LONG_SECONDS);
+    assertThat(problems())
+        .contains("the same destination and metric", "is in no subnet", "no interface absent0");
+    assertThat(worker.routes())
+        .extracting(route -> route.state())
+        .containsExactly("failed", "failed", "failed", "installed");
+    assertThat(defaults()).isEqualTo(ownRoutes);
+  }
+
+  @Test
+  void aCommandWaitsForRoutesWhoseAddressIsWithheld() {
+    long began = System.nanoTime();
+    hold(true, List.of(), LONG_SECONDS);
+    assertThat(problems()).isEmpty();
+    worker.awaitRoutes();
+    assertThat(System.nanoTime() - began).as("the whole limit").isGreaterThan(1_000_000_000L);
+    hold(true, LONG_SECONDS);
+    assertThat(routes()).hasSize(4);
+  }
+
+  @Test
+  void theRoutesOfASilentCoreExpire() {
+    hold(true, 2);
+    assertThat(routes()).hasSize(4);
+    soon().until(this::routes, List::isEmpty);
+    assertThat(defaults()).isEqualTo(ownRoutes);
+  }
+
+  @Test
+  void aRestartKeepsTheRoutesThatTheNextFileStillHas() throws InterruptedException {
+    hold(true, 8);
+    worker.expectRestart();
+    worker.close();
+    assertThat(routes()).hasSize(4);
+
+    config = settings("{to: default, via: 10.7.0.253, source: 10.7.0.80}");
+    startWorker();
+    hold(true, LONG_SECONDS);
+    assertThat(ip("route get 203.0.113.1")).contains("via 10.7.0.253");
+    assertThat(soon().until(this::routes, all -> all.size() == 1).getFirst())
+        .contains("default via 10.7.0.253");
+  }
+
+  private void startWorker() {
+    worker = host.call(() -> new AddressWorker(config, this::take, () -> true, Map::of));
+    worker.begin();
+  }
+
+  private void take(Event event) {
+    if (event instanceof Event.AddressesHeld(long number)) {
+      confirmed.set(number);
+    }
+  }
+
+  private static SpeakerSettings settings(String routes) {
+    String text =
+        """
+        {node: n1, bind: 10.7.0.1, keyFile: key, oneNodeCluster: true, services: [{name: web,
+          ips: [10.7.0.80, "fd07::80"], together: true, address: owner, routes: [%s]}]}
+        """
+            .formatted(routes);
+    return Objects.requireNonNull(ConfigFile.read(text, Surroundings.named("n1")).config());
+  }
+
+  /** Asks for the addresses, and waits until the worker has dealt with each route. */
+  private void hold(boolean owner, int seconds) {
+    hold(owner, config.services().getFirst().ips(), seconds);
+  }
+
+  private void hold(boolean owner, List<ServiceIp> addresses, int seconds) {
+    ServiceSettings web = config.services().getFirst();
+    var services = new TreeMap<ServiceIp, String>();
+    web.ips().forEach(ip -> services.put(ip, web.name()));
+    var wish = new RouteWish(web.routes(), owner ? web.routes() : List.of(), List.of());
+    long number = ++requests;
+    worker.hold(
+        new HoldAddresses(
+            number, services, new TreeSet<>(addresses), new TreeSet<>(), seconds, Map.of(), wish));
+    soon().until(() -> confirmed.get() == number);
+  }
+
+  private String problems() {
+    return String.join(
+        "\n",
+        worker.problems().stream()
+            .filter(problem -> problem.cause().startsWith("route_"))
+            .map(Problem::message)
+            .toList());
+  }
+
+  private List<String> routes() {
+    return ip("route show table all proto 146")
+        .lines()
+        .filter(line -> !line.contains("expires -"))
+        .toList();
+  }
+
+  private String defaults() {
+    return ip("-4 route show default proto boot") + ip("-6 route show default proto boot");
+  }
+
+  private String ip(String words) {
+    return Command.run(host.command(List.of("sh", "-c", "ip " + words)));
+  }
+}

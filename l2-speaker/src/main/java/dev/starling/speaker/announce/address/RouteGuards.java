@@ -1,0 +1,121 @@
+package dev.starling.speaker.announce.address;
+
+import dev.starling.arpndp.link.RouteTable;
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.address.ServiceRoute;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the routes that the kernel cannot expire. A shell for each service IP sleeps for the
+ * lifetime of that address, and deletes the routes when the address has gone. It outlives a killed
+ * or frozen speaker. For one thread, but for the problems.
+ */
+final class RouteGuards {
+  /** An orphan leaves once a later speaker renews the address, because that has its own guard. */
+  private static final String SCRIPT =
+      """
+      PATH=$PATH:/usr/sbin:/sbin
+      trap 'kill $!; exit 0' TERM
+      orphan=
+      while :; do
+        line=$(ip -oneline address show to "$1") || exit
+        [ -n "$line" ] || break
+        left=${line#*valid_lft }
+        left=${left%%sec*}
+        case $left in *[!0-9]*) left=5 ;; esac
+        [ -n "$orphan" ] && [ "$left" -gt 2 ] && exit 0
+        kill -0 "$PPID" || orphan=yes
+        sleep $((left + 1)) &
+        wait $! || exit
+      done
+      shift
+      for route; do ip -4 route delete $route; done
+      exit 0
+      """;
+
+  /** A guard that lives this long works, and one that ends is not replaced sooner. */
+  private static final long PROBATION_NANOS = 2_000_000_000L;
+
+  /** {@code process} is null if it could not be started. */
+  private record Guard(List<ServiceRoute> routes, @Nullable Process process, long startNanos) {}
+
+  private final Map<ServiceIp, Guard> guards = new HashMap<>();
+  private volatile @Nullable String failure;
+
+  /** Has a guard run for each of these routes that needs one, and ends the other guards. */
+  void follow(List<ServiceRoute> installed, long nowNanos) {
+    if (installed.isEmpty() && guards.isEmpty()) {
+      return;
+    }
+    Map<ServiceIp, List<ServiceRoute>> needed =
+        installed.stream()
+            .filter(route -> !route.expires())
+            .collect(Collectors.groupingBy(ServiceRoute::ip));
+    guards
+        .entrySet()
+        .removeIf(each -> retire(each.getValue(), needed.get(each.getKey()), nowNanos));
+    needed.forEach((ip, routes) -> guards.computeIfAbsent(ip, _ -> start(ip, routes, nowNanos)));
+    if (guards.values().stream().allMatch(guard -> isProven(guard, nowNanos))) {
+      failure = null;
+    }
+  }
+
+  private static boolean isProven(Guard guard, long nowNanos) {
+    return guard.process != null
+        && guard.process.isAlive()
+        && nowNanos - guard.startNanos >= PROBATION_NANOS;
+  }
+
+  /** Ends a guard that is outdated or due for a replacement, and returns whether it has. */
+  private boolean retire(Guard guard, @Nullable List<ServiceRoute> needed, long nowNanos) {
+    Process process = guard.process;
+    boolean alive = process != null && process.isAlive();
+    if (process != null && !alive && process.exitValue() != 0) {
+      failure = "it has ended with the code " + process.exitValue();
+    }
+    if (guard.routes.equals(needed) && (alive || nowNanos - guard.startNanos < PROBATION_NANOS)) {
+      return false;
+    }
+    if (process != null) {
+      process.destroy();
+    }
+    return true;
+  }
+
+  private Guard start(ServiceIp ip, List<ServiceRoute> routes, long nowNanos) {
+    List<String> command =
+        new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "starling-route-guard", ip.text()));
+    routes.forEach(route -> command.add(route.key() + " proto " + RouteTable.PROTOCOL));
+    try {
+      var builder = new ProcessBuilder(command);
+      builder.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
+      return new Guard(routes, builder.start(), nowNanos);
+    } catch (IOException e) {
+      failure = String.valueOf(e.getMessage());
+      return new Guard(routes, null, nowNanos);
+    }
+  }
+
+  List<Problem> problems() {
+    String cause = failure;
+    return cause == null
+        ? List.of()
+        : List.of(
+            new Problem(
+                "route_unguarded",
+                "",
+                "Some IPv4 routes would outlive a killed speaker, because the shell that removes"
+                    + " them fails: "
+                    + cause
+                    + ".",
+                "Install iproute2 and /bin/sh, or give each IPv4 route a source and no table."));
+  }
+}

@@ -1,0 +1,277 @@
+package dev.starling.speaker.announce.address;
+
+import dev.starling.arpndp.link.HostNetwork;
+import dev.starling.arpndp.link.RouteTable;
+import dev.starling.arpndp.link.RouteTable.Entry;
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import dev.starling.membership.Problem;
+import dev.starling.speaker.core.address.RouteWish;
+import dev.starling.speaker.core.address.ServiceRoute;
+import dev.starling.speaker.core.address.ServiceRoute.Key;
+import dev.starling.speaker.host.HostSnapshot;
+import dev.starling.speaker.status.node.NodeStatus;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings the kernel's routes in line with the core's wish. For one thread, but for the results. */
+final class RouteKeeper {
+  private static final Logger LOG = LoggerFactory.getLogger(RouteKeeper.class);
+
+  /** The core repeats its wish each second, so an older one is from a stalled loop. */
+  private static final long FRESH_NANOS = 2_000_000_000L;
+
+  private static final int PROBLEMS_MAX = 8;
+
+  private final HostNetwork host;
+  private final RouteTable table;
+  private final LongSupplier clock;
+
+  /** The routes that this speaker removes when the core does not want them. */
+  private final Set<Key> held = new HashSet<>();
+
+  private RouteWish wish = RouteWish.NONE;
+  private long wishNanos;
+  private int lifetimeSeconds;
+  private boolean renewalDue;
+  private volatile List<ServiceRoute> planned = List.of();
+  private volatile Set<Key> present = Set.of();
+  private volatile Map<Key, String> failures = Map.of();
+
+  RouteKeeper(HostNetwork host, RouteTable table, LongSupplier clock) {
+    this.host = host;
+    this.table = table;
+    this.clock = clock;
+  }
+
+  /** Records a wish that the core has made at {@code madeNanos}, for {@link #reconcile}. */
+  void wish(RouteWish next, int seconds, long madeNanos) {
+    wish = next;
+    planned = next.all();
+    lifetimeSeconds = seconds;
+    wishNanos = madeNanos;
+    renewalDue = true;
+  }
+
+  /** Removes the routes of earlier speakers that this one does not want. */
+  void removeLeftovers() {
+    try {
+      Stream.concat(table.list(false).stream(), table.list(true).stream())
+          .forEach(entry -> held.add(keyOf(entry)));
+    } catch (IOException e) {
+      LOG.debug("cannot list the routes: {}", e.getMessage());
+    }
+    reconcile();
+  }
+
+  /** Removes the routes, except those of the {@code kept} services, which the next speaker gets. */
+  void close(Set<String> kept) {
+    wish.all().forEach(route -> held.add(route.key()));
+    List<ServiceRoute> staying =
+        wish.all().stream().filter(route -> kept.contains(route.service())).toList();
+    wish = new RouteWish(wish.all(), List.of(), staying);
+    reconcile();
+  }
+
+  /** Adds, renews and removes routes. On a standby it does not ask the kernel. */
+  void reconcile() {
+    wish.wanted().forEach(route -> held.add(route.key()));
+    Map<Key, String> failed = new LinkedHashMap<>();
+    Set<Key> found = new HashSet<>();
+    try {
+      List<Entry> entries = list();
+      removeUnwanted(entries, found, failed);
+      if (!wish.wanted().isEmpty()) {
+        keepWanted(entries, found, failed);
+      }
+    } catch (IOException e) {
+      held.forEach(key -> failed.put(key, "netlink fails (" + e.getMessage() + ")"));
+      found.addAll(present);
+    }
+    renewalDue = false;
+    present = found;
+    failures = failed;
+  }
+
+  private List<Entry> list() throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    for (boolean ipv6 : List.of(false, true)) {
+      if (held.stream().anyMatch(key -> key.isIpv6() == ipv6)) {
+        entries.addAll(table.list(ipv6));
+      }
+    }
+    return entries;
+  }
+
+  private void removeUnwanted(List<Entry> entries, Set<Key> found, Map<Key, String> failed) {
+    Set<Key> unwanted = new HashSet<>(held);
+    wish.wanted().forEach(route -> unwanted.remove(route.key()));
+    for (Entry entry : entries) {
+      Key key = keyOf(entry);
+      if (!unwanted.contains(key)) {
+        continue;
+      }
+      if (wish.fading().stream().anyMatch(route -> route.key().equals(key))) {
+        found.add(key);
+        continue;
+      }
+      try {
+        table.remove(entry);
+        log("route-removed", "removed the route {}", key.toString());
+      } catch (IOException e) {
+        found.add(key);
+        failed.put(key, String.valueOf(e.getMessage()));
+      }
+    }
+    unwanted.removeAll(found);
+    held.removeAll(unwanted);
+  }
+
+  private void keepWanted(List<Entry> entries, Set<Key> found, Map<Key, String> failed)
+      throws IOException {
+    HostSnapshot now = HostSnapshot.read(host);
+    // A gateway may be reachable only by another of the routes.
+    List<ServiceRoute> directFirst =
+        wish.wanted().stream().sorted(Comparator.comparing(route -> route.via() != null)).toList();
+    for (ServiceRoute route : directFirst) {
+      List<Entry> same = entries.stream().filter(it -> keyOf(it).equals(route.key())).toList();
+      try {
+        if (keep(route, same, now)) {
+          found.add(route.key());
+        }
+      } catch (IOException e) {
+        failed.put(route.key(), String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  /** Returns whether the route is there afterwards. */
+  private boolean keep(ServiceRoute route, List<Entry> sameKey, HostSnapshot now)
+      throws IOException {
+    if (clock.getAsLong() - wishNanos >= FRESH_NANOS) {
+      return !sameKey.isEmpty();
+    }
+    int device = deviceOf(route, now);
+    boolean addressed = !now.of(route.ip()).isEmpty();
+    Entry wanted = entryOf(route, Math.max(device, 0));
+    Entry match = null;
+    for (Entry entry : sameKey) {
+      if (match == null && addressed && device >= 0 && matches(wanted, entry)) {
+        match = entry;
+      } else {
+        table.remove(entry);
+      }
+    }
+    if (device < 0) {
+      throw new IOException("this host has no interface " + route.link());
+    }
+    if (!addressed) {
+      throw new IOException("this host lacks the address " + route.ip());
+    }
+    if (match == null) {
+      table.add(wanted, lifetimeSeconds);
+      log("route-added", "added the route {}", route.text());
+    } else if (renewalDue && route.key().isIpv6()) {
+      table.renew(match, lifetimeSeconds);
+    }
+    return true;
+  }
+
+  /** Returns 0 if the route names no link, and -1 if the host lacks it. */
+  private static int deviceOf(ServiceRoute route, HostSnapshot now) {
+    return route.link() == null
+        ? 0
+        : now.devices().values().stream()
+            .filter(device -> device.name().equals(route.link()))
+            .mapToInt(HostNetwork.Device::index)
+            .findAny()
+            .orElse(-1);
+  }
+
+  private static boolean matches(Entry wanted, Entry entry) {
+    return Objects.equals(wanted.via(), entry.via())
+        && Objects.equals(wanted.source(), entry.source())
+        && wanted.onLink() == entry.onLink()
+        && (wanted.device() == 0 || wanted.device() == entry.device());
+  }
+
+  private static Entry entryOf(ServiceRoute route, int device) {
+    Key key = route.key();
+    return new Entry(
+        key.to().first().address(),
+        key.to().length(),
+        key.metric(),
+        key.table(),
+        addressOf(route.via()),
+        device,
+        addressOf(route.source()),
+        route.onLink());
+  }
+
+  private static @Nullable InetAddress addressOf(@Nullable ServiceIp ip) {
+    return ip == null ? null : ip.address();
+  }
+
+  private static Key keyOf(Entry entry) {
+    var to = new Subnet(new ServiceIp(entry.to()), entry.prefixLength());
+    return new Key(to, entry.metric(), entry.table());
+  }
+
+  private static void log(String event, String text, String route) {
+    LOG.atInfo().addKeyValue("event", event).addKeyValue("route", route).log(text, route);
+  }
+
+  /** Returns the routes that this speaker has in the kernel. */
+  List<ServiceRoute> installed() {
+    Set<Key> keys = present;
+    return planned.stream().filter(route -> keys.contains(route.key())).toList();
+  }
+
+  List<NodeStatus.ServiceRoute> status() {
+    Set<Key> keys = present;
+    Map<Key, String> failed = failures;
+    List<NodeStatus.ServiceRoute> all = new ArrayList<>();
+    for (ServiceRoute route : planned) {
+      String state = keys.contains(route.key()) ? "installed" : "standby";
+      String error = failed.getOrDefault(route.key(), "");
+      all.add(
+          new NodeStatus.ServiceRoute(
+              route.service(), route.text(), error.isEmpty() ? state : "failed", error));
+    }
+    return all;
+  }
+
+  List<Problem> problems() {
+    return failures.entrySet().stream()
+        .limit(PROBLEMS_MAX)
+        .map(each -> problem(each.getKey(), each.getValue()))
+        .toList();
+  }
+
+  private Problem problem(Key key, String error) {
+    String route =
+        planned.stream()
+            .filter(each -> each.key().equals(key))
+            .map(each -> each.text() + " of the service " + each.service())
+            .findAny()
+            .orElse(key.toString());
+    return new Problem(
+        "route_failed",
+        "",
+        "The speaker cannot manage the route " + route + ", because " + error + ".",
+        "Correct the route in the settings, or the host's network. The speaker tries each second.");
+  }
+}

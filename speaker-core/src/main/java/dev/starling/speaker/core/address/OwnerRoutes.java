@@ -1,0 +1,85 @@
+package dev.starling.speaker.core.address;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.ServicePlan;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+
+/**
+ * Decides when this node has the routes of a service. They follow the owner's address, but not an
+ * address that stays for a drain or for good health: replies to that source go to the owner.
+ */
+final class OwnerRoutes {
+  private final ReleaseGrace grace = new ReleaseGrace();
+  private List<ServiceRoute> routes = List.of();
+
+  /** The IPs of each service that has routes. */
+  private final Map<String, SortedSet<ServiceIp>> ipsByService = new HashMap<>();
+
+  private final Set<ServiceIp> ips = new HashSet<>();
+
+  void plan(Event.PlanChanged changed, Set<ServiceIp> onCards) {
+    routes = changed.serviceRoutes();
+    Set<String> names = routes.stream().map(ServiceRoute::service).collect(Collectors.toSet());
+    ipsByService.clear();
+    ips.clear();
+    for (ServicePlan service : changed.plan().services()) {
+      if (names.contains(service.name())) {
+        ipsByService.put(service.name(), service.ips());
+        ips.addAll(service.ips());
+      }
+    }
+    // A connection that starts with a source which has moved gets no reply, so those end sooner.
+    Set<ServiceIp> brief = new HashSet<>(onCards);
+    routes.stream().filter(route -> route.source() != null).forEach(route -> brief.add(route.ip()));
+    grace.onCards(brief);
+  }
+
+  /** Another host has announced the IP. */
+  void claimed(ServiceIp ip, long nowNanos) {
+    grace.claimed(ip, nowNanos);
+  }
+
+  /** Returns the routes of a node that owns or answers for the IPs {@code served}. */
+  RouteWish update(Set<ServiceIp> served, boolean permitHeld, long nowNanos) {
+    Set<ServiceIp> owned = new HashSet<>(ips);
+    owned.retainAll(served);
+    grace.update(owned, ips, nowNanos);
+    List<ServiceRoute> all = routes.stream().map(route -> anchored(route, owned)).toList();
+    List<ServiceRoute> wanted = new ArrayList<>();
+    List<ServiceRoute> fading = new ArrayList<>();
+    for (ServiceRoute route : all) {
+      if (permitHeld && owned.contains(route.ip())) {
+        wanted.add(route);
+      } else if (grace.covers(route.ip())) {
+        fading.add(route);
+      }
+    }
+    return new RouteWish(all, wanted, fading);
+  }
+
+  /** Without a source any IP of the service will do, since one that a reload adds comes late. */
+  private ServiceRoute anchored(ServiceRoute route, Set<ServiceIp> owned) {
+    SortedSet<ServiceIp> choice = ipsByService.get(route.service());
+    if (route.source() != null || choice == null) {
+      return route;
+    }
+    return choice.stream()
+        .filter(owned::contains)
+        .findFirst()
+        .or(() -> choice.stream().filter(grace::covers).findFirst())
+        .map(route::following)
+        .orElse(route);
+  }
+
+  long deadlineNanos() {
+    return grace.deadlineNanos();
+  }
+}

@@ -1,0 +1,58 @@
+package dev.starling.speaker.core.address;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.election.Subnet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A kernel route that only the owner of a service has.
+ *
+ * @param ip the service IP whose ownership and address the route follows
+ * @param link the name of the interface; null if the gateway selects it
+ * @param onLink whether the gateway is a neighbour although no subnet of the link contains it
+ */
+public record ServiceRoute(
+    String service,
+    ServiceIp ip,
+    Key key,
+    @Nullable ServiceIp via,
+    @Nullable String link,
+    @Nullable ServiceIp source,
+    boolean onLink) {
+  public static final long MAIN_TABLE = 254;
+
+  /** What the kernel selects a route by. No two routes of a file have the same key. */
+  public record Key(Subnet to, long metric, long table) {
+    public boolean isIpv6() {
+      return to.first().isIpv6();
+    }
+
+    @Override
+    public String toString() {
+      return to
+          + (metric == 0 ? "" : " metric " + metric)
+          + (table == MAIN_TABLE ? "" : " table " + table);
+    }
+  }
+
+  /**
+   * Whether the kernel ends the route without the speaker. An IPv6 route has a lifetime. An IPv4
+   * route goes with its source address, but only from the main table.
+   */
+  public boolean expires() {
+    return key.isIpv6() || (source != null && key.table == MAIN_TABLE);
+  }
+
+  ServiceRoute following(ServiceIp other) {
+    return new ServiceRoute(service, other, key, via, link, source, onLink);
+  }
+
+  /** Returns the route in the words of {@code ip route}. */
+  public String text() {
+    return key
+        + (via == null ? "" : " via " + via)
+        + (link == null ? "" : " dev " + link)
+        + (source == null ? "" : " src " + source)
+        + (onLink ? " onlink" : "");
+  }
+}
