@@ -211,12 +211,15 @@ class WakingIT {
       each.assertAlive();
     }
 
+    lab.network().onSwitch(Network.cut(owner));
     addresses(owner, "delete");
     addresses(heir, "add");
     wakeLocal(owner);
     wakeLocal(heir);
     fromHeir.forEach(Connection::assertReset);
     toItself.forEach(Connection::assertAborted);
+    assertThat(Command.run(host(heir).command(List.of("ip", "-6", "route"))))
+        .doesNotContain("throw");
   }
 
   @Test
@@ -340,7 +343,7 @@ class WakingIT {
   }
 
   private void addresses(String node, String verb) {
-    IPS.forEach(ip -> host(node).ip("address " + verb + " " + ip + " dev lo\n"));
+    IPS.forEach(ip -> host(node).ip("address " + verb + " " + ip + " dev lo noprefixroute\n"));
   }
 
   private static String addressOf(String node, ServiceIp like) {

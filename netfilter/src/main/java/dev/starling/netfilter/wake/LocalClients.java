@@ -43,14 +43,16 @@ public final class LocalClients implements AutoCloseable {
           if (!ips.contains(ip)) {
             return;
           }
+          if (!local.containsKey(ip)) {
+            boolean here = routes.isLocal(ip);
+            local.put(ip, here);
+            if (here && ip.isIpv6()) {
+              routes.expireCachedRoutes(ip);
+            }
+          }
           if (!socket.local().equals(ip)) {
             each.accept(ip, Segments.flow(socket.local(), socket.localPort(), socket.remotePort()));
-            return;
-          }
-          if (!local.containsKey(ip)) {
-            local.put(ip, routes.isLocal(ip));
-          }
-          if (Boolean.FALSE.equals(local.get(ip)) && stranded.size() < SOCKETS_MAX) {
+          } else if (Boolean.FALSE.equals(local.get(ip)) && stranded.size() < SOCKETS_MAX) {
             stranded.add(socket);
           }
         };

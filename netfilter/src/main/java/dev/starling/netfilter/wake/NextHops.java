@@ -12,12 +12,18 @@ import org.jspecify.annotations.Nullable;
 /** Asks the kernel's routes and neighbours where a packet would go. For one thread. */
 final class NextHops implements AutoCloseable {
   private static final int NETLINK_ROUTE = 0;
+  private static final int RTM_NEWROUTE = 24;
+  private static final int RTM_DELROUTE = 25;
   private static final int RTM_GETROUTE = 26;
   private static final int RTM_NEWNEIGH = 28;
   private static final int RTM_GETNEIGH = 30;
   private static final int NLM_F_CREATE = 0x400;
   private static final int DESTINATION = 1;
   private static final int SOURCE = 2;
+  private static final short RTA_PRIORITY = 6;
+  private static final short RTA_EXPIRES = 23;
+  private static final byte RT_TABLE_MAIN = (byte) 254;
+  private static final byte RTN_THROW = 9;
   private static final byte NTF_USE = 1;
   private static final int REQUEST_BYTES = KernelMessages.ENTRY_BYTES + 2 * 20;
 
@@ -55,6 +61,22 @@ final class NextHops implements AutoCloseable {
       kernel.ask(RTM_NEWNEIGH, NLM_F_CREATE, request.put(10, NTF_USE), _ -> {});
     }
     return address == null ? null : new NextHop(route.link(), address);
+  }
+
+  /**
+   * Makes the sockets that are connected to an IPv6 address of this host look up their route again.
+   * They keep an older route to another host until the table {@code main} changes above the
+   * address, so this adds and deletes a route there, which the table {@code local} hides.
+   */
+  void expireCachedRoutes(ServiceIp local) throws IOException {
+    ByteBuffer request = RawSocket.struct(REQUEST_BYTES).put(family(local)).put((byte) 128);
+    request.put(4, RT_TABLE_MAIN).put(7, RTN_THROW).position(KernelMessages.ENTRY_BYTES);
+    put(request, DESTINATION, local);
+    request.putShort((short) 8).putShort(RTA_PRIORITY).putInt(Integer.MAX_VALUE);
+    // If the speaker dies before the deletion, the route ends by itself.
+    request.putShort((short) 8).putShort(RTA_EXPIRES).putInt(1);
+    kernel.ask(RTM_NEWROUTE, NLM_F_CREATE, request, _ -> {});
+    kernel.ask(RTM_DELROUTE, 0, request, _ -> {});
   }
 
   private KernelMessages.@Nullable Route route(@Nullable ServiceIp from, ServiceIp to)
