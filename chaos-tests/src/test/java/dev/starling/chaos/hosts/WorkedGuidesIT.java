@@ -75,6 +75,7 @@ class WorkedGuidesIT {
       web.start();
       try {
         var guide = new Guide("haproxy.md", lab);
+        new Guide("firewalls.md", lab).follow("nftables");
         guide.follow("Configure HAProxy");
         guide.follow("Configure Starling");
         var download = supplyAsync(() -> lab.on(CLIENT).run(CURL + "slow"), THREADS);
