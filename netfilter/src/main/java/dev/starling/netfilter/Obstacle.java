@@ -19,6 +19,10 @@ public enum Obstacle {
       "the kernel's nf_tables has no dup statement",
       "run 'modprobe -a nft_dup_ipv4 nft_dup_ipv6' on the host; where the kernel lacks them, as"
           + " on Talos, set connections.drain: 0s"),
+  NO_SOCKET_LIST(
+      "connections_no_socket_list",
+      "the kernel does not list its sockets, and conntrack alone may miss some",
+      "run 'modprobe tcp_diag' on the host"),
   CILIUM(
       "connections_ebpf",
       "Cilium's kube-proxy replacement bypasses netfilter",
@@ -47,6 +51,9 @@ public enum Obstacle {
   }
 
   public String message() {
+    if (this == NO_SOCKET_LIST) {
+      return "connections are not counted reliably: " + cause;
+    }
     return (allowsReset() ? "connections are not drained: " : "connections are not kept: ") + cause;
   }
 
@@ -56,11 +63,11 @@ public enum Obstacle {
 
   /** Whether connections can still be listed, which is all that a reset needs. */
   public boolean allowsReset() {
-    return this == NO_DUP || this == OVN;
+    return this == NO_DUP || !isCertain();
   }
 
   /** Whether forwarding is sure to be useless. Older releases of OVN-Kubernetes hide their mode. */
   public boolean isCertain() {
-    return this != OVN;
+    return this != OVN && this != NO_SOCKET_LIST;
   }
 }

@@ -66,6 +66,15 @@ public final class Obstacles {
     return new Detour("lo", ips, 1, 1, List.of(new Detour.Gateway(1, ips.iterator().next())));
   }
 
+  /** Checks the list of sockets. Kubernetes needs none, because conntrack knows each Service. */
+  public static Optional<Obstacle> ofSockets() {
+    try (var sockets = new TcpSockets()) {
+      return sockets.isAvailable() ? Optional.empty() : Optional.of(Obstacle.NO_SOCKET_LIST);
+    } catch (IOException _) {
+      return Optional.of(Obstacle.NO_SOCKET_LIST);
+    }
+  }
+
   /**
    * Looks for a data plane that bypasses netfilter for the ports of Services, which no probe can
    * find. It matters only to Kubernetes Services: packets for a host's own sockets still pass

@@ -43,13 +43,21 @@ final class TcpSockets implements AutoCloseable {
         && (ips.isEmpty() || list(Family.IPV6, reader));
   }
 
-  private boolean list(Family family, Reply.Reader reader) throws IOException {
+  /** Whether the kernel has the module {@code tcp_diag}. */
+  boolean isAvailable() throws IOException {
+    return netlink.ifPresent(request(Family.IPV4, 0), _ -> true);
+  }
+
+  private static Request request(Family family, int states) {
     ByteBuffer body = ByteBuffer.allocate(REQUEST_BYTES).order(ByteOrder.nativeOrder());
-    body.put((byte) family.number).put(TCP);
-    body.putInt(4, 1 << ESTABLISHED | 1 << FIN_WAIT1 | 1 << CLOSE_WAIT);
+    body.put((byte) family.number).put(TCP).putInt(4, states);
+    return new Request().plainMessage(SOCK_DIAG_BY_FAMILY, Request.DUMP, body.array());
+  }
+
+  private boolean list(Family family, Reply.Reader reader) throws IOException {
     try {
       return netlink.exchange(
-          new Request().plainMessage(SOCK_DIAG_BY_FAMILY, Request.DUMP, body.array()), reader);
+          request(family, 1 << ESTABLISHED | 1 << FIN_WAIT1 | 1 << CLOSE_WAIT), reader);
     } catch (RefusedException e) {
       if (e.errno != RefusedException.ENOENT) {
         throw e;

@@ -29,8 +29,9 @@ final class StrictDrain {
     var onlyOwner = PosixFilePermissions.fromString("rwx------");
     Path folder = lab.files().configuration(node).resolveSibling(node + "-control");
     Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(onlyOwner));
-    String script = "#!/bin/sh\nSTARLING_CONTROL_DIR='%s' exec '%s' \"$@\"\n";
-    starling = lab.files().write(node, "with-control", script.formatted(folder, launcher));
+    String script =
+        "#!/bin/sh\nSTARLING_CONTROL_DIR='%s' exec '%s' \"$@\"\n".formatted(folder, launcher);
+    starling = lab.files().write(node, "with-control", script);
     Files.setPosixFilePermissions(starling, onlyOwner);
     lab.speaker(node).end(Posix.SIGKILL);
     lab.speaker(node).awaitEnd(Duration.ofSeconds(10));

@@ -110,15 +110,15 @@ class UntrackedConnectionsIT extends KernelCase {
     routeTo(owner);
     // One of the two numbers is ahead of the window, which every kernel calls invalid.
     for (String sequence : List.of("0", "0x80000000")) {
-      String once =
-          """
+      for (int i = 0; i < 2; i++) {
+        String once =
+            """
           flush ruleset
           table %s t { chain c { type filter hook output priority 0;
             tcp flags psh numgen inc mod 1000 0 tcp sequence set %s; }; }
-          """;
-      for (int i = 0; i < 2; i++) {
-        Command.run(
-            client.command(List.of("nft", once.formatted(i == 0 ? "ip" : "ip6", sequence))));
+          """
+                .formatted(i == 0 ? "ip" : "ip6", sequence);
+        Command.run(client.command(List.of("nft", once)));
         assertAlive(streams.subList(i, i + 1));
       }
     }

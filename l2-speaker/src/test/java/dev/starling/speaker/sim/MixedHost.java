@@ -288,7 +288,7 @@ final class MixedHost {
   private void holdRoute(Effect.HoldAddresses request) {
     if (!request.routes().wanted().isEmpty()) {
       holdsRoute = true;
-      routeUntilNanos = cluster.nowNanos() + request.lifetimeSeconds() * 1_000 * MS;
+      routeUntilNanos = cluster.nowNanos() + request.lifetimeSeconds() * 1_000L * MS;
     } else if (holdsRoute && request.routes().fading().isEmpty()) {
       cluster.say(name + " removes the route");
       holdsRoute = false;

@@ -61,9 +61,12 @@ public final class PathSocket implements AutoCloseable {
   }
 
   private static byte[] address(int protocol, int link, long mac) {
-    ByteBuffer out = RawSocket.struct(20).putShort(AF_PACKET).order(ByteOrder.BIG_ENDIAN);
+    byte[] address = new byte[20];
+    ByteBuffer out = ByteBuffer.wrap(address).order(ByteOrder.nativeOrder());
+    out.putShort(AF_PACKET).order(ByteOrder.BIG_ENDIAN);
     out.putChar((char) protocol).put(11, (byte) MacAddress.LENGTH).putLong(12, mac << 16);
-    return out.order(ByteOrder.nativeOrder()).putInt(link).array();
+    out.order(ByteOrder.nativeOrder()).putInt(link);
+    return address;
   }
 
   /** Sends a probe into this host's rules, or sends it again. */

@@ -3,6 +3,7 @@ package dev.starling.netfilter.wake;
 import dev.starling.arpndp.link.RawSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /** Exchanges messages on a netlink socket, which opens at the first use. For one thread. */
@@ -35,11 +36,12 @@ final class KernelQueries implements AutoCloseable {
   int ask(int type, int flags, ByteBuffer body, KernelMessages.Reader reader) throws IOException {
     RawSocket open = socket == null ? new RawSocket(AF_NETLINK, SOCK_RAW, protocol) : socket;
     socket = open;
-    ByteBuffer out = RawSocket.struct(KernelMessages.HEADER_BYTES + body.position());
+    byte[] request = new byte[KernelMessages.HEADER_BYTES + body.position()];
+    ByteBuffer out = ByteBuffer.wrap(request).order(ByteOrder.nativeOrder());
     out.putInt(out.capacity()).putShort((short) type).putShort((short) (flags | NLM_F_REQUEST));
-    out.putLong(0).put(body.array(), 0, body.position());
+    out.putLong(0).put(body.slice(0, body.position()));
     try {
-      open.send(out.array(), RawSocket.struct(12).putShort(AF_NETLINK).array());
+      open.send(request, RawSocket.struct(12).putShort(AF_NETLINK).array());
       int errno = 0;
       for (int count = 1; count <= DATAGRAMS_MAX; count++) {
         int length = open.receive(datagram);

@@ -8,7 +8,6 @@ import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.address.RouteWish;
 import dev.starling.speaker.core.address.ServiceRoute;
-import dev.starling.speaker.core.address.ServiceRoute.Key;
 import dev.starling.speaker.host.HostSnapshot;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.io.IOException;
@@ -41,15 +40,15 @@ final class RouteKeeper {
   private final LongSupplier clock;
 
   /** The routes that this speaker removes when the core does not want them. */
-  private final Set<Key> held = new HashSet<>();
+  private final Set<ServiceRoute.Key> held = new HashSet<>();
 
   private RouteWish wish = RouteWish.NONE;
   private long wishNanos;
   private int lifetimeSeconds;
   private boolean renewalDue;
   private volatile List<ServiceRoute> planned = List.of();
-  private volatile Set<Key> present = Set.of();
-  private volatile Map<Key, String> failures = Map.of();
+  private volatile Set<ServiceRoute.Key> present = Set.of();
+  private volatile Map<ServiceRoute.Key, String> failures = Map.of();
 
   RouteKeeper(HostNetwork host, RouteTable table, LongSupplier clock) {
     this.host = host;
@@ -89,8 +88,8 @@ final class RouteKeeper {
   /** Adds, renews and removes routes. On a standby it does not ask the kernel. */
   void reconcile() {
     wish.wanted().forEach(route -> held.add(route.key()));
-    Map<Key, String> failed = new LinkedHashMap<>();
-    Set<Key> found = new HashSet<>();
+    Map<ServiceRoute.Key, String> failed = new LinkedHashMap<>();
+    Set<ServiceRoute.Key> found = new HashSet<>();
     try {
       List<Entry> entries = list();
       removeUnwanted(entries, found, failed);
@@ -116,11 +115,12 @@ final class RouteKeeper {
     return entries;
   }
 
-  private void removeUnwanted(List<Entry> entries, Set<Key> found, Map<Key, String> failed) {
-    Set<Key> unwanted = new HashSet<>(held);
+  private void removeUnwanted(
+      List<Entry> entries, Set<ServiceRoute.Key> found, Map<ServiceRoute.Key, String> failed) {
+    Set<ServiceRoute.Key> unwanted = new HashSet<>(held);
     wish.wanted().forEach(route -> unwanted.remove(route.key()));
     for (Entry entry : entries) {
-      Key key = keyOf(entry);
+      ServiceRoute.Key key = keyOf(entry);
       if (!unwanted.contains(key)) {
         continue;
       }
@@ -140,7 +140,8 @@ final class RouteKeeper {
     held.removeAll(unwanted);
   }
 
-  private void keepWanted(List<Entry> entries, Set<Key> found, Map<Key, String> failed)
+  private void keepWanted(
+      List<Entry> entries, Set<ServiceRoute.Key> found, Map<ServiceRoute.Key, String> failed)
       throws IOException {
     HostSnapshot now = HostSnapshot.read(host);
     // A gateway may be reachable only by another of the routes.
@@ -209,7 +210,7 @@ final class RouteKeeper {
   }
 
   private static Entry entryOf(ServiceRoute route, int device) {
-    Key key = route.key();
+    ServiceRoute.Key key = route.key();
     return new Entry(
         key.to().first().address(),
         key.to().length(),
@@ -225,9 +226,9 @@ final class RouteKeeper {
     return ip == null ? null : ip.address();
   }
 
-  private static Key keyOf(Entry entry) {
+  private static ServiceRoute.Key keyOf(Entry entry) {
     var to = new Subnet(new ServiceIp(entry.to()), entry.prefixLength());
-    return new Key(to, entry.metric(), entry.table());
+    return new ServiceRoute.Key(to, entry.metric(), entry.table());
   }
 
   private static void log(String event, String text, String route) {
@@ -236,13 +237,13 @@ final class RouteKeeper {
 
   /** Returns the routes that this speaker has in the kernel. */
   List<ServiceRoute> installed() {
-    Set<Key> keys = present;
+    Set<ServiceRoute.Key> keys = present;
     return planned.stream().filter(route -> keys.contains(route.key())).toList();
   }
 
   List<NodeStatus.ServiceRoute> status() {
-    Set<Key> keys = present;
-    Map<Key, String> failed = failures;
+    Set<ServiceRoute.Key> keys = present;
+    Map<ServiceRoute.Key, String> failed = failures;
     List<NodeStatus.ServiceRoute> all = new ArrayList<>();
     for (ServiceRoute route : planned) {
       String state = keys.contains(route.key()) ? "installed" : "standby";
@@ -261,7 +262,7 @@ final class RouteKeeper {
         .toList();
   }
 
-  private Problem problem(Key key, String error) {
+  private Problem problem(ServiceRoute.Key key, String error) {
     String route =
         planned.stream()
             .filter(each -> each.key().equals(key))

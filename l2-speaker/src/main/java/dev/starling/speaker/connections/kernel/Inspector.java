@@ -153,6 +153,7 @@ final class Inspector {
           host.kubernetes() && allowsReset(ofKernel)
               ? Obstacles.ofDataPlane().or(() -> ofKernel)
               : ofKernel;
+      obstacle = obstacle.isEmpty() && !host.kubernetes() ? Obstacles.ofSockets() : obstacle;
       reviewNanos = System.nanoTime() + REVIEW_NANOS;
     }
     counter.plan(current);

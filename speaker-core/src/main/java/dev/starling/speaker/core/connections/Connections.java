@@ -228,8 +228,9 @@ public final class Connections {
     serving = served();
     routesChanged = false;
     undrained = new HashSet<>(serving);
-    undrained.removeIf(
-        ip -> ips.get(ip) instanceof KeptIp kept && kept.rule().drains() && !isSick(kept));
+    ips.values().stream()
+        .filter(it -> it.rule().drains() && !isSick(it))
+        .forEach(it -> undrained.remove(it.ip()));
     serving.retainAll(ips.keySet());
     beginDrains(before, nowNanos, out);
     Set<ServiceIp> joining = new HashSet<>(serving);

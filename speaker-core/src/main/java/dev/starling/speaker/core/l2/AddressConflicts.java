@@ -6,6 +6,7 @@ import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.StepEffects;
 import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -173,7 +174,7 @@ final class AddressConflicts {
 
   private Problem problem(String mac, SortedMap<String, SortedSet<ServiceIp>> byLink) {
     List<ServiceIp> ips =
-        byLink.values().stream().flatMap(SortedSet::stream).distinct().sorted().toList();
+        byLink.values().stream().flatMap(Collection::stream).distinct().sorted().toList();
     String named = ips.stream().limit(3).map(ServiceIp::text).collect(Collectors.joining(", "));
     return new Problem(
         "address_conflict",

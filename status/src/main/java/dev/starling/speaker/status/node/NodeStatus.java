@@ -133,7 +133,7 @@ public record NodeStatus(
   }
 
   /**
-   * An element of a service's {@code routes}.
+   * A kernel route that a service's settings ask for.
    *
    * @param state installed, standby or failed
    */
