@@ -132,6 +132,23 @@ class ConnectionsSimTest {
     PlacedCluster.run(88, 2, it -> history.accept(new Run(it, DRAIN)));
   }
 
+  /** The new owner passes packets on to a host that answers, although its speaker is not heard. */
+  @Test
+  void anOwnerWhosePortReturnsBeforeItsDatagramsGoesOnDraining() {
+    simulate(
+        DRAIN,
+        run -> {
+          run.cluster.faults.cut(run.owner);
+          run.talk(1_100);
+          run.cluster.faults.heal();
+          run.cluster.faults.part(run.owner, 1);
+          run.talk(5_000);
+          run.cluster.faults.heal();
+          run.talk(12_000);
+          run.expectDelivered();
+        });
+  }
+
   @Test
   void theClientsOfADeadHostAreWokenAfterTwoSecondsAndNoOthers() {
     simulate(

@@ -366,8 +366,9 @@ public final class Connections {
       return LocalDrains.End.UNHEALTHY;
     }
     var reach = new Reachability(node, members, peers, support, assignment, facts);
+    boolean tail = peers.isTailOfAbsent(ip, silence, forwarding.lifetimeNanos(), nowNanos);
     return drains.isCutOff(
-            ip.ip(), ready && reach.isUnreachable(ip), reach.mayClaimLate(ip), nowNanos)
+            ip.ip(), ready && reach.isUnreachable(ip, tail), reach.mayClaimLate(ip), nowNanos)
         ? LocalDrains.End.UNREACHABLE
         : null;
   }

@@ -65,6 +65,11 @@ final class HostSilence {
     return watched.values().stream().anyMatch(it -> it.answered);
   }
 
+  boolean answers(String node) {
+    return watched.entrySet().stream()
+        .anyMatch(it -> it.getValue().answered && it.getKey().node().equals(node));
+  }
+
   boolean isSilent(String node, String link) {
     return !doubted
         && watched.entrySet().stream()

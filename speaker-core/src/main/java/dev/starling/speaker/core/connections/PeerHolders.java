@@ -216,6 +216,17 @@ final class PeerHolders {
     return live.values().stream().flatMap(it -> it.absent().stream());
   }
 
+  /**
+   * Whether a node behind a partition of the speakers still passes packets on to this one. It takes
+   * this node's speaker for crashed, and so expects a managed address to last {@code addressNanos}.
+   */
+  boolean isTailOfAbsent(KeptIp ip, HostSilence silence, long addressNanos, long nowNanos) {
+    long heldNanos = Math.min(ip.afterStopNanos(), ip.managed() ? addressNanos : Long.MAX_VALUE);
+    return absent.stream()
+        .filter(it -> it.report.forwards() && !it.report.leaving())
+        .anyMatch(it -> nowNanos - it.sinceNanos < heldNanos && silence.answers(it.node));
+  }
+
   boolean hasJustReturned(String node) {
     for (Absent each : absent) {
       if (each.node.equals(node)) {

@@ -14,7 +14,7 @@ record Reachability(
     Assignment assignment,
     SortedMap<String, NodeFacts> facts) {
   /** Whether no node passes packets on, or this node's replies would not reach the clients. */
-  boolean isUnreachable(KeptIp ip) {
+  boolean isUnreachable(KeptIp ip, boolean tailOfAbsent) {
     NodeFacts self = facts.get(node);
     if (self == null || self.lostSubnets().stream().anyMatch(it -> it.contains(ip.ip()))) {
       return true;
@@ -23,6 +23,7 @@ record Reachability(
     if (owner == null) {
       // The other side of a partition has an owner, and onRelease must not wait for long.
       return 2 * facts.size() <= members.knownNodes().size()
+          && !tailOfAbsent
           && !peers.isHeld(ip.ip())
           && !peers.isHeldByAbsent(ip);
     }
