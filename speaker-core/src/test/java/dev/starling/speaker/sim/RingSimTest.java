@@ -22,8 +22,7 @@ class RingSimTest {
 
   @Test
   void speakersMayStopCrashAndRestartInAnyOrder() {
-    simulate(
-        DRAIN,
+    Consumer<Run> history =
         run -> {
           if (!run.cluster.fromFiles) {
             return;
@@ -38,7 +37,10 @@ class RingSimTest {
             run.talk(18_000);
             run.expectDelivered();
           }
-        });
+        };
+    simulate(DRAIN, history);
+    // The first speaker to return saw only some of the others leave.
+    PlacedCluster.run(32, 2, it -> history.accept(new Run(it, DRAIN)));
   }
 
   @Test

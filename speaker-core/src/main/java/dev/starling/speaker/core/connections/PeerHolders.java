@@ -311,8 +311,11 @@ final class PeerHolders {
     if (members.others().stream().allMatch(member -> isReady(members.nameOf(member)))) {
       return List.of();
     }
+    // A member that is told of itself takes the list for complete, and drops what it has stored.
+    boolean complete = absent.stream().noneMatch(it -> it.assumed && !it.held.isEmpty());
     return absent.stream()
         .filter(it -> !it.held.isEmpty() && !it.assumed)
+        .filter(it -> complete || !speakers.containsKey(it.node))
         .map(
             it ->
                 new HolderReport.Absence(

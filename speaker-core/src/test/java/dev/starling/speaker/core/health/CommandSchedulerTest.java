@@ -25,6 +25,15 @@ class CommandSchedulerTest {
   }
 
   @Test
+  void aLostLeaseReleasesInSpiteOfADrain() {
+    var scheduler = draining();
+    scheduler.leaveDrains(true);
+    var starts =
+        scheduler.update(election("b", Set.of(IP)), false, 0, Duration.ofSeconds(10).toNanos());
+    assertThat(starts).extracting(it -> it.run().change().owned()).containsExactly(false);
+  }
+
+  @Test
   void aRestartDuringADrainRunsOnReleaseOnceAtTheEndOfTheDrain() {
     var first = draining();
     first.leaveDrains(true);
@@ -51,15 +60,17 @@ class CommandSchedulerTest {
     return scheduler;
   }
 
-  private static List<String> commands(
-      CommandScheduler<String> scheduler, String owner, Set<ServiceIp> draining) {
+  private static CommandScheduler.Election election(String owner, Set<ServiceIp> draining) {
     SortedSet<String> nodes = Cast.setOf("a", "b");
     var owners =
         new Owners(
             new TreeMap<>(Map.of(IP, owner)), new TreeSet<>(), Cast.plan(nodes), nodes, false);
-    var starts =
-        scheduler.update(
-            CommandScheduler.Election.NONE.next(owners, true, false, draining), true, 0, 0);
+    return CommandScheduler.Election.NONE.next(owners, true, false, draining);
+  }
+
+  private static List<String> commands(
+      CommandScheduler<String> scheduler, String owner, Set<ServiceIp> draining) {
+    var starts = scheduler.update(election(owner, draining), true, 0, 0);
     starts.forEach(scheduler::ended);
     return starts.stream().map(it -> it.run().change().owned() ? "onClaim" : "onRelease").toList();
   }

@@ -33,17 +33,6 @@ class ServiceTrackerTest {
   }
 
   @Test
-  void aLostLeaseReleasesInSpiteOfADrain() {
-    tracker.configure(IPS, true, 0);
-    see("aa", true, 0);
-    tracker.update(
-        new ServiceTracker.Situation(Map.of(), Set.of(), true, "permit-lost", Set.copyOf(IPS)),
-        true,
-        0);
-    assertThat(tracker.transitions().owns(IPS.getFirst())).isFalse();
-  }
-
-  @Test
   void aStartReleasesOnlyTheIpsWithoutAnInheritedDrain() {
     tracker.configure(IPS, false, 0);
     draining = Set.of(IPS.getLast());
