@@ -112,12 +112,27 @@ public final class Conntrack implements AutoCloseable {
    * @return whether the list was complete
    */
   public boolean forEachOpen(Set<ServiceIp> ips, Predicate<Connection> visitor) throws IOException {
+    return forEachOpen(ips, Set.of(), visitor);
+  }
+
+  /**
+   * The same, but a connection to one of the host's own addresses {@code local} needs a socket or a
+   * translation. Conntrack remembers a connection for days if it has not seen its end.
+   */
+  public boolean forEachOpen(
+      Set<ServiceIp> ips, Set<ServiceIp> local, Predicate<Connection> visitor) throws IOException {
     var seen = new SeenFlows();
+    Set<ServiceIp> bySocket = local.isEmpty() || sockets.isAvailable() ? local : Set.of();
     Visitor tracked =
         (connection, entry) -> {
           // An adopted entry that no packet has assured may have outlived its socket.
           int proof = connection.state == State.ESTABLISHED ? IPS_ASSURED : IPS_SEEN_REPLY;
           if ((entry.number(entry.find(CTA_STATUS)) & proof) == 0) {
+            return true;
+          }
+          if (connection.state == State.ESTABLISHED
+              && bySocket.contains(connection.service)
+              && !isTranslated(connection, entry)) {
             return true;
           }
           // After a redirect, the socket has the addresses of the reply.
@@ -126,6 +141,13 @@ public final class Conntrack implements AutoCloseable {
         };
     return dump(ips, State::isOpen, tracked)
         && sockets.forEach(ips, it -> seen.contains(it) || visitServer(it, ips, visitor));
+  }
+
+  private static boolean isTranslated(Connection it, Reply entry) throws IOException {
+    Connection reply =
+        connection(entry, entry.find(CTA_TUPLE_REPLY), it.service.isIpv6(), it.state);
+    return !reply.equals(
+        new Connection(it.service, it.servicePort, it.client, it.clientPort, it.state));
   }
 
   /** Like {@link #forEachOpen}, but only for the connections that a socket of this host serves. */

@@ -94,6 +94,27 @@ class UntrackedConnectionsIT extends KernelCase {
     assertThat(listed(old)).hasSize(4);
   }
 
+  @Test
+  void aConnectionWhoseEndConntrackHasMissedIsNotCounted() throws IOException {
+    KernelHost host = start("n1");
+    host.forward(Map.of());
+    connect(host);
+    List<Stream> lost = connect(host);
+    assertAlive(lost);
+    assertCounts(host, 2);
+    host.run(
+        "nft",
+        "table inet t { chain c { type filter hook output priority raw; tcp flags rst drop; }; }");
+    for (Stream each : lost) {
+      each.server().setSoLinger(true, 0);
+      each.server().close();
+    }
+    assertThat(host.run("cat", "/proc/net/nf_conntrack").lines())
+        .filteredOn(it -> it.contains("ESTABLISHED"))
+        .hasSize(4);
+    assertCounts(host, 1);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 0})
   void aSegmentOutsideTheWindowResetsNoDrainedConnection(int loose) throws IOException {

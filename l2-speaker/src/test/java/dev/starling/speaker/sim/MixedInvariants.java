@@ -138,13 +138,18 @@ final class MixedInvariants {
         ROUTE_MILLIS);
   }
 
-  /** The primary has its route through restarts and stalls, and a draining host has none. */
+  /** The primary has its route through restarts and stalls, and a standby has none. */
   private void checkRoutes(List<MixedHost> serving) {
     if (primary != null && !primary.hasRoute()) {
       throw new AssertionError("the primary " + primary + " lacks its route");
     }
     List<MixedHost> routing =
-        where(host -> host.holdsRoute && host.isAwake() && host.isConnected());
+        where(
+            host -> host.holdsRoute && host.isAwake() && host.isConnected() && !host.isDraining());
+    tolerate(
+        "a draining host lacks the route",
+        hosts.stream().anyMatch(host -> host.isAwake() && host.isDraining() && !host.hasRoute()),
+        MOVE_MILLIS);
     tolerate(
         "a route on a standby", !serving.isEmpty() && !serving.containsAll(routing), MOVE_MILLIS);
   }
@@ -224,7 +229,7 @@ final class MixedInvariants {
         .as("hosts with the address")
         .containsAll(serving)
         .allMatch(host -> host.retiring || serving.contains(host));
-    assertThat(where(host -> host.isAwake() && host.holdsRoute && host.hasRoute()))
+    assertThat(where(it -> it.isAwake() && it.holdsRoute && it.hasRoute() && !it.isDraining()))
         .as("hosts with the route")
         .isEqualTo(serving);
     for (MixedHost host : where(MixedHost::isInService)) {

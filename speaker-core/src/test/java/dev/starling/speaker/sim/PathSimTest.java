@@ -51,6 +51,21 @@ class PathSimTest {
   }
 
   @Test
+  void aNewFilterShowsWithinTenSecondsWhileConnectionsDrain() {
+    simulate(
+        run -> {
+          ServiceIp ip = run.cluster.ips.getFirst();
+          int owner = Objects.requireNonNull(run.cluster.connections.neighbours.get(ip));
+          run.cluster.connections.open.add(new SimConnections.Connection(ip, owner));
+          run.cluster.drain(owner, true);
+          run.cluster.runMillis(8_000);
+          run.paths.filtering.add((owner + 1) % run.placed.size);
+          run.cluster.runMillis(10_000);
+          assertThat(run.causes(owner)).containsExactly("connections_path_failed");
+        });
+  }
+
+  @Test
   void aCheckFindsANewFaultAndItsRepairAtOnce() {
     simulate(
         run -> {

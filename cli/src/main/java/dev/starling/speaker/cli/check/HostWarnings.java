@@ -71,6 +71,13 @@ public record HostWarnings(
         warnings.add("interfaces: lo cannot answer ARP; name the interface that faces the clients");
       }
     }
+    config.ownServices().stream()
+        .flatMap(service -> service.routes().stream())
+        .flatMap(route -> Stream.ofNullable(route.link()))
+        .distinct()
+        .filter(name -> !interfaces.contains(name))
+        .map(name -> "routes: this host has no interface " + name + hint(name, interfaces))
+        .forEach(warnings::add);
     List<Subnet> all = subnets.values().stream().flatMap(List::stream).toList();
     if (addresses.contains(bind)) {
       List<String> misplaced =

@@ -96,7 +96,7 @@ final class ConnectionWait {
       return Optional.of(
           "The drain has ended, and has broken "
               + count(lost, "open connection")
-              + ". The log event connection-drain-ended has the reason.");
+              + ". The node's log has the reason, in its line on the connection drain.");
     }
     if (!covered && atStart().entry().drainCoverage() != null) {
       return Optional.of(

@@ -97,6 +97,13 @@ class HostWarningsTest {
   }
 
   @Test
+  void theInterfaceOfARouteIsCheckedOnAStandbyToo() {
+    assertThat(
+            warnings("10.0.0.11", "address: owner, routes: [{to: 10.9.0.0/24, interface: enp3so}]"))
+        .containsExactly("routes: this host has no interface enp3so; did you mean enp3s0?");
+  }
+
+  @Test
   void anotherNameGetsWhatTheHostHas() {
     assertThat(warnings("192.0.2.7", "interfaces: [eth0]"))
         .containsExactly(

@@ -60,6 +60,10 @@ final class ConnectionCounter {
     boolean complete =
         conntrack.forEachOpen(
             ips,
+            ips.stream()
+                .limit(LOOKUPS_MAX)
+                .filter(ip -> isLocal(ip, Set.of()))
+                .collect(Collectors.toSet()),
             each -> {
               boolean own = each.client().equals(each.service());
               if (own ? leaving.contains(each.service()) : !isLocal.test(each.client())) {

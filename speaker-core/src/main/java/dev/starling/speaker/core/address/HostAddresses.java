@@ -222,7 +222,7 @@ public final class HostAddresses {
     stale = false;
     SortedSet<ServiceIp> served = new TreeSet<>(managed.keySet());
     served.removeIf(ip -> !assignment.owned().containsKey(ip) && !isAnswered(ip));
-    RouteWish wish = ownerRoutes.update(served, permitHeld, nowNanos);
+    RouteWish wish = ownerRoutes.update(served, draining, permitHeld, nowNanos);
     Set<ServiceIp> routed = routed();
     served.addAll(routed);
     served.addAll(draining);

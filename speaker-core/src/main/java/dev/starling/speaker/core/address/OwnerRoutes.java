@@ -11,10 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when this node has the routes of a service. They follow the owner's address, but not an
- * address that stays for a drain or for good health: replies to that source go to the owner.
+ * Decides when this node has the routes of a service. They follow the owner's address. A draining
+ * node keeps them for its connections, but without the source, whose replies go to the owner.
  */
 final class OwnerRoutes {
   private final ReleaseGrace grace = new ReleaseGrace();
@@ -47,22 +48,38 @@ final class OwnerRoutes {
     grace.claimed(ip, nowNanos);
   }
 
-  /** Returns the routes of a node that owns or answers for the IPs {@code served}. */
-  RouteWish update(Set<ServiceIp> served, boolean permitHeld, long nowNanos) {
+  /**
+   * Returns the routes of a node that owns or answers for the IPs {@code served}.
+   *
+   * @param draining the IPs whose connections it drains
+   */
+  RouteWish update(
+      Set<ServiceIp> served, Set<ServiceIp> draining, boolean permitHeld, long nowNanos) {
     Set<ServiceIp> owned = new HashSet<>(ips);
     owned.retainAll(served);
     grace.update(owned, ips, nowNanos);
-    List<ServiceRoute> all = routes.stream().map(route -> anchored(route, owned)).toList();
+    List<ServiceRoute> all = new ArrayList<>();
     List<ServiceRoute> wanted = new ArrayList<>();
     List<ServiceRoute> fading = new ArrayList<>();
-    for (ServiceRoute route : all) {
-      if (permitHeld && owned.contains(route.ip())) {
+    for (ServiceRoute planned : routes) {
+      ServiceRoute route = anchored(planned, owned);
+      ServiceIp drained = owned.contains(route.ip()) ? null : drainedIp(route, draining);
+      route = drained == null ? route : route.withoutSource().following(drained);
+      all.add(route);
+      if (drained != null || (permitHeld && owned.contains(route.ip()))) {
         wanted.add(route);
       } else if (grace.covers(route.ip())) {
         fading.add(route);
       }
     }
     return new RouteWish(all, wanted, fading);
+  }
+
+  private @Nullable ServiceIp drainedIp(ServiceRoute route, Set<ServiceIp> draining) {
+    SortedSet<ServiceIp> choice = ipsByService.get(route.service());
+    return choice == null
+        ? null
+        : choice.stream().filter(draining::contains).findFirst().orElse(null);
   }
 
   /** Without a source any IP of the service will do, since one that a reload adds comes late. */

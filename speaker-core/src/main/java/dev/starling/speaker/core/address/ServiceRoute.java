@@ -5,7 +5,7 @@ import dev.starling.election.Subnet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kernel route that only the owner of a service has.
+ * A kernel route of the node that owns or drains a service.
  *
  * @param ip the service IP whose ownership and address the route follows
  * @param link the name of the interface; null if the gateway selects it
@@ -41,6 +41,10 @@ public record ServiceRoute(
    */
   public boolean expires() {
     return key.isIpv6() || (source != null && key.table == MAIN_TABLE);
+  }
+
+  ServiceRoute withoutSource() {
+    return new ServiceRoute(service, ip, key, via, link, null, onLink);
   }
 
   ServiceRoute following(ServiceIp other) {

@@ -14,6 +14,7 @@ final class PathState {
 
   private static final long RETRY_NANOS = 1_000_000_000L;
   private static final long REPAIR_NANOS = 10_000_000_000L;
+  private static final long DRAIN_NANOS = 5_000_000_000L;
   private static final long REPEAT_NANOS = 60_000_000_000L;
 
   /** Null if the path cannot be probed. */
@@ -56,6 +57,13 @@ final class PathState {
     if (probe != null) {
       awaited = true;
       dueNanos = misses > 0 && misses < MISSES ? dueNanos : nowNanos;
+    }
+  }
+
+  /** Connections depend on this path now, so a new fault must show soon. */
+  void hurry(long nowNanos) {
+    if (probe != null) {
+      dueNanos = Instants.earlier(dueNanos, nowNanos + DRAIN_NANOS);
     }
   }
 

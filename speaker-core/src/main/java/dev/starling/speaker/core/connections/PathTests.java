@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tests whether a move to each peer would keep connections: at the start, when a tool asks before a
- * move, and seldom in between. The results only inform; they change no election and no rule.
+ * move, during a drain, and seldom in between. The results only inform; they change no election and
+ * no rule.
  */
 public final class PathTests {
   /** A change is looked at this much later, so that a failover does not wait for it. */
@@ -69,6 +70,7 @@ public final class PathTests {
   private long probeNanos = Instants.NEVER;
   private long checkNanos = Instants.NEVER;
   private boolean asked;
+  private boolean drains;
   private boolean uncounted;
   private boolean changed;
 
@@ -178,6 +180,12 @@ public final class PathTests {
     }
     if (round != null && Instants.hasCome(round.untilNanos, nowNanos)) {
       finishRound(new KernelReport.PathsTested(rounds, Map.of(), null), nowNanos);
+    }
+    boolean drained = drains;
+    drains = !report.draining().isEmpty();
+    if (drains && (changed || !drained)) {
+      paths.values().forEach(it -> it.hurry(nowNanos));
+      changed = true;
     }
     if (changed) {
       summarize(nowNanos);
