@@ -90,6 +90,8 @@ final class DoctorIT {
         LIMIT,
         () -> verdict(heir).contains("address_conflict"),
         () -> verdict(heir));
+    assertThat(Ledger.page(lab, owner, "/api/why?q=" + ipv4()))
+        .contains("Another machine (" + Plan.macOf(Plan.STRANGER) + ") uses " + ipv4());
     assertThat(Ledger.page(lab, owner, "/metrics"))
         .contains("{cause=\"address_conflict\",peer=\"" + Plan.macOf(Plan.STRANGER) + "\"} 1");
     sh(STRANGER, "ip link set eth0 down");

@@ -105,6 +105,7 @@ class KeptConnectionsIT extends ConnectionsCase {
 
   @Test
   void programsOnBothNodesKeepTheirConnectionsThroughADrainAndTheFailBack() {
+    awaitNoDrain();
     try (Clients onOwner = clientsOn(owner, owner);
         Clients onHeir = clientsOn(heir, owner)) {
       drain(owner, true);
@@ -224,6 +225,7 @@ class KeptConnectionsIT extends ConnectionsCase {
   void aPowerCutWakesTheWaitingClientsAndSparesTheNewOnes() {
     try (Clients waiting = idleClientsOf(owner)) {
       Patience.pause(LIST_MILLIS);
+      awaitNoDrain();
       // These are younger than the list.
       try (Clients onHeir = programsOn(heir);
           Clients onThird = programsOn(others(owner, heir).getFirst())) {
@@ -237,6 +239,17 @@ class KeptConnectionsIT extends ConnectionsCase {
         }
       }
     }
+  }
+
+  /** A node that still drains after an earlier case would serve its own programs. */
+  private void awaitNoDrain() {
+    await(
+        "the end of earlier drains",
+        () -> others(owner).stream().noneMatch(node -> hasAnyIp(run(node, "ip", "address"))));
+  }
+
+  private boolean hasAnyIp(String text) {
+    return lab.plan().serviceIps().stream().anyMatch(text::contains);
   }
 
   private Clients programsOn(String node) {

@@ -41,6 +41,8 @@ class RingSimTest {
     simulate(DRAIN, history);
     // The first speaker to return saw only some of the others leave.
     PlacedCluster.run(32, 2, it -> history.accept(new Run(it, DRAIN)));
+    // Two speakers crash 25 ms apart, and the second has no rule that leads to the first.
+    PlacedCluster.run(105, 2, it -> history.accept(new Run(it, DRAIN)));
   }
 
   @Test

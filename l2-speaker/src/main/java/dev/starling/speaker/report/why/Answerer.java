@@ -128,7 +128,18 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         node.connections().drains().stream()
             .filter(it -> (whole || it.progress() != null) && it.ip().equals(text))
             .toList(),
-        status == null ? List.of() : damping(status.service(), whole));
+        status == null ? List.of() : damping(status.service(), whole),
+        conflict(text));
+  }
+
+  /** The problem's message names the first IPs that the machine uses. */
+  private @Nullable String conflict(String ip) {
+    return node.problems().stream()
+        .filter(it -> it.cause().equals("address_conflict"))
+        .filter(it -> it.message().replace(',', ' ').contains(" " + ip + " "))
+        .map(it -> it.peer())
+        .findFirst()
+        .orElse(null);
   }
 
   private List<NodeStatus.Damping> damping(String service, boolean whole) {

@@ -87,12 +87,10 @@ final class PeerHolders {
     }
 
     /** Follows the age of its rules, and returns when that matters next. */
-    private long age(long nowNanos) {
-      beside = Instants.hasCome(sinceNanos + SKEW_NANOS, nowNanos) ? null : beside;
+    private long age(long skewEndNanos, long nowNanos) {
+      beside = Instants.hasCome(skewEndNanos, nowNanos) ? null : beside;
       rulesExpired = Instants.hasCome(rulesEndNanos, nowNanos);
-      return beside != null
-          ? sinceNanos + SKEW_NANOS
-          : rulesExpired ? Instants.NEVER : rulesEndNanos;
+      return beside != null ? skewEndNanos : rulesExpired ? Instants.NEVER : rulesEndNanos;
     }
   }
 
@@ -287,6 +285,13 @@ final class PeerHolders {
   long expire(HostSilence silence, long nowNanos) {
     absent.removeIf(each -> Instants.hasCome(each.forgetNanos, nowNanos));
     long next = Instants.NEVER;
+    // They leave the ring together. The last one's rule may have no tail that leads to the others.
+    long skewEndNanos =
+        absent.stream()
+            .filter(it -> it.beside != null)
+            .map(it -> it.sinceNanos + SKEW_NANOS)
+            .reduce(Instants::later)
+            .orElse(nowNanos);
     for (Absent each : absent) {
       boolean dead = silence.isDead(each.node);
       if (dead && !each.dead) {
@@ -297,7 +302,7 @@ final class PeerHolders {
         each.forgetNanos = each.held.values().stream().reduce(each.forgetNanos, Instants::later);
       }
       each.dead = dead;
-      next = Instants.earlier(next, each.age(nowNanos));
+      next = Instants.earlier(next, each.age(skewEndNanos, nowNanos));
       each.held.values().removeIf(until -> dead || Instants.hasCome(until, nowNanos));
       next =
           each.held.values().stream()

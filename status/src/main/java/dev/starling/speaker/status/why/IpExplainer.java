@@ -54,6 +54,7 @@ final class IpExplainer {
     sharedFailure = mute.isEmpty() ? SharedCheck.failure(facts) : null;
     answering = where(it -> it.answering() && it.layer2());
     answering.forEach(this::answers);
+    conflict();
     routes();
     if (view.elected()) {
       owner(mute);
@@ -96,6 +97,17 @@ final class IpExplainer {
                 ip,
                 Prose.list(Objects.requireNonNullElse(own.links(), List.of())),
                 Prose.age(own.sinceMillis())));
+  }
+
+  private void conflict() {
+    for (IpFacts each : facts.values()) {
+      if (each.conflict() != null) {
+        details.add(
+            "Another machine (%s) uses %s too, so clients may reach that one."
+                .formatted(each.conflict(), ip));
+        remedies.add("Find that MAC address in the switch's table, and remove the IP there.");
+      }
+    }
   }
 
   private void owner(List<String> mute) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param check the service's first failing health check, with its error
  * @param drains the answer to a peer has only the node's own
  * @param damping the failback delays that apply to the IP; likewise
+ * @param conflict the MAC address of another machine that uses the IP; only the owner knows it
  */
 public record IpFacts(
     String ip,
@@ -22,7 +23,8 @@ public record IpFacts(
     @Json.OmitNull @Nullable Route route,
     @Nullable String check,
     @Json.OmitEmpty List<ConnectionsStatus.Drain> drains,
-    @Json.OmitEmpty List<NodeStatus.Damping> damping) {
+    @Json.OmitEmpty List<NodeStatus.Damping> damping,
+    @Json.OmitNull @Nullable String conflict) {
 
   /**
    * The election as the node sees it. {@code candidates} and {@code excluded} are null in the
