@@ -21,8 +21,10 @@ record Reachability(
     }
     String owner = assignment.owners().get(ip.ip());
     if (owner == null) {
-      // The other side of a partition has an owner, and onRelease must not wait for long.
-      return 2 * facts.size() <= members.knownNodes().size()
+      // The other side of a partition has an owner, and onRelease must not wait for long. An IP
+      // without an election has neither.
+      return assignment.services().apply(ip.ip()) != null
+          && 2 * facts.size() <= members.knownNodes().size()
           && !tailOfAbsent
           && !peers.isHeld(ip.ip())
           && !peers.isHeldByAbsent(ip);
