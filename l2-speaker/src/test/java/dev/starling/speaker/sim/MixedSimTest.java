@@ -29,10 +29,10 @@ class MixedSimTest {
    * A merge of files that differ, the restart of a holder, a late return during a grace, and a
    * share with an IP that the owner lacks; a restart of all hosts, of which one owns nothing; a
    * sick owner beside a draining host; a partition between files that differ, and a shared check
-   * between them.
+   * between them; an outage of the successor during a drain.
    */
   @ParameterizedTest
-  @ValueSource(longs = {382, 598, 631, 47, 305, 741, 53, 42, 540})
+  @ValueSource(longs = {382, 598, 631, 47, 305, 741, 53, 42, 540, 85})
   void rareHistoriesKeepTheInvariants(long seed) {
     MixedHistory.run(seed);
   }

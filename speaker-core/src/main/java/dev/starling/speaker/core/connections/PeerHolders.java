@@ -225,6 +225,11 @@ final class PeerHolders {
         .anyMatch(it -> nowNanos - it.sinceNanos < heldNanos && silence.answers(it.node));
   }
 
+  /** Whether a holder's host has fallen silent a moment ago, and may yet return. */
+  boolean awaitsSilentHolder(KeptIp ip) {
+    return absent.stream().anyMatch(it -> it.dead && it.suspended.containsKey(ip.key()));
+  }
+
   boolean hasJustReturned(String node) {
     for (Absent each : absent) {
       if (each.node.equals(node)) {

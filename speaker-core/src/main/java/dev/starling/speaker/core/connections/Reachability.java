@@ -27,7 +27,8 @@ record Reachability(
           && 2 * facts.size() <= members.knownNodes().size()
           && !tailOfAbsent
           && !peers.isHeld(ip.ip())
-          && !peers.isHeldByAbsent(ip);
+          && !peers.isHeldByAbsent(ip)
+          && !peers.awaitsSilentHolder(ip);
     }
     HolderReport theirs = peers.live().get(owner);
     NodeFacts member = owner.equals(node) ? null : facts.get(owner);
