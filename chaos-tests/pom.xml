@@ -102,6 +102,9 @@
                 <configuration>
                   <groups>parallel</groups>
                   <forkCount>2</forkCount>
+                  <!-- A lab's client may leave carriers of virtual threads in its namespace, where a
+                       later class's API client would find no server on loopback. -->
+                  <reuseForks>false</reuseForks>
                   <argLine>${tests.jvm}</argLine>
                   <!-- The slowest classes come early in this order. -->
                   <runOrder>alphabetical</runOrder>
