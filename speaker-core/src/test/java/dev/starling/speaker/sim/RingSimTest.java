@@ -45,6 +45,8 @@ class RingSimTest {
     PlacedCluster.run(105, 2, it -> history.accept(new Run(it, DRAIN)));
     // A holder that only the file names returns, and the members learn of it one by one.
     PlacedCluster.run(128, 2, it -> history.accept(new Run(it, DRAIN)));
+    // The same for a holder that has taken the IP after the others had stored their files.
+    PlacedCluster.run(176, 2, it -> history.accept(new Run(it, DRAIN)));
   }
 
   @Test

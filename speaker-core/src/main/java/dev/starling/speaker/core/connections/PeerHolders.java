@@ -145,7 +145,7 @@ final class PeerHolders {
         });
     // A member that saw this node leave knows better what has happened since.
     boolean witnessed = starting && told().anyMatch(it -> it.node().equals(self));
-    absent.removeIf(it -> it.assumed && (witnessed || (isReady(it.node) && it.held.isEmpty())));
+    absent.removeIf(it -> it.assumed && witnessed);
     for (HolderReport.Absence told : starting ? told().toList() : List.<HolderReport.Absence>of()) {
       if (!told.node().equals(self)
           && members.knownNodes().contains(told.node())
