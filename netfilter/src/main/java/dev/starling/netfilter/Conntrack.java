@@ -146,8 +146,11 @@ public final class Conntrack implements AutoCloseable {
   private static boolean isTranslated(Connection it, Reply entry) throws IOException {
     Connection reply =
         connection(entry, entry.find(CTA_TUPLE_REPLY), it.service.isIpv6(), it.state);
-    return !reply.equals(
-        new Connection(it.service, it.servicePort, it.client, it.clientPort, it.state));
+    // The source of a reply stands in the place of the client.
+    return !reply.client.equals(it.service)
+        || reply.clientPort != it.servicePort
+        || !reply.service.equals(it.client)
+        || reply.servicePort != it.clientPort;
   }
 
   /** Like {@link #forEachOpen}, but only for the connections that a socket of this host serves. */

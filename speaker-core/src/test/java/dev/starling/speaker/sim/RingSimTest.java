@@ -13,6 +13,7 @@ import dev.starling.speaker.sim.SimConnections.Fate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,27 @@ class RingSimTest {
     PlacedCluster.run(128, 2, it -> history.accept(new Run(it, DRAIN)));
     // The same for a holder that has taken the IP after the others had stored their files.
     PlacedCluster.run(176, 2, it -> history.accept(new Run(it, DRAIN)));
+  }
+
+  @Test
+  void aNodeThatRejoinsLearnsOfAHolderWhoseSpeakerHasLeftMeanwhile() {
+    simulate(
+        DRAIN,
+        run -> {
+          if (run.placed.size < 4) {
+            return;
+          }
+          run.cluster.faults.cut(run.owner);
+          run.talk(1_500);
+          int successor = Objects.requireNonNull(run.tcp.neighbours.get(run.first.ip()));
+          run.cluster.terminate(successor);
+          run.talk(300);
+          run.cluster.faults.heal();
+          // Until the members have exchanged their reports, a packet may still miss that holder.
+          run.cluster.runMillis(1_000);
+          run.talk(7_000);
+          run.expectDelivered();
+        });
   }
 
   @Test

@@ -50,7 +50,7 @@ final class HostSilence {
     return changed || anyAnswered != anyAnswers();
   }
 
-  /** Suspends the verdicts while this node's own port may explain them, and then begins anew. */
+  /** Suspends the verdicts while this node's own port may explain them, and then restarts them. */
   void doubt(boolean now) {
     if (doubted && !now) {
       for (Probes probes : watched.values()) {

@@ -146,10 +146,10 @@ final class PeerHolders {
     // A member that saw this node leave knows better what has happened since.
     boolean witnessed = starting && told().anyMatch(it -> it.node().equals(self));
     absent.removeIf(it -> it.assumed && witnessed);
-    for (HolderReport.Absence told : starting ? told().toList() : List.<HolderReport.Absence>of()) {
+    for (HolderReport.Absence told : told().toList()) {
       if (!told.node().equals(self)
           && members.knownNodes().contains(told.node())
-          && absent.stream().noneMatch(it -> it.node.equals(told.node()) && !it.assumed)) {
+          && (starting ? !sawLeave(told.node()) : missedMoves(told, ips))) {
         remember(
             new Absent(told.node(), told.last(), nowNanos - told.ageMillis() * 1_000_000L),
             ips,
@@ -164,6 +164,21 @@ final class PeerHolders {
         each.forgetNanos = Instants.earlier(each.forgetNanos, nowNanos + RETURNED_NANOS);
       }
     }
+  }
+
+  private boolean sawLeave(String node) {
+    return absent.stream().anyMatch(it -> it.node.equals(node) && !it.assumed);
+  }
+
+  /** Whether an absent node has taken IPs while this node was cut off from it. */
+  private boolean missedMoves(HolderReport.Absence told, Collection<KeptIp> ips) {
+    return !isReady(told.node())
+        && absent.stream()
+            .filter(it -> it.node.equals(told.node()))
+            .anyMatch(
+                it ->
+                    ips.stream()
+                        .anyMatch(ip -> told.last().holds(ip.key()) && !it.report.holds(ip.key())));
   }
 
   /** Takes over what this node's previous speaker knew. Call it before the first {@link #read}. */
@@ -316,9 +331,9 @@ final class PeerHolders {
     return next;
   }
 
-  /** Returns the absent holders while a member starts, which cannot know of them. */
+  /** Returns the absent holders while a member starts or rejoins, and so cannot know of them. */
   List<HolderReport.Absence> absences(long viewNanos) {
-    if (members.others().stream().allMatch(member -> isReady(members.nameOf(member)))) {
+    if (speakers.keySet().stream().allMatch(node -> isReady(node) && !hasJustReturned(node))) {
       return List.of();
     }
     // A member that is told of itself takes the list for complete, and drops what it has stored.
