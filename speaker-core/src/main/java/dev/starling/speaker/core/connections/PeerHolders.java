@@ -337,7 +337,7 @@ final class PeerHolders {
       return List.of();
     }
     // A member that is told of itself takes the list for complete, and drops what it has stored.
-    boolean complete = absent.stream().noneMatch(it -> it.assumed && !it.held.isEmpty());
+    boolean complete = absent.stream().noneMatch(it -> it.assumed && !isReady(it.node));
     return absent.stream()
         .filter(it -> !it.held.isEmpty() && !it.assumed)
         .filter(it -> complete || !speakers.containsKey(it.node))
