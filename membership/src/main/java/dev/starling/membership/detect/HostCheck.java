@@ -200,9 +200,11 @@ final class HostCheck {
   }
 
   /**
-   * Returns what is due.
+   * Advances the probing of the member's kernel, and returns what the observer must send now.
    *
-   * @param allRead whether each reply that came before {@code nowNanos} was passed on
+   * @param lastHeartbeat the number of the last heartbeat sent to the member
+   * @param allRead whether all probe replies that arrived before {@code nowNanos} have been
+   *     recorded. If not, no probe counts as missed, because its reply may be unread
    */
   Step step(long lastHeartbeat, boolean allRead, long nowNanos) {
     if (nowNanos - dueNanos < 0) {

@@ -21,7 +21,10 @@ final class LeaseEnd {
     capNanos = Long.MAX_VALUE;
   }
 
-  /** Sets the end to the earlier of {@code leaseNanos} and the cap. */
+  /**
+   * Sets the end of the lease to {@code leaseNanos}. While the speaker has not acted on a new view,
+   * the end cannot move past the value that it had when that view arrived; see {@link #cap}.
+   */
   void renew(long leaseNanos) {
     boolean openEnded = capNanos == Long.MAX_VALUE || leaseNanos == Long.MAX_VALUE;
     boolean leaseFirst = openEnded ? leaseNanos < capNanos : leaseNanos - capNanos < 0;

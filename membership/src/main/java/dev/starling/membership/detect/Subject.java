@@ -4,7 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 /** An observer's state for one member, the <i>subject</i>, to which it sends heartbeats. */
 final class Subject {
-  /** After a late heartbeat of the subject, both sides send on their own timers for this long. */
+  /**
+   * How long an observer sends heartbeats on its own timer, and not only in reply to the subject's,
+   * after one of those was late. On a busy host, two independent exchanges are more likely to
+   * succeed than one.
+   */
   private static final long UNRELIABLE_NANOS = 10_000_000_000L;
 
   /** How many of our own pauses may extend one timeout. Otherwise a dead member could stay. */
@@ -15,7 +19,11 @@ final class Subject {
 
   final RoundTrips roundTrips;
 
-  /** When its last acknowledgement came, plus our own pauses; at first, when probing began. */
+  /**
+   * The time from which the subject's silence is measured: its last acknowledgement, or else the
+   * start of the observation. A pause of this process moves it later, since that is no evidence
+   * against the subject.
+   */
   long lastAckNanos;
 
   /** When {@link #silent} was set. */
@@ -52,7 +60,10 @@ final class Subject {
    */
   private boolean leads;
 
-  /** When the subject may start the exchanges again. Valid only if {@link #hasBeenLate}. */
+  /**
+   * Until this time, the observer sends heartbeats on its own timer and not only in reply to the
+   * subject's, because one of those was late. Valid only if {@link #hasBeenLate}.
+   */
   private long reliableFromNanos;
 
   private boolean hasBeenLate;
@@ -170,7 +181,7 @@ final class Subject {
 
   /**
    * Handles a heartbeat that starts an exchange. If it is more than {@code toleranceNanos} overdue,
-   * both sides send on their own timers for a while. The tolerance keeps scheduling jitter from
+   * this observer sends on its own timer for a while. The tolerance keeps scheduling jitter from
    * doubling the heartbeats.
    */
   void heartbeatArrived(long toleranceNanos, long nowNanos) {

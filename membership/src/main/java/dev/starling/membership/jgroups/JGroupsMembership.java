@@ -226,6 +226,7 @@ public final class JGroupsMembership implements Membership {
 
   /** Builds a new stack, because JGroups cannot reuse one that has failed. */
   private JChannel open() throws Exception {
+    long beganNanos = System.nanoTime();
     WireIds.register();
     SealedTransport transport = transports.apply(gate, hosts);
     HostProbeSocket probing = prober;
@@ -247,6 +248,7 @@ public final class JGroupsMembership implements Membership {
             new HostDiscovery(hosts),
             new PartitionMerger(hosts, listener, seeker, detector::pace));
     JChannel created = new JChannel(fresh.protocols(config));
+    fresh.adaptJoinTimeout(System.nanoTime() - beganNanos);
     created.setName(config.node());
     created.setDiscardOwnMessages(true);
     created.addAddressGenerator(() -> Addresses.address(self));

@@ -26,6 +26,7 @@ record ProtocolStack(
   private static final int STABLE_BYTES_MAX = 1_000_000;
   private static final int FRAGMENT_BYTES = 1200;
   private static final int JOIN_MILLIS = 500;
+  private static final int JOIN_MILLIS_MAX = 2000;
   private static final int LEAVE_MILLIS = 500;
   private static final int VIEW_ACK_MILLIS = 200;
   private static final int ALL_JOINING_RETRY_MILLIS = 50;
@@ -45,6 +46,20 @@ record ProtocolStack(
         // Fragments below the membership protocol (GMS): a large view exceeds one datagram.
         new FRAG4().setFragSize(FRAGMENT_BYTES),
         views());
+  }
+
+  /**
+   * Extends the join timeout on a busy machine, on which the channel took {@code buildNanos} to
+   * build. After a power failure the peers are as busy, and a speaker that gives up on them founds
+   * a group of its own, or ends up in two views.
+   */
+  void adaptJoinTimeout(long buildNanos) {
+    GMS views = transport.getProtocolStack().findProtocol(GMS.class);
+    views.setJoinTimeout(joinMillis(buildNanos));
+  }
+
+  static long joinMillis(long buildNanos) {
+    return Math.clamp(buildNanos / 1_000_000, JOIN_MILLIS, JOIN_MILLIS_MAX);
   }
 
   /** Applies the list of hosts: sends hellos to new ones, and corrects the members' addresses. */
@@ -71,7 +86,6 @@ record ProtocolStack(
 
   private GMS views() {
     GMS views = new RelayingGms(() -> detector.pace().retransmitMillis());
-    views.setJoinTimeout(JOIN_MILLIS);
     views.setLeaveTimeout(LEAVE_MILLIS);
     views.setMergeTimeout(Pace.USUAL.mergeMillis());
     views.setViewAckCollectionTimeout(VIEW_ACK_MILLIS);
