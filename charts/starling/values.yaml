@@ -35,6 +35,12 @@ connections:
   # (docs/guides/connections.md). The speakers get NET_ADMIN. `settings.connections` overrides both.
   enabled: false
 
+balance:
+  # Serve each Service with externalTrafficPolicy: Local from all nodes that have a ready Pod
+  # (docs/guides/balance.md). The speakers get NET_ADMIN. With `settings.kubernetes.balance: false`,
+  # only Services with the annotation starling.dev/balance are balanced.
+  enabled: false
+
 # Pods on a dead node (docs/guides/dead-nodes.md).
 deadNodes:
   # Mark them as not ready, for every Service that Starling serves and that does not opt out. The

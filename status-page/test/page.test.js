@@ -55,6 +55,20 @@ test("a connection drain shows at its node and at its IP", async () => {
   await sees(page, ROWS, "draining on worker-7, worker-42");
 });
 
+test("the shares of a balanced IP show at the IP and at its nodes", async () => {
+  const shares = [
+    { node: "worker-1", share: 0.25 },
+    { node: "worker-7", share: 0.75 },
+  ];
+  const balance = { groups: [{ service: "web", shares }], leftOut: [{ node: "worker-42" }] };
+  Object.assign(state.cluster.nodes[6] ?? {}, { balancedIps: 2 });
+  Object.assign(state.ips[4] ?? {}, { balance: { ...balance, alone: null } });
+  Object.assign(state.ips[5] ?? {}, { balance: { ...balance, alone: { code: "RULES_REFUSED" } } });
+  await sees(page, "#nodes tbody", /worker-7.*has a share of 2 IPs/);
+  await sees(page, ROWS, /shares: worker-1 25%, worker-7 75%.*left out: worker-42/);
+  await sees(page, ROWS, "balanced, but served alone");
+});
+
 test("the records of one event share a row", async () => {
   const events = await page.locator("#failovers .disclosure").allTextContents();
   assert.deepEqual(

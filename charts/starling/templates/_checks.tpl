@@ -129,10 +129,14 @@
     {{- fail (printf "settings.kubernetes.metallbNamespace is %q, which is not the name of a namespace." .) }}
   {{- end }}
 {{- end }}
+{{- $netAdmin := or (.Values.connections).enabled (.Values.balance).enabled }}
 {{- range $key, $value := $settings }}
-  {{- if and $value (ne (toString $value) "off") (regexMatch `^connections(\.|$)` $key) (not ($.Values.connections).enabled) }}
+  {{- if and $value (ne (toString $value) "off") (regexMatch `^connections(\.|$)` $key) (not $netAdmin) }}
     {{- fail (printf "settings.%s needs connections.enabled=true, which grants NET_ADMIN." $key) }}
   {{- end }}
+{{- end }}
+{{- if and (eq (include "starling.kubernetesSetting" (list . "balance") | lower) "true") (not $netAdmin) }}
+  {{- fail "settings.kubernetes.balance needs balance.enabled=true, which grants NET_ADMIN." }}
 {{- end }}
 {{- if not (.Values.bgp).enabled }}
   {{- range $key, $value := $settings }}

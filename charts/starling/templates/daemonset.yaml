@@ -74,6 +74,9 @@ spec:
             - {name: STARLING_CONNECTIONS_DRAIN, value: 5m}
             - {name: STARLING_CONNECTIONS_RESET, value: "true"}
             {{- end }}
+            {{- if (.Values.balance).enabled }}
+            - {name: STARLING_BALANCE, value: "true"}
+            {{- end }}
             {{- if not $key.existingSecret }}
             - {name: STARLING_GENERATE_KEY, value: "true"}
             {{- end }}
@@ -103,7 +106,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              add: [NET_RAW{{ if (.Values.connections).enabled }}, NET_ADMIN{{ end }}]
+              add: [NET_RAW{{ if or (.Values.connections).enabled (.Values.balance).enabled }}, NET_ADMIN{{ end }}]
           resources:
             {{- .Values.resources | default dict | toYaml | nindent 12 }}
           startupProbe:

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -190,8 +189,8 @@ class ClusterSizeChaosIT {
 
   @Test
   @Tag("long")
-  void nineMayStartAtOnce() {
-    try (Lab lab = new Lab(LabSetup.of(9, Needs.lab()).withObserver())) {
+  void aCrowdMayStartAtOnce() {
+    try (Lab lab = new Lab(LabSetup.of(CROWD, Needs.lab()).withObserver())) {
       Watch watch = Watch.start(lab);
       lab.startSpeakers();
       lab.awaitJoined();
@@ -207,12 +206,17 @@ class ClusterSizeChaosIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "5, 1", "5, 2", "5, 3", "5, 4", "5, 5", "5, 6", "5, 7", "9, 2", "9, 8", "9, 9", "9, 10"
-  })
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7})
   @Tag("long")
-  void theyMayStartInEveryOrder(int nodes, long seed) {
-    startInOrderOf(nodes, seed);
+  void theyMayStartInEveryOrder(long seed) {
+    startInOrderOf(5, seed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2, 8, 9, 10})
+  @Tag("long")
+  void aCrowdMayStartInEveryOrder(long seed) {
+    startInOrderOf(CROWD, seed);
   }
 
   private static void startInOrderOf(int nodes, long seed) {

@@ -214,6 +214,7 @@ final class ModuleRulesTest {
           "dev.starling.frr.model",
           "dev.starling.speaker.core.bgp.plan",
           "dev.starling.speaker.core.address",
+          "dev.starling.speaker.core.balance",
           "dev.starling.speaker.core.health",
           "dev.starling.speaker.core.placement",
           "dev.starling.speaker.core.restart",

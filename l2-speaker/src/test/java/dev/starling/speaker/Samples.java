@@ -8,6 +8,7 @@ import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.restart.Grace;
+import dev.starling.speaker.report.node.BalanceSamples;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,6 +71,8 @@ public final class Samples {
           new Note.GraceUnsupported(List.of("n3")),
           new Note.ConnectionDrainBegan("10.0.0.80", 2),
           new Note.ConnectionDrainEnded("10.0.0.80", 1, 4, "expired"),
+          new Note.SharesChanged(
+              "10.0.0.80", 2, BalanceSamples.of("web", Map.of("n1", 1, "n2", 3), Map.of(), null)),
           new Note.StallBegan("n2", 3_000),
           new Note.StallEnded("n2", "resumed", 640),
           new Note.DampingBegan("", 2, 5_000),

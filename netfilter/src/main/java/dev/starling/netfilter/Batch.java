@@ -19,6 +19,8 @@ final class Batch {
   static final int GET_SET = 0xa0a;
   static final int DELETE_SET = 0xa0b;
   static final int NEW_ELEMENTS = 0xa0c;
+  static final int GET_ELEMENTS = 0xa0d;
+  static final int DELETE_ELEMENTS = 0xa0e;
 
   /** The attribute that names the table, in each kind of message. */
   static final int TABLE = 1;
@@ -45,6 +47,7 @@ final class Batch {
   private final NetlinkChannel netlink;
   private final String table;
   private Request out = begin();
+  private int setId;
 
   Batch(NetlinkChannel netlink, String table) {
     this.netlink = netlink;
@@ -61,6 +64,11 @@ final class Batch {
 
   Request delete(int type, Family family) {
     return out.message(type, 0, family.number).text(TABLE, table);
+  }
+
+  /** Returns a number by which a rule finds a set without a name. */
+  int nextSetId() {
+    return ++setId;
   }
 
   /** Creates a chain that a hook calls, or deletes its rules. */

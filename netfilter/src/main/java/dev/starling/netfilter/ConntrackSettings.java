@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The sysctls of conntrack. They are absent until its module is loaded. */
-final class ConntrackSettings {
+public final class ConntrackSettings {
   private ConntrackSettings() {}
 
   /** Whether data of an unknown connection counts as {@code new}, and not as {@code invalid}. */
@@ -27,5 +27,10 @@ final class ConntrackSettings {
     } catch (IOException | NumberFormatException _) {
       return otherwise;
     }
+  }
+
+  /** A speaker's tables need conntrack. Without it, a request for one would only load nf_tables. */
+  public static boolean isLoaded() {
+    return Files.exists(Path.of("/proc/sys/net/netfilter/nf_conntrack_max"));
   }
 }

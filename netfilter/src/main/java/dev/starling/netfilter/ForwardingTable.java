@@ -1,11 +1,9 @@
 package dev.starling.netfilter;
 
 import dev.starling.arpndp.netlink.NetlinkChannel;
-import dev.starling.arpndp.netlink.Request;
 import dev.starling.election.ServiceIp;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,10 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,19 +30,18 @@ import org.jspecify.annotations.Nullable;
 public final class ForwardingTable implements AutoCloseable {
   private static final String PREFIX = "starling-";
   private static final String HOOK_CHAIN = "unknown";
+  private static final String CHAIN_PREFIX = "hops-";
   private static final int HOOK_RULES = 2;
 
   /** After conntrack and before DNAT, so a dropped packet leaves no entry. */
   private static final int PRIORITY = -190;
 
-  private static final int CLUSTER_CHARS_MAX = 240;
-  private static final Pattern UNREADABLE = Pattern.compile("[^\\w./-]");
-
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
   private final String name;
+  private final TableListing listing;
 
   /** Older releases do not escape the cluster's name. */
-  private final String formerName;
+  private final TableListing former;
 
   /** The chain of each rule that this object has written. */
   private final Map<Family, List<String>> written = new EnumMap<>(Family.class);
@@ -54,19 +49,9 @@ public final class ForwardingTable implements AutoCloseable {
   private long probeToken;
 
   public ForwardingTable(String cluster) {
-    name = nameOf(escaped(cluster));
-    formerName = nameOf(cluster);
-  }
-
-  private static String nameOf(String cluster) {
-    return PREFIX + cluster.substring(0, Math.min(cluster.length(), CLUSTER_CHARS_MAX));
-  }
-
-  /** nft prints a table's name without quotes, and cannot read other characters back. */
-  private static String escaped(String cluster) {
-    return UNREADABLE
-        .matcher(cluster)
-        .replaceAll(it -> "_" + Integer.toHexString(cluster.codePointAt(it.start())));
+    name = TableListing.nameOf(PREFIX, cluster);
+    listing = new TableListing(netlink, name);
+    former = new TableListing(netlink, TableListing.shortened(PREFIX + cluster));
   }
 
   public String name() {
@@ -80,13 +65,7 @@ public final class ForwardingTable implements AutoCloseable {
 
   /** Whether the table is there with its hook's rules, whichever process wrote it. */
   public boolean isInstalled(Family family) throws IOException {
-    return isInstalled(family, name);
-  }
-
-  private boolean isInstalled(Family family, String table) throws IOException {
-    Request rules = new Request().message(Batch.GET_RULE, Request.DUMP, family.number);
-    rules.text(Batch.TABLE, table).text(Batch.RULE_CHAIN, HOOK_CHAIN);
-    return names(rules, Batch.RULE_CHAIN).size() >= HOOK_RULES;
+    return listing.rules(family, HOOK_CHAIN) >= HOOK_RULES;
   }
 
   /**
@@ -95,11 +74,25 @@ public final class ForwardingTable implements AutoCloseable {
    */
   public boolean isIntact(Family family) throws IOException {
     List<String> chains = written.get(family);
-    return chains == null ? isInstalled(family) : chains.equals(chainsOfRules(family));
+    return chains == null ? isInstalled(family) : chains.equals(listing.chainsOfRules(family));
   }
 
-  private List<String> chainsOfRules(Family family) throws IOException {
-    return names(query(Batch.GET_RULE, family), Batch.RULE_CHAIN).stream().sorted().toList();
+  /**
+   * Returns those of the IPs whose detours, of whichever process, last for more than {@code least}.
+   */
+  public Set<ServiceIp> withDetours(Set<ServiceIp> ips, Duration least) throws IOException {
+    Set<ServiceIp> found = new HashSet<>();
+    for (Family family : Family.values()) {
+      for (String set : listing.sets(family)) {
+        boolean all = set.startsWith(CHAIN_PREFIX) && set.endsWith("-0");
+        for (ServiceIp ip : all ? ips : Set.<ServiceIp>of()) {
+          if (Family.of(ip) == family && listing.hasIp(set, ip, least)) {
+            found.add(ip);
+          }
+        }
+      }
+    }
+    return found;
   }
 
   /**
@@ -110,7 +103,7 @@ public final class ForwardingTable implements AutoCloseable {
   public void write(Set<Family> families, List<Detour> detours, Duration lifetime, Runnable inForce)
       throws IOException {
     // The host's monotonic clock also keeps the name apart from those of an earlier process.
-    String chain = "hops-" + Long.toHexString(System.nanoTime());
+    String chain = CHAIN_PREFIX + Long.toHexString(System.nanoTime());
     var batch = new Batch(netlink, name);
     Map<Family, String> ips = new EnumMap<>(Family.class);
     for (Family family : families) {
@@ -130,11 +123,11 @@ public final class ForwardingTable implements AutoCloseable {
     }
     batch.commit();
     for (Family family : families) {
-      List<String> chains = chainsOfRules(family);
+      List<String> chains = listing.chainsOfRules(family);
       // Another program may have replaced the table already.
       written.put(family, chains.contains(chain) ? chains : List.of(chain));
-      if (lifetime.isPositive() && !formerName.equals(name)) {
-        remove(family, formerName);
+      if (lifetime.isPositive() && !former.equals(listing)) {
+        former.remove(family);
       }
     }
   }
@@ -151,7 +144,8 @@ public final class ForwardingTable implements AutoCloseable {
     Rule invalid = new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).tcpWithoutSyn();
     // Before Linux 6.1 a late segment of a known connection is invalid too. Another host resets it.
     (ConntrackSettings.isLoose() ? invalid.withFinOrRst() : invalid).goTo(chain);
-    new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).icmpErrorOfTcp().goTo(chain);
+    new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).icmpError().goTo(chain);
+    new Rule(batch, family, HOOK_CHAIN).state(Rule.CT_INVALID).tcpSynAck().goTo(chain);
   }
 
   /** Returns the name of the set with all IPs that have a detour. */
@@ -160,7 +154,7 @@ public final class ForwardingTable implements AutoCloseable {
       throws IOException {
     batch.add(Batch.NEW_TABLE, family);
     batch.add(Batch.NEW_CHAIN, family).text(Batch.CHAIN_NAME, chain);
-    // Old chains are found by their rules, because a dump of chains includes all of kube-proxy's.
+    // Old chains are found by their rules.
     new Rule(batch, family, chain).count().proceed();
     List<Detour> own = detours.stream().filter(it -> it.family() == family).toList();
     if (own.isEmpty() || lifetime.toMillis() <= 0) {
@@ -205,14 +199,14 @@ public final class ForwardingTable implements AutoCloseable {
 
   private void deleteOthers(Batch batch, Family family, String chain, boolean detours)
       throws IOException {
-    for (String old : Set.copyOf(names(query(Batch.GET_RULE, family), Batch.RULE_CHAIN))) {
+    for (String old : Set.copyOf(listing.chainsOfRules(family))) {
       boolean used = old.equals(HOOK_CHAIN) || (detours && old.equals(ForeignFlows.CHAIN));
       used |= old.equals(ProbeChain.NAME) && probeToken != 0;
       if (!old.equals(chain) && !used) {
         batch.delete(Batch.DELETE_CHAIN, family).text(Batch.CHAIN_NAME, old);
       }
     }
-    for (String old : Set.copyOf(names(query(Batch.GET_SET, family), Batch.SET_NAME))) {
+    for (String old : listing.sets(family)) {
       boolean probes = old.equals(ProbeGateways.NAME) && probeToken != 0;
       if (!probes && !old.startsWith(chain) && !(detours && ForeignFlows.SETS.contains(old))) {
         batch.delete(Batch.DELETE_SET, family).text(Batch.SET_NAME, old);
@@ -223,47 +217,13 @@ public final class ForwardingTable implements AutoCloseable {
 
   /** Deletes the table of a family, if it is there. */
   public void remove(Family family) throws IOException {
-    remove(family, name);
-    if (!formerName.equals(name)) {
-      remove(family, formerName);
-    }
-  }
-
-  private void remove(Family family, String table) throws IOException {
-    if (netlink.ifPresent(
-        new Request().message(Batch.GET_TABLE, 0, family.number).text(Batch.TABLE, table),
-        _ -> true)) {
-      var batch = new Batch(netlink, table);
-      batch.delete(Batch.DELETE_TABLE, family);
-      batch.commit();
-    }
+    listing.remove(family);
+    former.remove(family);
   }
 
   /** Deletes the tables of all clusters, but no other with such a name, and returns their names. */
   public static Set<String> removeAll() throws IOException {
-    Set<String> removed = new TreeSet<>();
-    try (var any = new ForwardingTable("")) {
-      for (Family family : Family.values()) {
-        Request all = new Request().message(Batch.GET_TABLE, Request.DUMP, family.number);
-        for (String found : any.names(all, Batch.TABLE)) {
-          if (found.startsWith(PREFIX) && any.isInstalled(family, found)) {
-            any.remove(family, found);
-            removed.add(found);
-          }
-        }
-      }
-    }
-    return removed;
-  }
-
-  private Request query(int type, Family family) {
-    return new Request().message(type, Request.DUMP, family.number).text(Batch.TABLE, name);
-  }
-
-  private List<String> names(Request query, int attribute) throws IOException {
-    List<String> names = new ArrayList<>();
-    netlink.ifPresent(query, each -> names.add(each.text(each.find(attribute))));
-    return names;
+    return TableListing.removeAll(PREFIX, HOOK_CHAIN, HOOK_RULES);
   }
 
   /** Leaves the table to the next speaker. */

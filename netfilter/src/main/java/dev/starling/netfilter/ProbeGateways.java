@@ -13,7 +13,6 @@ import java.util.Map;
 public final class ProbeGateways implements AutoCloseable {
   static final String NAME = "probed";
 
-  private static final int FLUSH_ELEMENTS = 0xa0e;
   private static final int SET_FLAGS = 3;
   private static final int SET_KEY_TYPE = 4;
   private static final int SET_KEY_LENGTH = 5;
@@ -51,7 +50,7 @@ public final class ProbeGateways implements AutoCloseable {
   /** Replaces the peers of a family, by the source ports of their probes; at most 1,000. */
   public void set(Family family, Map<Integer, ServiceIp> peers) throws IOException {
     var batch = new Batch(netlink, table);
-    batch.delete(FLUSH_ELEMENTS, family).text(Batch.SET_NAME, NAME);
+    batch.delete(Batch.DELETE_ELEMENTS, family).text(Batch.SET_NAME, NAME);
     if (!peers.isEmpty()) {
       Request out = batch.add(Batch.NEW_ELEMENTS, family).text(Batch.SET_NAME, NAME).nest(ELEMENTS);
       peers.forEach(

@@ -15,6 +15,9 @@ final class Rule {
   static final int CT_NEW = 0x8;
   static final int CT_UNTRACKED = 0x40;
   static final String LOOPBACK = "lo";
+  static final int GOTO = -4;
+  static final byte TCP = 6;
+  static final byte UDP = 17;
 
   private static final int EXPRESSIONS = 4;
   private static final int VERDICT_REGISTER = 0;
@@ -40,20 +43,19 @@ final class Rule {
   private static final int GREATER = 4;
   private static final int DROP = 0;
   private static final int JUMP = -3;
-  private static final int GOTO = -4;
   private static final int CHECKSUM_INET = 1;
   private static final int IPV4_CHECKSUM = 10;
   private static final int TCP_FLAGS = 13;
   private static final int TCP_WINDOW = 14;
-  private static final int ICMP_HEADER_BYTES = 8;
+  private static final int HASH_SEED = 1;
   private static final byte FIN = 0x1;
   private static final byte SYN = 0x2;
   private static final byte RST = 0x4;
-  private static final byte TCP = 6;
+  private static final byte ACK = 0x10;
   private static final byte ICMP = 1;
   private static final byte ICMPV6 = 58;
   private static final byte DESTINATION_UNREACHABLE = 3;
-  private static final byte PACKET_TOO_BIG = 2;
+  private static final byte PARAMETER_PROBLEM = 4;
 
   private final Request out;
   private final Family family;
@@ -97,12 +99,20 @@ final class Rule {
     return meta(META_L4PROTO).compare(EQUAL, TCP).load(TRANSPORT_HEADER, TCP_FLAGS, 1);
   }
 
-  /** Matches the ICMP type that path MTU discovery needs, if it quotes a TCP segment. */
-  Rule icmpErrorOfTcp() {
+  /** Matches the reply to a connection that a host has opened from a service IP. */
+  Rule tcpSynAck() {
+    return tcpFlags().mask((byte) (SYN | ACK)).compare(EQUAL, (byte) (SYN | ACK));
+  }
+
+  /** Matches the ICMP errors that a socket acts on, such as those of path MTU discovery. */
+  Rule icmpError() {
     boolean ipv6 = family == Family.IPV6;
-    meta(META_L4PROTO).compare(EQUAL, ipv6 ? ICMPV6 : ICMP);
-    load(TRANSPORT_HEADER, 0, 1).compare(EQUAL, ipv6 ? PACKET_TOO_BIG : DESTINATION_UNREACHABLE);
-    return load(TRANSPORT_HEADER, ICMP_HEADER_BYTES + family.protocol, 1).compare(EQUAL, TCP);
+    meta(META_L4PROTO).compare(EQUAL, ipv6 ? ICMPV6 : ICMP).load(TRANSPORT_HEADER, 0, 1);
+    return ipv6 ? compare(AT_MOST, PARAMETER_PROBLEM) : compare(EQUAL, DESTINATION_UNREACHABLE);
+  }
+
+  Rule transport(boolean udp) {
+    return meta(META_L4PROTO).compare(EQUAL, udp ? UDP : TCP);
   }
 
   /** Matches by name: nft refuses to load a rule with the index of a link that does not exist. */
@@ -235,6 +245,40 @@ final class Rule {
     load(TRANSPORT_HEADER, 0, 2);
     end(expression("lookup").text(1, map).u32(2, REGISTER).u32(3, REGISTER));
     return dupLoaded(sameLink);
+  }
+
+  /**
+   * Like {@link #dup}, to the neighbour that an anonymous map has for the hash of the source. The
+   * rule ends here if it has none. Without a seed, each kernel would choose its own.
+   */
+  Rule dupByHash(boolean addressOnly, int buckets, int map) {
+    int words = family.addressBytes / Integer.BYTES;
+    load(FIRST_WORD_REGISTER, NETWORK_HEADER, family.source, family.addressBytes);
+    if (!addressOnly) {
+      load(FIRST_WORD_REGISTER + words, TRANSPORT_HEADER, 0, 2);
+    }
+    int bytes = family.addressBytes + (addressOnly ? 0 : Integer.BYTES);
+    expression("hash").u32(1, REGISTER).u32(2, REGISTER).u32(3, bytes).u32(4, buckets);
+    end(out.u32(5, HASH_SEED));
+    end(expression("lookup").text(1, Maps.ANONYMOUS).u32(2, REGISTER).u32(3, REGISTER).u32(4, map));
+    return dupLoaded(true);
+  }
+
+  /** Goes to the chain that a map has for the destination. */
+  void goToByDestination(String map) {
+    load(NETWORK_HEADER, family.destination, family.addressBytes).goToLoaded(map);
+  }
+
+  /** Goes to the chain that a map has for the destination, the protocol and the port. */
+  void goToByPort(String map) {
+    int protocol = FIRST_WORD_REGISTER + family.addressBytes / Integer.BYTES;
+    load(NETWORK_HEADER, family.destination, family.addressBytes);
+    end(expression("meta").u32(1, protocol).u32(2, META_L4PROTO));
+    load(protocol + 1, TRANSPORT_HEADER, 2, 2).goToLoaded(map);
+  }
+
+  private void goToLoaded(String map) {
+    end(expression("lookup").text(1, map).u32(2, REGISTER).u32(3, VERDICT_REGISTER)).proceed();
   }
 
   private Rule dupLoaded(boolean sameLink) {

@@ -9,9 +9,9 @@ import java.util.Set;
 
 /** Adds sets to a batch. Their elements expire. */
 final class Sets {
-  private static final int SET_FLAGS = 3;
-  private static final int SET_KEY_TYPE = 4;
-  private static final int SET_KEY_LENGTH = 5;
+  static final int FLAGS = 3;
+  static final int KEY_TYPE = 4;
+  static final int KEY_LENGTH = 5;
   private static final int SET_DESCRIPTION = 9;
   private static final int SET_ID = 10;
   private static final int SET_TIMEOUT = 11;
@@ -20,10 +20,10 @@ final class Sets {
   private static final int FLAG_DYNAMIC = 0x20;
   private static final int TYPE_IPV4_ADDR = 7;
   private static final int TYPE_IPV6_ADDR = 8;
-  private static final int TYPE_INET_SERVICE = 13;
-  private static final int TYPE_BITS = 6;
-  private static final int ELEMENTS = 3;
-  private static final int ELEMENT_KEY = 1;
+  static final int TYPE_PORT = 13;
+  static final int TYPE_BITS = 6;
+  static final int ELEMENTS = 3;
+  static final int ELEMENT_KEY = 1;
 
   /** An attribute has at most 64 KiB. */
   private static final int ELEMENTS_MAX = 1_024;
@@ -33,9 +33,9 @@ final class Sets {
   static void addIps(Batch batch, Family family, String set, Set<ServiceIp> ips, Duration lifetime)
       throws IOException {
     add(batch, family, set, ips.size(), lifetime)
-        .u32(SET_FLAGS, FLAG_TIMEOUT)
-        .u32(SET_KEY_TYPE, addressType(family))
-        .u32(SET_KEY_LENGTH, family.addressBytes);
+        .u32(FLAGS, FLAG_TIMEOUT)
+        .u32(KEY_TYPE, addressType(family))
+        .u32(KEY_LENGTH, family.addressBytes);
     for (var rest = ips.iterator(); rest.hasNext(); ) {
       Request out = batch.add(Batch.NEW_ELEMENTS, family).text(Batch.SET_NAME, set).nest(ELEMENTS);
       for (int count = 0; count < ELEMENTS_MAX && rest.hasNext(); count++) {
@@ -49,25 +49,30 @@ final class Sets {
 
   /** Adds a set that rules fill with {@link Rule#flow}s, unless it exists. */
   static void addFlows(Batch batch, Family family, String set, int size, Duration lifetime) {
-    int endpoint = addressType(family) << TYPE_BITS | TYPE_INET_SERVICE;
+    int endpoint = addressType(family) << TYPE_BITS | TYPE_PORT;
     add(batch, family, set, size, lifetime)
-        .u32(SET_FLAGS, FLAG_TIMEOUT | FLAG_DYNAMIC)
-        .u32(SET_KEY_TYPE, endpoint << (2 * TYPE_BITS) | endpoint)
-        .u32(SET_KEY_LENGTH, 2 * (family.addressBytes + Integer.BYTES));
+        .u32(FLAGS, FLAG_TIMEOUT | FLAG_DYNAMIC)
+        .u32(KEY_TYPE, endpoint << (2 * TYPE_BITS) | endpoint)
+        .u32(KEY_LENGTH, 2 * (family.addressBytes + Integer.BYTES));
   }
 
   private static Request add(Batch batch, Family family, String set, int size, Duration lifetime) {
+    return add(batch, family, set, 0, size)
+        .bytes(SET_TIMEOUT, ByteBuffer.allocate(Long.BYTES).putLong(lifetime.toMillis()).array());
+  }
+
+  /** Begins a set or a map of at most {@code size} elements. */
+  static Request add(Batch batch, Family family, String set, int id, int size) {
     return batch
         .add(Batch.NEW_SET, family)
         .text(Batch.SET_NAME, set)
-        .u32(SET_ID, 0)
-        .bytes(SET_TIMEOUT, ByteBuffer.allocate(Long.BYTES).putLong(lifetime.toMillis()).array())
+        .u32(SET_ID, id)
         .nest(SET_DESCRIPTION)
         .u32(DESCRIPTION_SIZE, size)
         .end();
   }
 
-  private static int addressType(Family family) {
+  static int addressType(Family family) {
     return family == Family.IPV4 ? TYPE_IPV4_ADDR : TYPE_IPV6_ADDR;
   }
 }

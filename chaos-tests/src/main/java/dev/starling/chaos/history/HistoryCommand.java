@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -32,7 +31,6 @@ public final class HistoryCommand implements Callable<Integer> {
   private static final int HISTORIES_LIMIT = 1_000;
   private static final int JOBS_LIMIT = 16;
   private static final int SECONDS_LIMIT = 600;
-  private static final int SEEDS = 1_000_000;
 
   @Option(names = "--histories", paramLabel = "N")
   private int count;
@@ -41,7 +39,7 @@ public final class HistoryCommand implements Callable<Integer> {
   private List<String> scripts = new ArrayList<>();
 
   @Option(names = "--seed", paramLabel = "N")
-  private long seed = ThreadLocalRandom.current().nextInt(SEEDS);
+  private long seed = RandomHistory.freshSeed();
 
   @Option(names = "--seconds", paramLabel = "N")
   private int seconds = RandomHistory.SECONDS;

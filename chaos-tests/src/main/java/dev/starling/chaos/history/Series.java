@@ -46,10 +46,16 @@ public final class Series implements AutoCloseable {
     boolean knowsDamping =
         histories.stream().noneMatch(each -> each.setup().has(Option.NO_DAMPING))
             || HostSettings.knowsDamping(launcher, newFolder());
+    boolean knowsBalance =
+        histories.stream().noneMatch(each -> each.setup().has(Option.WEB_BALANCED))
+            || HostSettings.knowsBalance(launcher, newFolder());
     try (ExecutorService pool = Executors.newFixedThreadPool(jobs)) {
       List<CompletableFuture<Outcome>> running =
           histories.stream()
               .map(each -> knowsDamping ? each : each.with(each.setup().without(Option.NO_DAMPING)))
+              .map(
+                  each ->
+                      knowsBalance ? each : each.with(each.setup().without(Option.WEB_BALANCED)))
               .map(each -> CompletableFuture.supplyAsync(() -> run(each), pool))
               .toList();
       return running.stream().map(CompletableFuture::join).toList();

@@ -24,8 +24,8 @@ final class Story {
     List<Line> lines = new ArrayList<>();
     for (String ip : Service.allIps()) {
       String name = Service.of(ip).word() + " " + ip;
-      seen.requestsTo(ip).stream()
-          .flatMap(request -> request.hosts().stream())
+      seen.ownersOf(ip).stream()
+          .flatMap(sample -> sample.hosts().stream())
           .findFirst()
           .ifPresent(host -> lines.add(new Line(0, "owner", name + " is on " + host)));
       for (Move move : Move.of(seen, ip)) {

@@ -31,12 +31,17 @@ public final class ManyIps implements AutoCloseable {
 
   /** Builds a lab of {@code setup} with one more service and waits until it is steady. */
   public ManyIps(LabSetup setup, Function<Plan, List<String>> choice) {
+    this(setup, choice, "");
+  }
+
+  /** The same with {@code more} settings of that service, each after a comma. */
+  public ManyIps(LabSetup setup, Function<Plan, List<String>> choice, String more) {
     Plan plan = Plan.of(setup.nodes());
     this.owner = plan.firstOwner();
     List<String> ips = choice.apply(plan);
     this.moving =
         ips.stream().filter(ip -> Plan.order(plan.nodes(), ip).getFirst().equals(owner)).toList();
-    String card = "interfaces: [" + Network.CARD + "]";
+    String card = "interfaces: [" + Network.CARD + "]" + more;
     this.lab = new Lab(setup.with(settings -> settings.withService("many", ips, card)));
     try {
       this.announced = new Announced(lab.network().client(), moving);

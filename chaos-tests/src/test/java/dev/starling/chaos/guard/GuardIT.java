@@ -130,6 +130,27 @@ class GuardIT {
   }
 
   @Test
+  void aBusyNodeWithdrawsItsRoutesToo() throws IOException {
+    Path slow = Files.createDirectory(folder.resolveSibling("slow"));
+    for (Daemon daemon : List.of(BGPD, BFDD)) {
+      Files.createSymbolicLink(slow.resolve(daemon.word()), programs.resolve(daemon.word()));
+    }
+    Files.writeString(
+        slow.resolve("vtysh"),
+        "#!/bin/sh\ncase $* in *'bgp shutdown') sleep 1.3 ;; esac\nexec vtysh \"$@\"\n");
+    Command.run(List.of("chmod", "+x", slow.resolve("vtysh").toString()));
+    programs = slow;
+    Router router = router();
+    externalGuard();
+    Daemons daemons = start(true, BGPD, BFDD);
+    announce(daemons, router);
+
+    daemons.close();
+
+    assertThat(withdrawal(router, System.nanoTime())).isLessThan(LIMIT);
+  }
+
+  @Test
   void whatIsKilledIsReplacedAndNoDaemonOutlivesItsGuard() throws IOException {
     Daemons daemons = start(false, BGPD, BFDD, ZEBRA);
     long bfdd = pid(daemons, BFDD);

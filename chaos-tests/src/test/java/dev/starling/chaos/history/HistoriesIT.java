@@ -9,7 +9,6 @@ import dev.starling.chaos.history.script.RandomHistory;
 import dev.starling.chaos.history.script.Scripted;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +34,7 @@ class HistoriesIT {
   @Test
   @Tag("long")
   void freshSeedsPass() {
-    long first = ThreadLocalRandom.current().nextInt(1_000_000);
+    long first = RandomHistory.freshSeed();
     System.out.println("bin/soak --histories " + FRESH_HISTORIES + " --seed " + first);
 
     assertAllPass(

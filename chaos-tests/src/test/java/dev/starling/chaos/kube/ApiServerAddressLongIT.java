@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.netns.Patience;
-import dev.starling.chaos.nodes.NodeStatus;
 import dev.starling.chaos.nodes.StatusPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,11 +57,16 @@ class ApiServerAddressLongIT {
     String node = NODES.getFirst();
     try (StatusPage page = new StatusPage(lab.node(node).setup().namespace(), 200)) {
       lab.await(
-          "the DaemonSet has a view of three",
-          () -> page.last().filter(status -> status.members().size() == 3).isPresent());
-      assertThat(page.last().orElseThrow().ips()).doesNotContainKey(IP);
+          "the DaemonSet has a view of three, and lacks the address",
+          () ->
+              page.last()
+                  .filter(status -> status.members().size() == 3 && !status.ips().containsKey(IP))
+                  .isPresent());
     }
-    assertThat(lab.status(node).map(NodeStatus::members).orElseThrow()).hasSize(3);
+    // While six speakers start, one request for the status may time out.
+    lab.await(
+        "the static Pods have a view of three",
+        () -> lab.status(node).filter(status -> status.members().size() == 3).isPresent());
     String victim = lab.awaitOwnerAmong(IP, NODES);
     lab.apiServer(victim).kill();
     lab.awaitOwnerAmong(IP, without(victim));

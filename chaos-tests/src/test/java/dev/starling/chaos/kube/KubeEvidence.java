@@ -36,6 +36,13 @@ public final class KubeEvidence
   }
 
   @Override
+  public void handleBeforeAllMethodExecutionException(ExtensionContext context, Throwable failure)
+      throws Throwable {
+    keep(context, failure);
+    throw failure;
+  }
+
+  @Override
   public void handleAfterEachMethodExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
     if (context.getExecutionException().isEmpty()) {

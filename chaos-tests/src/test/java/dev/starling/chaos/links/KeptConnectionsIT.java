@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -45,7 +46,7 @@ class KeptConnectionsIT extends ConnectionsCase {
   /** Three times the target. */
   private static final Duration WAKE_LIMIT = Duration.ofSeconds(9);
 
-  private final Map<String, String> firewalls = new HashMap<>();
+  private final Map<String, Set<String>> firewalls = new HashMap<>();
 
   @Override
   protected LabSetup setup() {
@@ -73,7 +74,7 @@ class KeptConnectionsIT extends ConnectionsCase {
 
   @AfterEach
   void theFirewallIsUntouched() {
-    firewalls.forEach((node, loaded) -> assertThat(firewall(node)).isEqualTo(loaded));
+    firewalls.forEach((node, was) -> assertThat(firewall(node)).isEqualTo(was));
   }
 
   @Test
@@ -311,8 +312,9 @@ class KeptConnectionsIT extends ConnectionsCase {
     firewalls.put(node, firewall(node));
   }
 
-  private String firewall(String node) {
-    return run(node, "nft", "--handle", "list table inet firewall");
+  /* A set, because nft may list a chain twice if a speaker renews its own table meanwhile. */
+  private Set<String> firewall(String node) {
+    return Set.copyOf(run(node, "nft", "--handle", "list table inet firewall").lines().toList());
   }
 
   private boolean forwards(String node) {

@@ -106,7 +106,8 @@ final class KernelHost {
                         size,
                         next == null ? null : next.address(ip.isIpv6()),
                         tail == null ? null : tail.address(ip.isIpv6()),
-                        onward == null ? null : onward.address(ip.isIpv6())),
+                        onward == null ? null : onward.address(ip.isIpv6()),
+                        false),
                 Set::of));
   }
 

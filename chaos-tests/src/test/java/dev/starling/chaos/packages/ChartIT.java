@@ -73,7 +73,8 @@ final class ChartIT {
           {connections: {enabled: true}}         | assign generate-key connections
           {assign: false, connections: {enabled: true}, bgp: {enabled: true, bfd: true}} \
                                                  | generate-key bgp connections bfd
-          {connections: ~}                       | assign generate-key
+          {balance: {enabled: true}}             | assign generate-key balance
+          {connections: ~, balance: ~}           | assign generate-key
           {key: ~, bgp: ~, monitoring: ~, pools: ~, settings: ~} | assign generate-key
           """)
   void eachFeatureEqualsItsComponents(String values, String components) throws IOException {
@@ -187,6 +188,7 @@ final class ChartIT {
           {bgp: {enabled: true, backend: frr-k8s}, settings: {bgp.listenPort: 1}} | does not work
           {settings: {bgp: {localAs: 1}}}                | needs bgp.enabled
           {settings: {connections: {drain: 1m}}}         | needs connections.enabled
+          {settings: {kubernetes: {balance: true}}}      | needs balance.enabled
           {deadNodes: {enabled: true, namespaces: [a]}}  | covers all namespaces
           {settings: {kubernetes: {pools: []}}}          | Use the value `pools`
           {settings: {http.port: 80}}                    | Use the value `httpPort`

@@ -81,6 +81,16 @@ class ScaleIT {
     }
   }
 
+  @Test
+  @Tag("long")
+  void aThousandBalancedIpsMoveAtOnce() {
+    LabSetup three = LabSetup.of(3, Needs.lab());
+    try (ManyIps many =
+        new ManyIps(three, plan -> Ips.ofBothOwners(plan, 1_000), ", balance: true")) {
+      allMoveInTime(List.of(many.powerOff(), many.powerOff(), many.powerOff()));
+    }
+  }
+
   private static void allMoveInTime(List<Burst> bursts) {
     assertThat(bursts).allSatisfy(each -> assertThat(each.moved()).isEqualTo(1_000));
     System.out.println("figures: " + bursts);

@@ -40,6 +40,7 @@ final class ApiServerOptions {
   private static final String BFD = "--bfd";
   private static final String ALSO_L2 = "--also-l2";
   private static final String KEEP_CONNECTIONS = "--keep-connections";
+  private static final String BALANCE = "--balance";
 
   static final List<String> NAMES =
       List.of(
@@ -56,7 +57,8 @@ final class ApiServerOptions {
           BGP_PASSWORD_FILE,
           BFD,
           ALSO_L2,
-          KEEP_CONNECTIONS);
+          KEEP_CONNECTIONS,
+          BALANCE);
 
   private static final Pattern SEPARATORS = Pattern.compile("[,\\s\\h]+");
   private static final int DEFAULT_API_PORT = 6443;
@@ -95,6 +97,10 @@ final class ApiServerOptions {
         OptionSpec.builder(KEEP_CONNECTIONS)
             .description("Drain open connections when an IP moves, and reset those of a dead node.")
             .build());
+    spec.addOption(
+        OptionSpec.builder(BALANCE)
+            .description("Divide the API server's connections among all ready nodes on layer 2.")
+            .build());
   }
 
   static OptionSpec single(String name, String label, String description) {
@@ -124,6 +130,11 @@ final class ApiServerOptions {
       throw wrong(API_PORT + ": " + port + " is no port; give 1 to " + PORT_MAX);
     }
     List<Peer> peers = peers();
+    if (arguments.hasMatchedOption(BGP_PEER) && !arguments.hasMatchedOption(ALSO_L2)) {
+      refuse(
+          List.of(BALANCE),
+          "needs " + ALSO_L2 + " with BGP; the routers already divide the connections by ECMP");
+    }
     String text =
         new ApiServerSettings(
                 peers,
@@ -137,7 +148,7 @@ final class ApiServerOptions {
                     : null,
                 routers(peers),
                 arguments.matchedOptionValue(KEEP_CONNECTIONS, false))
-            .text();
+            .text(arguments.matchedOptionValue(BALANCE, false));
     List<Fault> faults =
         ConfigFile.read(text, Surroundings.named(peers.getFirst().name())).faults();
     if (!faults.isEmpty()) {

@@ -5,20 +5,21 @@ import dev.starling.arpndp.link.Netlink;
 import dev.starling.arpndp.link.NetlinkRoutes;
 import dev.starling.arpndp.link.RouteTable;
 import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.BalanceTable;
+import dev.starling.netfilter.ConntrackSettings;
 import dev.starling.netfilter.ForwardingTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code starling cleanup}. */
 final class CleanupCommand implements Command {
-  /** A table needs conntrack. Without it, a request would only load nf_tables. */
-  private static final Path CONNTRACK = Path.of("/proc/sys/net/netfilter/nf_conntrack_max");
 
   @Override
   public String name() {
@@ -54,8 +55,8 @@ final class CleanupCommand implements Command {
           console.out().println("removed the address " + new ServiceIp(at.ip()).text());
         }
       }
-      if (Files.exists(CONNTRACK)) {
-        ForwardingTable.removeAll()
+      if (ConntrackSettings.isLoaded()) {
+        Stream.concat(BalanceTable.removeAll().stream(), ForwardingTable.removeAll().stream())
             .forEach(name -> console.out().println("removed the nftables table " + name));
       }
     } catch (IOException e) {

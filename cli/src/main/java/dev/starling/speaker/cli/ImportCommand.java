@@ -43,8 +43,8 @@ final class ImportCommand implements Command {
         .description(
             "Prints one settings file for all hosts. Standard error lists each directive that it"
                 + " does not carry over, with its line. What the files cannot tell is a FILL-IN"
-                + " value, which 'starling check' refuses. IPVS (virtual_server) and mail are out"
-                + " of scope.")
+                + " value, which 'starling check' refuses. A virtual_server becomes balance if"
+                + " it routes directly to the hosts themselves. Mail is out of scope.")
         .footer(
             "",
             "Example: starling import keepalived lb1=lb1/keepalived.conf lb2=lb2/keepalived.conf",

@@ -130,8 +130,12 @@ public final class CapabilityCheck {
     if (config.kubernetes() != null || services.stream().anyMatch(each -> each.announce().l2())) {
       needed.put(Capability.NET_RAW, "ARP and NDP");
     }
+    if (config.balancesLocalServices()
+        || services.stream().anyMatch(each -> each.balance() != null)) {
+      needed.put(Capability.NET_ADMIN, "the setting balance");
+    }
     if (services.stream().anyMatch(each -> each.address() != AddressMode.NONE)) {
-      needed.put(Capability.NET_ADMIN, "the setting address");
+      needed.putIfAbsent(Capability.NET_ADMIN, "the setting address");
     }
     if (ConnectionCheck.applies(config)) {
       needed.putIfAbsent(Capability.NET_ADMIN, "the setting connections");

@@ -20,9 +20,7 @@ public final class ConnectionCheck {
 
   /** Whether the file asks for a drain or a reset. */
   public static boolean applies(SpeakerSettings config) {
-    return config.kubernetes() != null
-        ? config.connections().isOn()
-        : config.services().stream().anyMatch(it -> it.connections().isOn());
+    return config.keepsConnections();
   }
 
   /** Whether the speaker drains an IP, which on Kubernetes an annotation may ask for. */
@@ -67,12 +65,22 @@ public final class ConnectionCheck {
     if (!own.isEmpty() || !news.isEmpty()) {
       return news.stream().map(it -> Topic.CONNECTIONS.warning(it.message(), it.remedy())).toList();
     }
-    return List.of(applies(view) ? ofPaths(check) : Topic.CONNECTIONS.pass(NO_OBSTACLE));
+    Finding paths = applies(view) ? ofPaths(check) : Topic.CONNECTIONS.pass(NO_OBSTACLE);
+    Integer shares = view.self().balancedIps();
+    return shares == null ? List.of(paths) : List.of(paths, ofShares(view.node(), shares));
+  }
+
+  /** A node without a share may be drained, or have no weight, so that is no warning. */
+  private static Finding ofShares(String node, int ips) {
+    return ips == 0
+        ? Topic.CONNECTIONS.skipped(node + " has no share of a balanced IP; see 'starling why IP'.")
+        : Topic.CONNECTIONS.pass(
+            node + " has a share of " + ips + (ips == 1 ? " balanced IP." : " balanced IPs."));
   }
 
   /** {@link #ofTable} reports a full table. */
   private static boolean isOwnTopic(String cause) {
-    return cause.startsWith("connections_") && !cause.equals("connections_table_full");
+    return cause.matches("(connections|balance)_.*") && !cause.equals("connections_table_full");
   }
 
   private static Finding ofPaths(@Nullable DrainCheck check) {

@@ -90,7 +90,7 @@ public final class MemberCheck {
       case String key when key.startsWith("key_") -> Topic.PEER_KEY;
       case String bgp when bgp.matches("(bgp|bfd|frr|fast_withdrawal)_.*") -> Topic.BGP;
       case String link when link.matches("(address|link|witness|interface)_.*") -> Topic.ADDRESSES;
-      case String kept when kept.startsWith("connections_") -> Topic.CONNECTIONS;
+      case String kept when kept.matches("(connections|balance)_.*") -> Topic.CONNECTIONS;
       default -> Topic.SPEAKER;
     };
   }

@@ -9,6 +9,7 @@ import dev.starling.speaker.config.ConfigFile;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.Surroundings;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.balance.Balance;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -78,6 +79,26 @@ class ManifestCommandTest {
         .allMatch(it -> it.connections().drains() && it.connections().reset());
   }
 
+  @Test
+  void balanceCoversOnlyThePortOfTheApiServer() {
+    run("settings" + FLAGS);
+    assertThat(settingsOf("a").services()).allMatch(it -> it.balance() == null);
+
+    run(
+        "settings"
+            + FLAGS
+            + " --balance --api-port 8443 --ingress-ip 192.0.2.20 --ingress-check 80");
+    var services = settingsOf("a").services();
+    assertThat(Objects.requireNonNull(services.getFirst().balance()).group().ports())
+        .containsExactly(new Balance.Port(false, 8443));
+    assertThat(services.getFirst().address()).isEqualTo(AddressMode.HEALTHY);
+    assertThat(services.getFirst().connections().drains()).isTrue();
+    assertThat(services.getLast().balance()).isNull();
+
+    assertThat(run("settings" + FLAGS + BGP + " 192.0.2.254 --also-l2 --balance")).isZero();
+    assertThat(out.toString()).contains("balance: {ports: [tcp/6443]}");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"no=192.0.2.1", "no=192.0.2.1/24,", "no=2001:db8::1,007=2001:db8::2"})
   void peersAreAcceptedAsPeopleWriteThem(String peers) {
@@ -120,6 +141,7 @@ class ManifestCommandTest {
           settings FLAGS BGP 192.0.2.254:2:word:false | --bgp-peer: give the address alone
           settings FLAGS BGP c=192.0.2.254 | 'c' is no node of --peers
           settings FLAGS BGP a=192.0.2.254 | b has no router
+          settings FLAGS BGP 192.0.2.254 --balance | --balance needs --also-l2
           settings FLAGS BGP 192.0.2.2 | would peer with itself
           settings FLAGS BGP 192.0.2.254 --ip 2001:db8::10 | add a peer with an IPv6 address
           static-pod --frr-image a | --frr-image needs settings with BGP

@@ -62,6 +62,22 @@ class StatusOutputTest {
   }
 
   @Test
+  void theSharesOfBalancedIps() throws IOException {
+    pages.put("/status", NodeGolden.read("balance.json"));
+    pages.remove("/api/cluster");
+    String groups = "[{'service':'web','shares':[{'node':'n1','share':%s}%s]}]";
+    pages.put(
+        "/api/simulate",
+        "{'down':['n2'],'members':1,'expected':2,'unchangedCount':2,'shareCount':2,'shares':[{'ip':'10.0.0.80','before':%s,'after':%s}]}"
+            .formatted(
+                groups.formatted(0.25, ",{'node':'n2','share':0.75}"), groups.formatted(1.0, ""))
+            .replace('\'', '"'));
+    run("status", "status --service dns", "simulate --down n2");
+
+    NodeGolden.check("balance.txt", output.toString());
+  }
+
+  @Test
   void filteredJsonKeepsTheFieldsOfANewerSpeaker() throws IOException {
     pages.put(
         "/status",

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class GuardProcess {
   private static final Logger LOG = LoggerFactory.getLogger(GuardProcess.class);
 
-  /** The guard gives each of its three calls of vtysh a second. */
+  /** The guard withdraws the BGP routes first, and gives vtysh 3 s for that. */
   private static final Duration END_TIME_MAX = Duration.ofSeconds(4);
 
   private final Process process;

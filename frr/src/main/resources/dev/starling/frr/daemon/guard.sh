@@ -19,7 +19,7 @@ vtysh=$programs/vtysh
 
 readonly DAEMONS=(zebra bgpd bfdd)
 readonly LEASE_LINE='^1 ([0-9a-f]{8}) ([1-9][0-9]{0,6}) (0|[1-9][0-9]{0,4})(( [a-z]+)*)$'
-readonly READ_TIMED_OUT=142 IDLE_SECONDS=0.5
+readonly KILLED=137 READ_TIMED_OUT=142 IDLE_SECONDS=0.5
 # Times are hundredths of a second.
 readonly BACKOFF_MIN=10 BACKOFF_MAX=1000 STABLE_AFTER=1000 TERM_PATIENCE=800
 readonly LOG_WINDOW=6000 LOG_LINES=30 ZEBRA_CHECK_PERIOD=500
@@ -174,9 +174,10 @@ reap() {
   unset "pid[$1]"
 }
 
-# The redirection also covers bash's own report of a killed command.
+# On a busy node vtysh needs more than a second to start. The redirection also covers bash's own
+# report of a killed command.
 vty() {
-  timeout --signal KILL 1 "$vtysh" --vty_socket "$folder" --config_dir "$folder" -d "$@"
+  timeout --signal KILL 3 "$vtysh" --vty_socket "$folder" --config_dir "$folder" -d "$@"
 } </dev/null 2>/dev/null
 
 # A stopped daemon cannot withdraw. Unlike a timeout, its state cannot come from a lack of CPU.
@@ -202,6 +203,7 @@ withdraw() {
       ;;
   esac
   ((${#commands[@]} == 0)) || vty "$1" -c 'configure terminal' "${commands[@]}" >/dev/null
+  (($? != KILLED)) || say "$1 did not shut down in time, so routers may keep the routes"
 }
 
 stop() {

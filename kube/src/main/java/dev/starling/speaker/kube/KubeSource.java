@@ -1,6 +1,7 @@
 package dev.starling.speaker.kube;
 
 import dev.starling.speaker.kube.inputs.AdvertisementReader;
+import dev.starling.speaker.kube.inputs.CountedSlice;
 import dev.starling.speaker.kube.inputs.NodeReader;
 import dev.starling.speaker.kube.inputs.PodReader;
 import dev.starling.speaker.kube.inputs.PoolReader;
@@ -18,7 +19,9 @@ import dev.starling.speaker.kube.store.HeapShare;
 import dev.starling.speaker.kube.store.ObjectStore;
 import dev.starling.speaker.kube.store.RestBudget;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +70,7 @@ public final class KubeSource implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final ObjectStore<KubeService> services = store("services", SERVICES_BYTES);
-  private final ObjectStore<KubeEndpoints> slices =
+  private final ObjectStore<CountedSlice> slices =
       new ObjectStore<>("endpointslices", SLICES_BYTES, this::lackingService, lock, changed);
   private final ObjectStore<KubeNode> nodes = store("nodes", NODES_BYTES);
   private final ObjectStore<SpeakerPod> pods = store("pods", OTHERS_BYTES);
@@ -76,7 +79,7 @@ public final class KubeSource implements AutoCloseable {
   private final List<ObjectStore<?>> stores =
       List.of(services, slices, nodes, pods, pools, advertisements);
   private final List<Reflector<?>> reflectors;
-  private final Reflector<KubeEndpoints> sliceReflector;
+  private final Reflector<CountedSlice> sliceReflector;
   private final Thread publisher;
   private RestBudget rest = new RestBudget(0);
   private volatile boolean closed;
@@ -116,8 +119,7 @@ public final class KubeSource implements AutoCloseable {
     String path = "/apis/discovery.k8s.io/v1/endpointslices";
     sliceReflector =
         reflector(
-            KubeResource.labelled(
-                "endpointslices", path, NOT_HEADLESS, SliceReader.withTerminating()),
+            KubeResource.labelled("endpointslices", path, NOT_HEADLESS, SliceReader.counting()),
             slices,
             health);
     reflectors = reflectors(settings, health);
@@ -157,8 +159,9 @@ public final class KubeSource implements AutoCloseable {
   }
 
   /** Most slices are of Services that are no LoadBalancers, and no watch can leave them out. */
-  private @Nullable ObjectName lackingService(KubeEndpoints slice) {
-    return services.has(slice.service()) ? null : slice.service();
+  private @Nullable ObjectName lackingService(CountedSlice slice) {
+    ObjectName service = slice.endpoints().service();
+    return services.has(service) ? null : service;
   }
 
   private <T> Reflector<T> reflector(
@@ -318,12 +321,20 @@ public final class KubeSource implements AutoCloseable {
     SortedMap<ObjectName, KubeService> allServices = new TreeMap<>();
     services.forEach((name, service) -> allServices.put(name, service));
     List<KubeEndpoints> endpoints = new ArrayList<>();
+    Map<ObjectName, List<CountedSlice>> counted = new HashMap<>();
     slices.forEach(
         (_, slice) -> {
-          if (allServices.containsKey(slice.service())) {
-            endpoints.add(slice);
+          KubeService service = allServices.get(slice.endpoints().service());
+          if (service != null) {
+            endpoints.add(slice.endpoints());
+            if (CountedSlice.needsCounts(service)) {
+              counted.computeIfAbsent(service.name(), _ -> new ArrayList<>()).add(slice);
+            }
           }
         });
+    counted.forEach(
+        (name, own) ->
+            allServices.computeIfPresent(name, (_, it) -> CountedSlice.withCounts(it, own)));
     return new Snapshot(allServices, endpoints, named(nodes), named(pods), metalLb());
   }
 

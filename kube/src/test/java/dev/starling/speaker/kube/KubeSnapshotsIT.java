@@ -3,11 +3,13 @@ package dev.starling.speaker.kube;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.speaker.kube.model.BalanceFacts;
 import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.store.FairShares;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -149,6 +151,34 @@ class KubeSnapshotsIT {
 
     server.answer(SERVICES, null);
     await().until(() -> !snapshots.isEmpty());
+  }
+
+  @Test
+  void anotherPodOnTheSameNodeGivesASnapshotWithItsCount() {
+    server.list(
+        SERVICES,
+        10,
+        "{'metadata':{'namespace':'a','name':'web','resourceVersion':'5'},"
+            + "'spec':{'type':'LoadBalancer','externalTrafficPolicy':'Local','ports':[{'port':80}]},"
+            + "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.1'}]}}}");
+    server.list(SLICES, 10, sliceWithPods(1));
+    start(snapshots::add);
+    await().until(() -> snapshots.size() == 1);
+
+    server.event(SLICES, "MODIFIED", sliceWithPods(2));
+    await().until(() -> snapshots.size() == 2);
+    assertThat(BalanceFacts.pods(snapshots.getLast().services().firstEntry().getValue(), false))
+        .isEqualTo(Map.of("n1", 2));
+  }
+
+  private static String sliceWithPods(int count) {
+    List<String> pods =
+        IntStream.rangeClosed(1, count)
+            .mapToObj(it -> "{'nodeName':'n1','addresses':['10.0.0." + it + "']}")
+            .toList();
+    return ("{'metadata':{'namespace':'a','name':'web','resourceVersion':'%s',"
+            + "'labels':{'kubernetes.io/service-name':'web'}},'endpoints':%s}")
+        .formatted(count * 10, pods);
   }
 
   private static List<String> served(Snapshot snapshot) {

@@ -430,7 +430,7 @@ final class RunningSpeaker {
 
   private void warmUp() {
     boolean checks = inForce.services().stream().anyMatch(each -> !each.checks().isEmpty());
-    WarmUps.failover(loop::isCalm, kernel.isUsed() || inForce.connections().isOn(), checks, heap);
+    WarmUps.failover(loop::isCalm, kernel.isUsed() || inForce.keepsConnections(), checks, heap);
   }
 
   private boolean isKeySettled(ConfigReloader reloading) {

@@ -71,7 +71,13 @@ final class FailoverWarmUp {
   private static final long SETTLE_NANOS = 1_000_000_000;
   private static final String LINK = "rehearsal";
   private static final MacAddress MAC = new MacAddress(0x0200_0000_0001L);
+  private static final MacAddress PEER_MAC = new MacAddress(0x0200_0000_0002L);
+  private static final ServiceIp ADDRESS = ServiceIp.of("192.0.2.11");
+  private static final ServiceIp PEER = ServiceIp.of("192.0.2.12");
   private static final List<String> NODES = List.of("n1", "n2", "n3");
+
+  /** The last status, and in how many rounds this speaker was the proxy of a crashed one. */
+  record Result(SpeakerStatus status, int proxyRounds) {}
 
   private final List<MemberId> members = NODES.stream().map(node -> MemberId.of(node, 1)).toList();
   private final NoOpMembership membership = new NoOpMembership(members.getFirst());
@@ -85,6 +91,7 @@ final class FailoverWarmUp {
   private long views;
   private long descriptions;
   private long now;
+  private int proxyRounds;
 
   private FailoverWarmUp(NotificationDispatcher notifications, boolean connections) {
     this.connections = connections;
@@ -111,17 +118,22 @@ final class FailoverWarmUp {
         new EffectExecutor(ports, _ -> {}, membership, notifications, () -> {}, _ -> {}, this::now);
     executor.askKernelBy(this::applyRules);
     loop = new Loop(queue, core, executor, this::now, permit, cause -> broken = cause);
+    queue.post(new Event.RestartConfigured(30 * SETTLE_NANOS, false));
     configure(ips, PlacementRules.NONE);
     queue.post(new Event.LinkSeen(port.state()));
   }
 
   private void configure(SortedSet<ServiceIp> ips, PlacementRules placement) {
     var service = ServicePlan.alike("web", ips, new TreeSet<>(List.of(LINK)), null, false);
-    ServiceIp own = ServiceIp.of("192.0.2.11");
-    Set<InetAddress> peers = Set.of(ServiceIp.of("192.0.2.12").address());
+    Set<InetAddress> peers = Set.of(PEER.address());
     var policy =
         new LinkPolicy(
-            NODES.getFirst(), own.address(), new LinkPolicy.BindLink(), List.of(), peers, false);
+            NODES.getFirst(),
+            ADDRESS.address(),
+            new LinkPolicy.BindLink(),
+            List.of(),
+            peers,
+            false);
     Map<ServiceIp, ConnectionRule> kept = new HashMap<>();
     if (connections) {
       ips.forEach(ip -> kept.put(ip, new ConnectionRule("web", Duration.ofMinutes(1), true, true)));
@@ -137,9 +149,13 @@ final class FailoverWarmUp {
             BgpPlan.NONE,
             kept));
     queue.post(new Event.LinksConfigured());
+    setAddress(ADDRESS);
+  }
+
+  private void setAddress(ServiceIp address) {
     queue.post(
         new Event.LinkAddressed(
-            LINK, List.of(new LinkAddress(own, 24)), List.of(ServiceIp.of("192.0.2.254"))));
+            LINK, List.of(new LinkAddress(address, 24)), List.of(ServiceIp.of("192.0.2.254"))));
   }
 
   private void applyRules(KernelRequest request) {
@@ -170,17 +186,17 @@ final class FailoverWarmUp {
   }
 
   /** Runs, in some hundred milliseconds; {@code giveWay} runs before each round. */
-  static SpeakerStatus run(boolean connections, Runnable giveWay) throws InterruptedException {
+  static Result run(boolean connections, Runnable giveWay) throws InterruptedException {
     try (NotificationDispatcher notifications = new NotificationDispatcher(new SilentListener())) {
       FailoverWarmUp warmUp = new FailoverWarmUp(notifications, connections);
       for (int round = 0; round < ROUNDS; round++) {
         giveWay.run();
-        warmUp.runRound();
+        warmUp.runRound(/* crashes= */ round % 2 == 1);
       }
       if (warmUp.broken != null) {
         throw new IllegalStateException("in the failover warm-up", warmUp.broken);
       }
-      return warmUp.loop.lastStatus();
+      return new Result(warmUp.loop.lastStatus(), warmUp.proxyRounds);
     }
   }
 
@@ -225,18 +241,34 @@ final class FailoverWarmUp {
     return runs.get();
   }
 
-  /** All three meet; the second is lost, and comes back. */
-  private void runRound() throws InterruptedException {
+  /** All three meet, and the second is lost. If only its speaker crashes, it gets a proxy. */
+  private void runRound(boolean crashes) throws InterruptedException {
+    // The peers echo this speaker's link report, so that must have their address for a moment.
+    setAddress(PEER);
     install(members);
+    setAddress(ADDRESS);
     if (connections) {
       renumber();
     }
     for (int i = 0; i < SETTLE_NANOS / STEP_NANOS / 4; i++) {
       pass();
     }
-    events.suspected(members.get(1), now, true, now);
+    if (crashes) {
+      // A node keeps only the IPs that it has announced.
+      for (SpeakerStatus.IpStatus each : loop.captureNow().get().ips()) {
+        if (NODES.get(1).equals(each.owner())) {
+          queue.post(
+              new Event.ForeignClaim(ServiceIp.of(each.ip()), LINK, PEER_MAC.toString(), true));
+        }
+      }
+      events.portClosed(members.get(1), now);
+    }
+    events.suspected(members.get(1), now, !crashes, now);
     install(List.of(members.getFirst(), members.getLast()));
+    queue.post(new Event.ProbeAnswered(LINK, PEER, PEER_MAC));
     pass();
+    proxyRounds +=
+        loop.diagnosis().graces().stream().anyMatch(it -> !it.answered().isEmpty()) ? 1 : 0;
     link.takeSent();
     queue.ask(loop::captureNow);
     pass();
@@ -254,9 +286,10 @@ final class FailoverWarmUp {
     descriptions++;
     Description description = new Description(true, false, new TreeSet<>(List.of(LINK)));
     for (MemberId member : present.subList(1, present.size())) {
+      Set<MacAddress> macs = member.equals(members.get(1)) ? Set.of(PEER_MAC) : Set.of();
       var plain =
           new PeerMessage.Described(
-              descriptions, id, description, true, Capability.addTo(new TreeSet<>()));
+              descriptions, id, description, true, Capability.addTo(new TreeSet<>(macs)));
       PeerMessage said = new PeerMessage.Extended(plain, membership.lastFields());
       events.messageReceived(member, PeerMessage.encode(said), now);
     }

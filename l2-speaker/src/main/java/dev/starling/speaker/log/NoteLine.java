@@ -3,6 +3,7 @@ package dev.starling.speaker.log;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.restart.Grace;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.slf4j.event.Level;
 
 /**
@@ -73,6 +75,7 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
       case Note.StallEnded ended -> stallEnded(ended);
       case Note.ConnectionDrainBegan began -> connectionDrainBegan(began);
       case Note.ConnectionDrainEnded ended -> connectionDrainEnded(ended);
+      case Note.SharesChanged changed -> sharesChanged(changed);
       case Note.DampingBegan began -> dampingBegan(began);
       case Note.DampingEnded(String service) -> dampingEnded(service);
       case Note.GraceBegan began -> graceBegan(began);
@@ -254,6 +257,30 @@ public record NoteLine(String event, Level level, String message, Map<String, Ob
                 + ended.connections()
                 + " open: "
                 + ended.reason());
+  }
+
+  private static NoteLine sharesChanged(Note.SharesChanged changed) {
+    BalanceStatus status = changed.status();
+    List<String> groups = new ArrayList<>();
+    for (BalanceStatus.Shares group : status.groups()) {
+      groups.add(
+          group.weights().keySet().stream()
+              .map(node -> node + " " + Math.round(100 * group.of(node)) + "%")
+              .collect(Collectors.joining(", ")));
+    }
+    String shares = String.join("; ", groups);
+    String alone = status.alone() == null ? "" : status.alone().name();
+    return new Draft("shares-changed", Level.INFO)
+        .with("ip", changed.ip())
+        .with("ips", changed.ips())
+        .with("shares", shares)
+        .with("alone", alone)
+        .says(
+            "new flows to "
+                + firstOf(changed.ip(), changed.ips())
+                + " go to "
+                + (shares.isEmpty() ? "no node" : shares)
+                + (alone.isEmpty() ? "" : ": " + alone.toLowerCase(Locale.ROOT).replace('_', ' ')));
   }
 
   private static String firstOf(String ip, int ips) {

@@ -200,6 +200,7 @@ public final class Metrics {
               TABLE,
               RestartMetrics.TABLE,
               ConnectionMetrics.TABLE,
+              BalanceMetrics.TABLE,
               StallMetrics.TABLE,
               DampingMetrics.TABLE,
               HostProbeMetrics.TABLE,

@@ -7,6 +7,7 @@ import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -89,6 +90,7 @@ public final class SpeakerMetrics {
       case Note.GraceEnded ended -> counters.add(RestartMetrics.ENDED, 1, word(ended.reason()));
       case Note.StallEnded ended -> StallMetrics.count(ended, counters);
       case Note.DampingBegan _ -> counters.add(DampingMetrics.IMPOSED, 1);
+      case Note.SharesChanged _ -> {}
       case Note.GraceBegan _, Note.StallBegan _, Note.GraceUnsupported _, Note.DampingEnded _ -> {}
     }
   }
@@ -110,7 +112,7 @@ public final class SpeakerMetrics {
     counters.copyTo(sample);
     speaker(sample, status);
     NeededLinks needed = new NeededLinks(status.links(), scrape.edges().subnets());
-    ips(sample, status, needed);
+    BalanceMetrics.sample(status, ips(sample, status, needed), sample);
     links(sample, status, needed);
     edges(sample, scrape.edges());
     RestartMetrics.sample(status.restarts(), sample);
@@ -179,14 +181,15 @@ public final class SpeakerMetrics {
     }
   }
 
-  private void ips(Sample sample, NodeStatus status, NeededLinks needed) {
-    long owned = 0;
+  /** Returns the IPs that this node owns. */
+  private Set<String> ips(Sample sample, NodeStatus status, NeededLinks needed) {
+    Set<String> owned = new HashSet<>();
     Map<String, Long> unowned = new HashMap<>();
     // Once only: each IP is ranked when it is read.
     for (NodeStatus.Ip ip : status.ips()) {
       needed.add(ip);
       if (ip.owned()) {
-        owned++;
+        owned.add(ip.ip());
         sample.set(Metrics.IP_OWNED, 1, ip.service(), ip.ip());
       }
       // An owner may be silent, too: somebody else on its link answers for the IP.
@@ -194,11 +197,12 @@ public final class SpeakerMetrics {
         unowned.merge(ip.silence(), 1L, Long::sum);
       }
     }
-    sample.set(Metrics.OWNED_IPS, owned);
+    sample.set(Metrics.OWNED_IPS, owned.size());
     sample.set(Metrics.SERVICE_IPS, status.ips().size());
     for (Silence silence : Silence.values()) {
       sample.set(Metrics.UNOWNED_IPS, unowned.getOrDefault(silence.name(), 0L), word(silence));
     }
+    return owned;
   }
 
   private static void applications(Sample sample, ApplicationStatus status) {

@@ -7,6 +7,7 @@ import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.http.ConfigStatus;
 import dev.starling.speaker.http.StatusReport;
+import dev.starling.speaker.report.node.BalanceSamples;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class Examples {
         new Note.Suspected("n2", 203),
         new Note.ConnectionDrainBegan("10.0.0.80", 2),
         new Note.ConnectionDrainEnded("10.0.0.80", 1, 4, "expired"),
+        new Note.SharesChanged(IP, 2, BalanceSamples.of("web", Map.of("n1", 1), Map.of(), null)),
         new Note.StallBegan("n2", 3_000),
         new Note.StallEnded("n2", "resumed", 640),
         new Note.DampingBegan("web", 2, 5_000),

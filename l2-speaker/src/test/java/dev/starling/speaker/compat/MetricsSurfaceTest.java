@@ -8,6 +8,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.metrics.KubernetesNumbers;
 import dev.starling.speaker.metrics.MetricSources;
 import dev.starling.speaker.metrics.SpeakerMetrics;
+import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
 import java.io.IOException;
 import java.lang.classfile.ClassModel;
@@ -54,7 +55,11 @@ class MetricsSurfaceTest {
                 () -> 1,
                 () -> kubernetes));
     Examples.notes().forEach(metrics::note);
-    String scraped = metrics.scrape() + NodeSamples.hostMetrics() + NodeSamples.podMetrics();
+    String scraped =
+        metrics.scrape()
+            + NodeSamples.hostMetrics()
+            + NodeSamples.podMetrics()
+            + BalanceSamples.metrics(BalanceSamples.node());
     Baseline.assertKept("metrics.txt", Lines.series(scraped));
   }
 

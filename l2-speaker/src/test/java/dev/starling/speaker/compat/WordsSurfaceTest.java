@@ -5,6 +5,7 @@ import dev.starling.speaker.config.SpeakerConfig;
 import dev.starling.speaker.core.FlightRecord;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.doctor.Finding;
 import dev.starling.speaker.doctor.Topic;
 import dev.starling.speaker.kube.KindStatus;
@@ -32,6 +33,8 @@ class WordsSurfaceTest {
   void enumsKeepTheirWords() {
     names("state", SpeakerState.values());
     names("silence", Silence.values());
+    names("left-out", BalanceStatus.LeftOut.values());
+    names("alone", BalanceStatus.Alone.values());
     names("cause", FlightRecord.Cause.values());
     names("policy", SpeakerConfig.Policy.values());
     names("excluded", Exclusion.values());

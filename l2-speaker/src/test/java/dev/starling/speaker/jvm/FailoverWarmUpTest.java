@@ -13,8 +13,10 @@ class FailoverWarmUpTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void whatIsRehearsedIsARealFailover(boolean connections) throws InterruptedException {
-    SpeakerStatus status = FailoverWarmUp.run(connections, () -> {});
+    FailoverWarmUp.Result result = FailoverWarmUp.run(connections, () -> {});
+    SpeakerStatus status = result.status();
 
+    assertThat(result.proxyRounds()).isEqualTo(15);
     assertThat(status.state()).isEqualTo(SpeakerState.ACTIVE);
     assertThat(status.ips()).anyMatch(SpeakerStatus.IpStatus::answering);
     assertThat(status.failovers())

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.speaker.Samples;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.SpeakerState;
+import dev.starling.speaker.core.balance.BalanceStatus;
+import dev.starling.speaker.report.node.BalanceSamples;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -44,6 +47,7 @@ class NoteLineTest {
       WARN grace-unsupported: handing the IPs over, because restartGrace needs a newer speaker on n3
       INFO connection-drain-began: draining the open connections of 10.0.0.80 and 1 more
       INFO connection-drain-ended: the connection drain of 10.0.0.80 has ended with 4 open: expired
+      INFO shares-changed: new flows to 10.0.0.80 and 1 more go to n1 25%, n2 75%
       INFO stall-began: the speaker of n2 is silent, but its host answers; the node keeps its IPs for up to 3000 ms
       WARN stall-ended: the stall of n2 has ended after 640 ms: resumed
       WARN damping-began: this node has failed 2 times; it takes IPs back once it has been fit for 5000 ms
@@ -83,7 +87,7 @@ class NoteLineTest {
   @Test
   void fieldsAreThoseOfTheNote() {
     for (Note note : Samples.NOTES) {
-      if (note instanceof Note.Failover) {
+      if (note instanceof Note.Failover || note instanceof Note.SharesChanged) {
         continue;
       }
       List<String> components =
@@ -92,6 +96,16 @@ class NoteLineTest {
       // They would replace the line's own.
       assertThat(components).doesNotContain("time", "level", "logger", "event", "message", "nanos");
     }
+  }
+
+  @Test
+  void changedSharesHaveTheirTextAndTheCodeOfAlone() {
+    var alone =
+        BalanceSamples.of("web", Map.of("n1", 1), Map.of(), BalanceStatus.Alone.OLDER_SPEAKER);
+
+    assertThat(NoteLine.of(new Note.SharesChanged("10.0.0.80", 1, alone)).fields())
+        .isEqualTo(
+            Map.of("ip", "10.0.0.80", "ips", 1, "shares", "n1 100%", "alone", "OLDER_SPEAKER"));
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Silence;
 import dev.starling.speaker.metrics.MetricSources.Count;
 import dev.starling.speaker.report.assignment.AllocatorSamples;
+import dev.starling.speaker.report.node.BalanceSamples;
 import dev.starling.speaker.report.node.NodeSamples;
 import dev.starling.speaker.report.node.StatusAssembler;
 import java.io.IOException;
@@ -87,7 +88,10 @@ class SpeakerMetricsTest {
 
   @Test
   void theTableAndTheRegistryAgree() {
-    String scraped = NodeSamples.hostMetrics() + NodeSamples.podMetrics();
+    String scraped =
+        NodeSamples.hostMetrics()
+            + BalanceSamples.metrics(BalanceSamples.node())
+            + NodeSamples.podMetrics();
 
     SortedMap<String, String> types = new TreeMap<>();
     scraped

@@ -17,6 +17,7 @@ final class MixedClients {
   private final MixedSettings settings;
   private final List<MixedHost> hosts;
   private final SimConnections tcp;
+  private final MixedBalance balance;
 
   /** The connections that no failure has touched. */
   private final Set<Connection> promised = new LinkedHashSet<>();
@@ -26,6 +27,7 @@ final class MixedClients {
     this.settings = settings;
     this.hosts = hosts;
     tcp = cluster.connections;
+    balance = new MixedBalance(cluster, settings, hosts);
   }
 
   /** Connects to each host that serves an IP with a drain. */
@@ -41,10 +43,12 @@ final class MixedClients {
           .forEach(hop -> promised.add(new Connection(MixedSettings.WEB, hop)));
     }
     tcp.open.addAll(promised);
+    tcp.open.addAll(balance.connect());
   }
 
   void excuse(MixedHost host) {
     promised.removeIf(it -> it.host() == host.index);
+    balance.excuse(host);
   }
 
   /** A stop runs {@code onRelease}. */
@@ -54,6 +58,7 @@ final class MixedClients {
 
   /** Sends a packet of each connection on each path. */
   void check() {
+    balance.check();
     promised.removeIf(
         it ->
             hosts.get(it.host()).sick
@@ -78,7 +83,12 @@ final class MixedClients {
 
   void close() {
     promised.clear();
+    balance.close();
     tcp.open.clear();
+  }
+
+  void checkAtRest() {
+    balance.checkAtRest();
   }
 
   /** Checks that the drains have ended with their connections. */

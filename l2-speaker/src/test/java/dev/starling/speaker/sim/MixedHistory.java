@@ -65,6 +65,7 @@ final class MixedHistory {
       operate();
       rest();
       invariants.checkSpread();
+      clients.checkAtRest();
     }
     begin("shared check", hosts.getFirst(), _ -> failSharedServer());
     rest();
@@ -277,6 +278,10 @@ final class MixedHistory {
 
   /** Takes a host out for longer than any grace, and brings it back. */
   private void outage(MixedHost host) {
+    if (hosts.size() == 2 && invariants.primary == null) {
+      // A lone host without the IP cannot rule out another primary, and so ends its drain.
+      hosts.forEach(clients::excuseDatabase);
+    }
     changes(host, false);
     int kind = random.nextInt(5);
     if (kind == 2) {

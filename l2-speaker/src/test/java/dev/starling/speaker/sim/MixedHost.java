@@ -107,6 +107,12 @@ final class MixedHost {
     return isChecking() && isConnected() && !drained && !node().draining;
   }
 
+  /** Whether a drain runs. {@link #isDraining} includes one that a start may yet inherit. */
+  boolean hasDrain() {
+    Set<ServiceIp> drains = node().speaker.diagnosis().connections().draining().keySet();
+    return settings.drains() && ips.stream().anyMatch(drains::contains);
+  }
+
   boolean isDraining() {
     return settings.drains() && ips.stream().anyMatch(node().speaker.draining()::contains);
   }

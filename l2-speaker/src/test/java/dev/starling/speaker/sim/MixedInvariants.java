@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -151,7 +152,7 @@ final class MixedInvariants {
             host -> host.keepsRoute && host.isAwake() && host.isConnected() && !host.isDraining());
     tolerate(
         "a draining host lacks the route",
-        hosts.stream().anyMatch(host -> host.isAwake() && host.isDraining() && !host.hasRoute()),
+        hosts.stream().anyMatch(host -> host.isAwake() && host.hasDrain() && !host.hasRoute()),
         MOVE_MILLIS);
     tolerate(
         "a route on a standby", !serving.isEmpty() && !serving.containsAll(routing), MOVE_MILLIS);
@@ -166,10 +167,14 @@ final class MixedInvariants {
     return some.stream()
         .filter(sick)
         .anyMatch(
-            host ->
-                others.stream()
-                    .filter(fit)
-                    .anyMatch(other -> cluster.faults.areConnected(host.index, other.index)));
+            host -> others.stream().filter(fit).anyMatch(other -> canExchangeHealth(host, other)));
+  }
+
+  /** Two views cannot merge while one of them is still being delivered, for up to 2 s. */
+  private boolean canExchangeHealth(MixedHost one, MixedHost other) {
+    return cluster.faults.areConnected(one.index, other.index)
+        && (Objects.equals(one.node().view, other.node().view)
+            || cluster.nodes.stream().noneMatch(it -> it.isAwaitingView(cluster.nowNanos())));
   }
 
   /** An old primary may serve its open connections; {@link MixedClients} checks for how long. */

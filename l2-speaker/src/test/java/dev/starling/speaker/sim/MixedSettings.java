@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
  * @param drains whether the database asks for a drain, which it does not inherit
  * @param even whether the file has {@code spread: even}, and more IPs to spread
  * @param damping whether the file leaves {@code failbackDamping} at its default
+ * @param balanced whether all fit hosts serve {@code shop}
  */
 record MixedSettings(
     int size,
@@ -32,10 +33,12 @@ record MixedSettings(
     boolean connections,
     boolean drains,
     boolean even,
-    boolean damping) {
+    boolean damping,
+    boolean balanced) {
   static final List<ServiceIp> OTHERS =
       IntStream.range(231, 236).mapToObj(i -> ServiceIp.of("192.0.2." + i)).toList();
   static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
+  static final ServiceIp SHOP = ServiceIp.of("192.0.2.240");
   static final long GRACE_MILLIS = 15_000;
   static final long STALL_MILLIS = 3_000;
 
@@ -66,7 +69,8 @@ record MixedSettings(
         connections,
         connections && seed % 16 > 0 && !unique && !onCard,
         seed % 6 == 5,
-        seed % 5 < 3);
+        seed % 5 < 3,
+        connections && seed % 6 != 5 && List.of(2L, 3L, 5L).contains(seed % 7));
   }
 
   boolean failsBack() {
@@ -123,6 +127,11 @@ record MixedSettings(
       text =
           "spread: even\n%s  - {name: others, ips: %s, interfaces: [eth0], address: owner}\n"
               .formatted(text, OTHERS);
+    }
+    if (balanced) {
+      text +=
+          "  - {name: shop, ips: [%s], interfaces: [eth0], checks: [{tcp: 80}], balance: true}\n"
+              .formatted(SHOP.text());
     }
     text = damping ? text : "failbackDamping: false\n" + text;
     return Configs.extended(routed ? text + routes : text);

@@ -38,6 +38,19 @@ public final class CommandValues {
     return read(text, Settings.CONNECTIONS_RESET, Value::flag, refusal);
   }
 
+  /** A flag that turns {@code balance} on; or null, after {@code refusal} has got the problem. */
+  public static @Nullable Boolean balance(String text, Consumer<String> refusal) {
+    return read(text, Settings.BALANCE_LOCAL, Value::flag, refusal);
+  }
+
+  /**
+   * Whether a value of {@code balance.hash} is {@code client} and not {@code flow}; or null, after
+   * {@code refusal} has got the problem.
+   */
+  public static @Nullable Boolean hashesClient(String text, Consumer<String> refusal) {
+    return read(text, BalanceReader.HASH, BalanceReader::byClient, refusal);
+  }
+
   private static <T> @Nullable T read(
       String text, Setting setting, Function<Value, @Nullable T> reader, Consumer<String> refusal) {
     Faults faults = new Faults();

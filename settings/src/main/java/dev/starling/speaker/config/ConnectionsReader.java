@@ -1,6 +1,7 @@
 package dev.starling.speaker.config;
 
 import dev.starling.speaker.config.yaml.YamlNode;
+import dev.starling.speaker.core.balance.Balance;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,27 @@ final class ConnectionsReader {
   static ConnectionSettings read(
       Section parent, ConnectionSettings defaults, @Nullable DrainObstacle obstacle) {
     return read(parent, defaults, obstacle, Variables.NONE);
+  }
+
+  /** As {@link #read}, for a balanced service: it always has a drain. */
+  static ConnectionSettings ofBalanced(Section service, ConnectionSettings defaults) {
+    int before = service.faultCount();
+    Duration drain = defaults.drains() ? defaults.drain() : Balance.DRAIN;
+    var settings = read(service, new ConnectionSettings(drain, defaults.reset()), null);
+    if (!settings.drains() && service.faultCount() == before) {
+      service.fault(
+          KEY,
+          "turns the drain off, but balance needs it to keep open connections when the shares"
+              + " change",
+          "give a drain time such as {drain: 5m}, or remove balance");
+    }
+    return settings;
+  }
+
+  /** Whether a service has a drain time of its own. */
+  static boolean hasOwnDrain(Section service) {
+    return service.raw(KEY) instanceof YamlNode.Entries
+        && service.subsection(KEY).has(Settings.CONNECTIONS_DRAIN);
   }
 
   private static ConnectionSettings read(

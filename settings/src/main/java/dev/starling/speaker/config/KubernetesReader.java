@@ -78,7 +78,8 @@ final class KubernetesReader {
         externalIps(section, assign),
         generateKey,
         deadNodes,
-        allServices);
+        allServices,
+        isOn(section.get(Settings.BALANCE_LOCAL, variables, Variables.BALANCE)));
   }
 
   private static boolean externalIps(Section section, boolean assign) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param loadBalancerClasses sorted and at least one; an empty text for Services without a class
  * @param excludeInterfaces regular expressions, all of which compile
  * @param autoRotate null for never
+ * @param balance the default for Services with {@code externalTrafficPolicy: Local}
  */
 @Internal
 public record KubernetesSection(
@@ -36,7 +37,8 @@ public record KubernetesSection(
     boolean externalIps,
     boolean generateKey,
     DeadNodeMode deadNodes,
-    boolean deadNodesAllServices) {
+    boolean deadNodesAllServices,
+    boolean balance) {
   /**
    * Which states of a Node count.
    *

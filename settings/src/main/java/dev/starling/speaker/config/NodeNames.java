@@ -26,6 +26,20 @@ public final class NodeNames {
     return list.isPresent() ? names : null;
   }
 
+  /** Returns false after it has noted that the node is unknown, or not in a service's nodes. */
+  static boolean checkAllowed(
+      Value item, String name, @Nullable Set<String> known, @Nullable Set<String> allowed) {
+    if (!checkKnown(item, name, known)) {
+      return false;
+    }
+    if (allowed != null && !allowed.contains(name)) {
+      String problem = Faults.shown(name) + " is not in the service's nodes";
+      item.fault(problem, "add it there, or remove it here");
+      return false;
+    }
+    return true;
+  }
+
   /** Returns false after it has noted that the node is unknown. */
   static boolean checkKnown(Value item, String name, @Nullable Set<String> known) {
     if (known == null || known.contains(name)) {

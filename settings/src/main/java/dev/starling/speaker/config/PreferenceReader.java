@@ -1,6 +1,5 @@
 package dev.starling.speaker.config;
 
-import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.core.placement.Preference;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -28,11 +27,8 @@ final class PreferenceReader {
       }
       if (!names.add(name)) {
         item.refuseRepeat();
-      } else if (NodeNames.checkKnown(item, name, known)
-          && allowed != null
-          && !allowed.contains(name)) {
-        String problem = Faults.shown(name) + " is not in the service's nodes";
-        item.fault(problem, "add it there, or remove it here");
+      } else {
+        NodeNames.checkAllowed(item, name, known, allowed);
       }
     }
     return new Preference(prefer.isPresent() ? List.copyOf(names) : null, failback(failback));

@@ -246,7 +246,7 @@ public final class Section {
       return false;
     }
     return switch (setting.kind()) {
-      case NAMES, ADDRESSES, SECTIONS -> value.isNothing();
+      case NAMES, ADDRESSES, SECTIONS, PORTS, WEIGHTS -> value.isNothing();
       default -> value.isNothing() && value instanceof Scalar word && !word.text().isEmpty();
     };
   }

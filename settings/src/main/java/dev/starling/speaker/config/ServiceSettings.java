@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the nodes that may own it; null for any
  * @param unique whether its policy is {@code unique}
  * @param together whether all of its IPs have one owner
+ * @param address what applies to it, also if {@code balance} implies it
  * @param ipInterfaces the interfaces of the IPs that name their own
  * @param cardPrefixes with {@code address: link}, the prefix length of each IP
- * @param connections what applies to it, with the inherited keys
+ * @param connections what applies to it, with the inherited keys and the drain of {@code balance}
  * @param routes the kernel routes of its owner
+ * @param balance null if only the owner serves
  */
 @Internal
 public record ServiceSettings(
@@ -44,7 +46,8 @@ public record ServiceSettings(
     Map<ServiceIp, SortedSet<String>> ipInterfaces,
     Map<ServiceIp, Integer> cardPrefixes,
     ConnectionSettings connections,
-    List<ServiceRoute> routes) {
+    List<ServiceRoute> routes,
+    @Nullable BalanceSettings balance) {
   /** Copies the collections. */
   public ServiceSettings {
     ips = List.copyOf(ips);

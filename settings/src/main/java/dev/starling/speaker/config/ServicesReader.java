@@ -13,6 +13,7 @@ import dev.starling.speaker.config.health.Hooks;
 import dev.starling.speaker.config.yaml.Faults;
 import dev.starling.speaker.config.yaml.YamlNode;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.balance.Balance;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -101,7 +102,8 @@ final class ServicesReader {
       routes.check(section, new RouteRules.Service(name, ips.all, nodes), announce);
       checkAnnounce(section, announce, interfaces);
     }
-    AddressMode address = address(section.get(Settings.SERVICE_ADDRESS), ips.all);
+    BalanceSettings balance = balance(section, name, nodes);
+    AddressMode address = address(section.get(Settings.SERVICE_ADDRESS), ips.all, balance != null);
     Value prefer = section.get(Settings.SERVICE_PREFER);
     Value failback = section.get(Settings.SERVICE_FAILBACK);
     Hooks hooks = CommandReader.hooks(section);
@@ -120,10 +122,28 @@ final class ServicesReader {
             announce,
             ips.interfaces,
             address == AddressMode.LINK ? ips.prefixes : Map.of(),
-            ConnectionsReader.read(section, connections, DrainObstacle.of(unique, address, hooks)),
-            kernelRoutes.read(section, name, ips.all, address));
+            balance != null
+                ? ConnectionsReader.ofBalanced(section, connections)
+                : ConnectionsReader.read(
+                    section, connections, DrainObstacle.of(unique, address, hooks)),
+            kernelRoutes.read(section, name, ips.all, address),
+            balance);
     checkCards(section, service);
+    if (balance != null) {
+      BalanceReader.checkConflicts(section, service);
+    }
     return service;
+  }
+
+  private @Nullable BalanceSettings balance(
+      Section section, String name, @Nullable Set<String> nodes) {
+    Balance.Group group = BalanceReader.read(section, name, knownNodes, nodes);
+    return group == null
+        ? null
+        : new BalanceSettings(
+            group,
+            !section.has(Settings.SERVICE_ADDRESS),
+            !connections.drains() && !ConnectionsReader.hasOwnDrain(section));
   }
 
   private static void checkCards(Section fields, ServiceSettings service) {
@@ -186,7 +206,11 @@ final class ServicesReader {
         : !value.isEmpty();
   }
 
-  private AddressMode address(Value value, List<ServiceIp> ips) {
+  private AddressMode address(Value value, List<ServiceIp> ips, boolean balanced) {
+    if (balanced && !value.isPresent()) {
+      checkManaged(value, ips, AddressMode.OWNER, balanced);
+      return AddressMode.OWNER;
+    }
     String wanted = value.setting().kind().words();
     String word = value.word(wanted);
     if (word == null) {
@@ -195,7 +219,7 @@ final class ServicesReader {
     for (AddressMode mode : AddressMode.values()) {
       if (mode.word().equalsIgnoreCase(word)) {
         if (mode != AddressMode.NONE) {
-          checkManaged(value, ips, mode);
+          checkManaged(value, ips, mode, balanced);
         }
         return mode;
       }
@@ -207,11 +231,12 @@ final class ServicesReader {
     return AddressMode.NONE;
   }
 
-  private void checkManaged(Value value, List<ServiceIp> ips, AddressMode mode) {
+  private void checkManaged(Value value, List<ServiceIp> ips, AddressMode mode, boolean balanced) {
     for (ServiceIp ip : ips) {
       if (mode != AddressMode.LINK && ip.isIpv6() && ip.address().isLinkLocalAddress()) {
         String problem = Faults.shown(ip.text()) + " is link-local, and does not work on lo";
-        value.fault(problem, "give address: link, or move that IP to a service with address: none");
+        String remedy = "move that IP to a service with address: none";
+        value.fault(problem, balanced ? remedy : "give address: link, or " + remedy);
       }
     }
     if (managedCount <= MANAGED_MAX && managedCount + ips.size() > MANAGED_MAX) {

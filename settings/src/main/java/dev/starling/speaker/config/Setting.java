@@ -68,7 +68,15 @@ public record Setting(
     /** Which nodes run a health check. */
     CHECK_SCOPE("always or owner"),
     /** What speaks BGP for a node. */
-    BGP_BACKEND("frr or frr-k8s");
+    BGP_BACKEND("frr or frr-k8s"),
+    /** A flag, or a section of options that also means {@code true}. */
+    FLAG_OR_SECTION("true, false or a section"),
+    /** What selects the node of a balanced flow. */
+    BALANCE_HASH("flow or client"),
+    /** Names of nodes, each with a number within the limits. */
+    WEIGHTS("map of nodes to numbers"),
+    /** TCP and UDP ports. */
+    PORTS("list of ports");
 
     private final String words;
 
@@ -95,10 +103,10 @@ public record Setting(
   /** The limits, in words; empty if the kind says it all. */
   public String limits() {
     return switch (kind) {
-      case INTEGER -> min + " to " + max;
+      case INTEGER, WEIGHTS -> min + " to " + max;
       case DURATION -> Durations.text(min) + " to " + Durations.text(max);
       case NAME, TEXT -> "at most " + max + " bytes";
-      case NAMES, ADDRESSES, SECTIONS, LABELS, ARGUMENTS, STATUS_CODES ->
+      case NAMES, ADDRESSES, SECTIONS, LABELS, ARGUMENTS, STATUS_CODES, PORTS ->
           min + " to " + max + " elements";
       case ADDRESS,
           FLAG,
@@ -110,7 +118,9 @@ public record Setting(
           BGP_BACKEND,
           DEAD_NODE_MODE,
           SPREAD,
-          CHECK_SCOPE ->
+          CHECK_SCOPE,
+          FLAG_OR_SECTION,
+          BALANCE_HASH ->
           "";
     };
   }

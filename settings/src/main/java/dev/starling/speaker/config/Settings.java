@@ -6,6 +6,7 @@ import dev.starling.speaker.config.bgp.AnnounceTable;
 import dev.starling.speaker.config.bgp.BgpTable;
 import dev.starling.speaker.config.bgp.ClusterTable;
 import dev.starling.speaker.config.health.HealthSettings;
+import dev.starling.speaker.core.balance.Balance;
 import java.time.Duration;
 import java.util.List;
 
@@ -106,7 +107,7 @@ public final class Settings {
                   + " only the side with a quorum.");
   static final Setting SERVICE_ADDRESS =
       ROWS.row("services[].address", Kind.ADDRESS_MODE)
-          .byDefault("none")
+          .byDefault("none", "`none`; `owner` with `balance`")
           .doc(
               "Where the speaker [adds the IPs to the host](../guides/addresses.md). All"
                   + " modes but `none` need CAP_NET_ADMIN.");
@@ -125,11 +126,16 @@ public final class Settings {
 
   static {
     ROWS.row("services[].connections.drain", Kind.DURATION, 0, DRAIN_MILLIS_MAX)
-        .otherwise("`connections.drain`; `0s` with `onClaim` or `onRelease`")
+        .otherwise(
+            "`connections.drain`; `0s` with `onClaim` or `onRelease`. With `balance`, `connections.drain`"
+                + " if that is on, or else `"
+                + Durations.text(Balance.DRAIN.toMillis())
+                + "`")
         .doc("The service's drain time. Never with `policy: unique` or `address: link`.");
     ROWS.row("services[].connections.reset", Kind.FLAG)
         .otherwise("`connections.reset`")
         .doc("Whether its connections are reset.");
+    ROWS.include(BalanceReader.ALL);
     ROWS.include(RoutesReader.ALL);
     ROWS.include(HealthSettings.ALL);
     ROWS.include(AnnounceTable.SERVICES.all());
@@ -266,6 +272,13 @@ public final class Settings {
           .doc(
               "Applies `deadNodes` to every Service that Starling serves, unless it"
                   + " [opts out](../guides/dead-nodes.md#leave-out-a-service).");
+
+  static final Setting BALANCE_LOCAL =
+      ROWS.row("kubernetes.balance", Kind.FLAG)
+          .fromVariable(Variables.BALANCE, "false")
+          .doc(
+              "[Balances](../guides/balance.md) every Service with `externalTrafficPolicy: Local`,"
+                  + " unless its annotation turns that off. Needs CAP_NET_ADMIN.");
 
   /** Every setting, in the order of the page's table. */
   public static final List<Setting> ALL = ROWS.all();

@@ -113,6 +113,25 @@ public record SpeakerSettings(
     return kubernetes != null && kubernetes.deadNodesAllServices();
   }
 
+  /** Whether a Service with {@code externalTrafficPolicy: Local} is balanced by default. */
+  public boolean balancesLocalServices() {
+    return kubernetes != null && kubernetes.balance();
+  }
+
+  /** Whether these settings give any service a drain. An annotation may do so too. */
+  public boolean drainsConnections() {
+    return kubernetes != null
+        ? connections.drains() || kubernetes.balance()
+        : services.stream().anyMatch(it -> it.connections().drains());
+  }
+
+  /** Whether these settings give any service a drain or a reset. */
+  public boolean keepsConnections() {
+    return kubernetes != null
+        ? connections.isOn() || kubernetes.balance()
+        : services.stream().anyMatch(it -> it.connections().isOn());
+  }
+
   /** Returns the section {@code bgp} as it applies to this node. */
   public BgpSettings bgp() {
     return bgpSection.settingsOf(node);

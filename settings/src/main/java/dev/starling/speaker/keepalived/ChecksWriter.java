@@ -32,6 +32,8 @@ final class ChecksWriter {
 
   private final boolean smallWeightsAddUp;
   private boolean excludes;
+  private boolean testsOwner;
+  private int count;
 
   /** {@code allFiles} is false if the priority of some host is unknown. */
   ChecksWriter(Service service, boolean allFiles, Report report) {
@@ -53,7 +55,7 @@ final class ChecksWriter {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** Returns the lines, relative to the service's keys. */
+  /** Returns the elements of {@code checks}, relative to the service's keys. */
   List<String> lines(Set<String> links) {
     Map<String, Map<Integer, Tracker>> byName = new LinkedHashMap<>();
     for (Member member : service.ranked()) {
@@ -73,6 +75,12 @@ final class ChecksWriter {
     if (allFiles) {
       compareSums();
     }
+    return lines;
+  }
+
+  /** Returns {@code checks} with these elements, some of which may be commented out. */
+  static List<String> section(List<String> elements) {
+    List<String> lines = new ArrayList<>(elements);
     if (!lines.isEmpty()) {
       boolean active = lines.stream().anyMatch(line -> !line.startsWith("#"));
       lines.addFirst(active ? "checks:" : "# checks:");
@@ -88,6 +96,16 @@ final class ChecksWriter {
   /** Whether {@link #lines} has written a check that excludes. */
   boolean excludes() {
     return excludes;
+  }
+
+  /** Whether {@link #lines} has written a check with {@code when: owner}. */
+  boolean testsOwner() {
+    return testsOwner;
+  }
+
+  /** How many checks {@link #lines} has written that are not commented out. */
+  int count() {
+    return count;
   }
 
   /** keepalived needs all links of an instance or a sync group, also one without an IP. */
@@ -150,6 +168,7 @@ final class ChecksWriter {
     boolean exclude = everywhere && all.stream().allMatch(tracker -> tracker.weight() == 0);
     boolean active = exclude || moves(byHost);
     excludes |= exclude;
+    count += active ? 1 : 0;
 
     List<String> lines = new ArrayList<>();
     lines.add("  - name: " + Text.yaml(SettingsWriter.unusedName(first.name(), "check", names)));
@@ -164,6 +183,7 @@ final class ChecksWriter {
     }
     if (active && isForOwner(all)) {
       lines.add("    when: owner");
+      testsOwner = true;
     }
     if (!active) {
       lines.replaceAll(line -> "# " + line);

@@ -67,6 +67,15 @@ final class Cluster {
     return addresses.get(host.number());
   }
 
+  /** Returns the host with this address in {@code peers}, or as the source of any instance. */
+  @Nullable Host hostAt(ServiceIp address) {
+    return hosts.stream()
+        .filter(host -> address.equals(addressOf(host)))
+        .findFirst()
+        .or(() -> hosts.stream().filter(host -> host.hasSource(address)).findFirst())
+        .orElse(null);
+  }
+
   Set<ServiceIp> candidates() {
     return candidates;
   }

@@ -62,6 +62,14 @@ final class Directive {
     read = true;
   }
 
+  /** Marks its whole block as read, except an instance that a misplaced brace has put there. */
+  void markAllRead() {
+    read = true;
+    children.stream()
+        .filter(child -> !child.keyword().equals("vrrp_instance"))
+        .forEach(Directive::markAllRead);
+  }
+
   /** The children with one of these keywords, now marked as read. */
   List<Directive> all(String... keywords) {
     List<String> wanted = List.of(keywords);

@@ -1,5 +1,6 @@
 package dev.starling.speaker.keepalived;
 
+import dev.starling.election.ServiceIp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,10 @@ record Host(int number, @Nullable String name, String origin, @Nullable List<Ins
 
   List<Instance> knownInstances() {
     return instances == null ? List.of() : instances;
+  }
+
+  boolean hasSource(ServiceIp address) {
+    return knownInstances().stream().anyMatch(instance -> address.equals(instance.source()));
   }
 
   String nameOrPlaceholder() {

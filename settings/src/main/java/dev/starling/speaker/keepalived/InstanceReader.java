@@ -27,7 +27,7 @@ final class InstanceReader {
   private final TrackerReader trackers;
   private final Map<String, Directive> groupOfInstance = new HashMap<>();
   private final Set<Directive> groupsRead = new HashSet<>();
-  private @Nullable String defaultUser;
+  private final @Nullable String defaultUser;
   private boolean strict;
 
   /** {@code unknownLinks} collects a placeholder for each unusable interface name of all hosts. */
@@ -39,12 +39,21 @@ final class InstanceReader {
     for (Directive global : root.all("global_defs")) {
       strict |= has(global, "vrrp_strict");
       reportSlowAdverts(global);
+    }
+    this.defaultUser = scriptUser(root, report);
+    this.trackers = new TrackerReader(root, defaultUser, this::link, report);
+  }
+
+  /** Returns the user of a script that names none, as {@link Script#user} does. */
+  static @Nullable String scriptUser(Directive root, Report report) {
+    String name = null;
+    for (Directive global : root.all("global_defs")) {
       Directive user = global.last(report, "script_user");
       if (user != null) {
-        defaultUser = Script.user(user.arguments(), user, report);
+        name = Script.user(user.arguments(), user, report);
       }
     }
-    this.trackers = new TrackerReader(root, defaultUser, this::link, report);
+    return name;
   }
 
   List<Instance> read() {

@@ -130,7 +130,7 @@ public final class KeepalivedImport {
       return null;
     }
     Cluster cluster = new Cluster(hosts, report);
-    String settings = new SettingsWriter(cluster, report).write(services);
+    String settings = new SettingsWriter(cluster, roots, report).write(services);
     Validator.requireGood(settings, hosts.getFirst(), cluster.isIpv6());
     return settings;
   }

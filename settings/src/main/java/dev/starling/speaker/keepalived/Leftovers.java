@@ -12,9 +12,19 @@ final class Leftovers {
   private static final List<Advice> ADVICE =
       List.of(
           missing(
-              "virtual_server(_group)?|real_server|lvs_(?!id).*|ipvs_.*|checker_.*|SSL",
-              "IPVS load balancing is out of scope; keep keepalived for it, without its"
-                  + " vrrp_instance blocks, or use a proxy such as HAProxy"),
+              "virtual_server",
+              "it names no virtual address of a vrrp_instance, so balance cannot replace it; "
+                  + Unconvertible.KEEP),
+          missing(
+              "virtual_server_group|real_server|lvs_(?!id).*|ipvs_.*|checker_.*",
+              "Starling does not use IPVS; only a virtual_server that stays with keepalived needs it"),
+          missing("SSL", "give an https check caFile, certFile and keyFile if it needs them"),
+          missing(
+              "digest|regex.*",
+              "an http check tests only the status; use an exec check for the body"),
+          missing(
+              "notify_(up|down)|quorum_(up|down)|omega",
+              "Starling runs no command when a host starts or stops serving; alert on its metrics"),
           missing(
               "notification_email.*|smtp_.*|no_email_faults",
               "mail is out of scope; alert on Starling's metrics, or send mail from onClaim"),
@@ -74,7 +84,16 @@ final class Leftovers {
           needless(
               "(vrrp_)?(min_)?(garp|gna)_.*|vrrp_min_garp",
               "Starling repeats its announcements on its own schedule"),
-          needless("init_fail", "every check fails until it has passed"),
+          needless("PING_CHECK", "a silent host gets no flows"),
+          needless("inhibit_on_failure", "a host whose check fails keeps its open connections"),
+          needless(
+              "(sh|mh)-fallback|flag-[13]|lthreshold|ha_suspend|nat_mask|ip_family|snmp_name",
+              "it tunes IPVS, which balance does not use"),
+          needless(
+              "bindto|bind_(if|port)|fwmark|warmup|fast_recovery|http_protocol|enable_sni"
+                  + "|delay_(loop|before_retry)|connect_timeout|retry|virtualhost",
+              "it tunes a checker, and no converted check needs it"),
+          needless("init_fail|alpha", "every check fails until it has passed"),
           needless(
               "enable_script_security",
               "Starling refuses commands from a settings file that others can write"),

@@ -38,6 +38,12 @@ final class Report {
     add(kind, directive.place(), directive.label() + text);
   }
 
+  void addAll(Report other) {
+    other.notes.forEach(
+        (kind, section) ->
+            section.forEach((text, places) -> places.forEach(place -> add(kind, place, text))));
+  }
+
   void missing(Directive directive, String text) {
     add(Kind.MISSING, directive, text);
   }

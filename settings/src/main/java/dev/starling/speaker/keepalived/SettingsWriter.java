@@ -25,16 +25,18 @@ final class SettingsWriter {
   private final Cluster cluster;
   private final Report report;
   private final RoutesWriter routes;
+  private final BalanceWriter balance;
   private final List<Host> withoutFile;
   private final StringBuilder out = new StringBuilder();
   private final Set<String> names = new HashSet<>();
   private int unknownIps;
   private int managedIps;
 
-  SettingsWriter(Cluster cluster, Report report) {
+  SettingsWriter(Cluster cluster, List<Directive> roots, Report report) {
     this.cluster = cluster;
     this.report = report;
     this.routes = new RoutesWriter(report);
+    this.balance = new BalanceWriter(cluster, roots, report);
     this.withoutFile = cluster.hosts().stream().filter(host -> !host.hasFile()).toList();
   }
 
@@ -91,12 +93,19 @@ final class SettingsWriter {
         unusedName(Objects.requireNonNullElse(lead.group(), lead.name()), "service", names);
     List<String> lines = new ArrayList<>();
     Set<String> links = linksOf(service.vips());
-    addresses(service, links, lines);
+    String address = addresses(service, links, lines);
     placement(service, lines);
     failback(service, lines);
     ChecksWriter checks = new ChecksWriter(service, withoutFile.isEmpty(), report);
-    lines.addAll(checks.lines(links));
-    lines.addAll(new HooksWriter(service, checks.demotes(), checks.excludes(), report).lines());
+    List<String> elements = new ArrayList<>(checks.lines(links));
+    String conflict =
+        address.equals("link") ? "address: link" : checks.testsOwner() ? "when: owner" : null;
+    var balanced = balance.write(service, new BalanceWriter.Base(conflict, checks.count()));
+    lines.addAll(balanced.lines());
+    elements.addAll(balanced.checks());
+    lines.addAll(ChecksWriter.section(elements));
+    boolean demotes = checks.demotes() || !balanced.checks().isEmpty();
+    lines.addAll(new HooksWriter(service, demotes, checks.excludes(), report).lines());
     String origin =
         service.members().getFirst().instances().stream()
             .map(instance -> instance.name() + " (" + instance.block().place() + ")")
@@ -106,7 +115,8 @@ final class SettingsWriter {
     lines.forEach(line -> out.append("    ").append(line).append('\n'));
   }
 
-  private void addresses(Service service, Set<String> links, List<String> lines) {
+  /** Adds the lines about the IPs, and returns the value of {@code address}. */
+  private String addresses(Service service, Set<String> links, List<String> lines) {
     List<List<Vip>> ips = ips(service);
     boolean ownCards = ips.stream().map(SettingsWriter::linksOf).distinct().count() > 1;
     String address = address(service, ips.size(), ownCards);
@@ -136,6 +146,7 @@ final class SettingsWriter {
     }
     lines.add("address: " + address);
     lines.addAll(routes.lines(service, !address.equals("none")));
+    return address;
   }
 
   private String ip(List<Vip> same, boolean withPrefix) {

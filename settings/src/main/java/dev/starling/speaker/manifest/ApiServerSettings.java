@@ -37,6 +37,11 @@ public record ApiServerSettings(
 
   /** Returns the file. The caller validates it with the settings parser. */
   public String text() {
+    return text(false);
+  }
+
+  /** As {@link #text()}; with {@code balances}, all ready API servers share the connections. */
+  public String text(boolean balances) {
     StringBuilder text = new StringBuilder();
     text.append(
         """
@@ -64,11 +69,15 @@ public record ApiServerSettings(
       text.append("connections: {drain: 5m, reset: true}\n");
     }
     if (hasOwners()) {
-      text.append(keepsConnections ? "# A" : "# Each move breaks open connections, so a");
+      text.append(
+          keepsConnections || balances ? "# A" : "# Each move breaks open connections, so a");
       text.append(" recovered node waits before it takes an IP back.\nfailback: 30s\n");
     }
     text.append("services:\n");
     text.append(service("api-server", ips, apiCheck()));
+    if (balances) {
+      text.append("    balance: {ports: [tcp/%s]}\n".formatted(apiPort));
+    }
     if (ingress != null) {
       String check =
           ingress.check().matches("[0-9]+")

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.Plan;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.address.AddressMode;
+import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.bgp.plan.Advertisement;
 import dev.starling.speaker.core.bgp.plan.BgpPlan;
 import dev.starling.speaker.core.bgp.plan.BgpSettings;
@@ -97,8 +98,11 @@ public final class FilePlan {
     for (ServiceSettings service : config.services()) {
       ConnectionSettings kept = service.connections();
       if (kept.isOn()) {
+        Balance balance =
+            service.balance() == null ? null : new Balance(List.of(service.balance().group()));
         var rule =
-            new ConnectionRule(service.name(), kept.drain(), kept.reset(), /* hasBackend= */ true);
+            new ConnectionRule(
+                service.name(), kept.drain(), kept.reset(), /* hasBackend= */ true, balance);
         service.ips().forEach(ip -> rules.put(ip, rule));
       }
     }

@@ -54,10 +54,12 @@ class SettingsTest {
                     + ClusterBgpConfigTest.FULL
                     + AssignConfigTest.FULL
                     + DeadNodeModeTest.FULL
+                    + BalanceConfigTest.KUBERNETES
                 : ConfigFileTest.FULL
                     + ChecksConfigTest.FULL
                     + PlacementConfigTest.FULL
                     + ConnectionsConfigTest.FULL
+                    + BalanceConfigTest.FULL
                     + RoutesConfigTest.FULL
                     + BackendConfigTest.FULL
                     + BgpConfigTest.FULL

@@ -1,5 +1,6 @@
 package dev.starling.speaker.core;
 
+import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.restart.Grace;
 import java.util.List;
 import java.util.SortedSet;
@@ -98,6 +99,10 @@ public sealed interface Note {
   /** The drain of {@code ips} IPs is over, and {@code connections} were still open. */
   @Internal
   record ConnectionDrainEnded(String ip, int ips, int connections, String reason) implements Note {}
+
+  /** The shares of so many balanced {@code ips} have changed; {@code ip} is the first of them. */
+  @Internal
+  record SharesChanged(String ip, int ips, BalanceStatus status) implements Note {}
 
   /**
    * After repeated {@code failures}, this node must stay healthy for {@code delayMillis} before it

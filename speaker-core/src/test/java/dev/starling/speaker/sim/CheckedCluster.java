@@ -84,7 +84,7 @@ final class CheckedCluster {
         .isEmpty();
   }
 
-  private static void run(long seed, Consumer<CheckedCluster> history) {
+  static void run(long seed, Consumer<CheckedCluster> history) {
     var hosts = new CheckedCluster(seed);
     try {
       history.accept(hosts);

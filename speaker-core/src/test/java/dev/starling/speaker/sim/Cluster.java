@@ -171,7 +171,7 @@ final class Cluster {
     connections.recall(node);
     step(node, new Event.StallConfigured(stallNanos));
     step(node, configuration.change(node, false));
-    link(node, true);
+    links.open(node);
     look(node);
   }
 

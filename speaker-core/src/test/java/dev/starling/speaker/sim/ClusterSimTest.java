@@ -29,6 +29,16 @@ class ClusterSimTest {
         .isEmpty();
   }
 
+  @Test
+  void aUniqueIpWaitsForAnOwnerThatTwoViewsInARowEvict() {
+    assertThatNoException().isThrownBy(() -> Scenarios.run(655646415, _ -> {}));
+  }
+
+  @Test
+  void aClaimJustBeforeAPartitionHealsYieldsToTheLargerGroup() {
+    assertThatNoException().isThrownBy(() -> Scenarios.run(655643731, _ -> {}));
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {906, 1946})
   void anEvictedOwnerDoesNotTakeItsPeersForStalled(long seed) {

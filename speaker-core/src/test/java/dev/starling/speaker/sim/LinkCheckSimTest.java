@@ -19,6 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Links that keep their carrier and fail, judged by whether a client is served. */
 class LinkCheckSimTest {
   private static final int COUNT = Math.max(20, Histories.COUNT / 100);
+
+  /** The seed of a pair whose speakers lose each other, and claim, in the same millisecond. */
+  private static final long SIMULTANEOUS_CLAIMS = 655643723;
+
   private static final long MOVE_MILLIS = 1_000;
   private static final long ISLAND_MILLIS = 4_000;
   private static final long RETURN_MILLIS = 3_000;
@@ -304,18 +308,17 @@ class LinkCheckSimTest {
   }
 
   private static void histories(boolean separate, Consumer<World> history) {
-    assertThat(
-            Histories.firstFailure(
-                COUNT,
-                seed -> {
-                  var world = new World(seed, separate);
-                  try {
-                    history.accept(world);
-                  } catch (AssertionError e) {
-                    throw new AssertionError(e.getMessage() + "\n" + world.cluster.story(), e);
-                  }
-                }))
-        .isEmpty();
+    assertThat(Histories.firstFailure(COUNT, seed -> run(seed, separate, history))).isEmpty();
+    run(SIMULTANEOUS_CLAIMS, separate, history);
+  }
+
+  private static void run(long seed, boolean separate, Consumer<World> history) {
+    var world = new World(seed, separate);
+    try {
+      history.accept(world);
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "\n" + world.cluster.story(), e);
+    }
   }
 
   /** A cluster, with the invariants that are checked after each event. */

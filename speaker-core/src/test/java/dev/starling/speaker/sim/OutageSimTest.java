@@ -3,6 +3,7 @@ package dev.starling.speaker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.membership.HostProbeStatus;
 import dev.starling.membership.View;
 import dev.starling.speaker.core.placement.Preference;
 import dev.starling.speaker.core.stall.StallStatus;
@@ -96,8 +97,14 @@ class OutageSimTest {
     simulate(
         2,
         run -> {
+          boolean probed = run.hostProbe && run.placed.size > 2;
+          // Jitter makes an observer test a kernel again, and meanwhile only the timeout applies.
+          for (int millis = 0; probed && !run.areKernelsTested(); millis++) {
+            assertThat(millis).isLessThan(10_000);
+            run.cluster.runMillis(1);
+          }
           run.cutPower(run.owner);
-          run.cluster.runMillis(run.hostProbe && run.placed.size > 2 ? 110 : 210);
+          run.cluster.runMillis(probed ? 110 : 210);
           run.expectOneMemberLess();
         });
   }
@@ -121,6 +128,8 @@ class OutageSimTest {
   @Test
   void aPauseOfTheSwitchChangesNoView() {
     simulate(2, run -> run.pauseSwitch(550));
+    // Jitter has made the peers late, and the witness has answered, just before the pause.
+    run(655643739, 2, _ -> {}, run -> run.pauseSwitch(550));
   }
 
   /** A busy hypervisor stops the speakers for less time than counts as an outage of their own. */
@@ -244,6 +253,12 @@ class OutageSimTest {
       owner = Integer.parseInt(placed.answering(ip).getFirst().substring(1)) - 1;
       standby = (owner + random.nextInt(1, placed.size)) % placed.size;
       view = Objects.requireNonNull(cluster.nodes.getFirst().view);
+    }
+
+    boolean areKernelsTested() {
+      return cluster.nodes.stream()
+          .map(node -> node.detector.hostProbeStatus().hosts().get(cluster.nodes.get(owner).id))
+          .allMatch(kernel -> kernel == null || kernel == HostProbeStatus.Kernel.ANSWERS);
     }
 
     String ownerName() {

@@ -38,6 +38,8 @@ class PlacementSimTest {
   @Test
   void allMembersAgreeAfterAPartitionHeals() {
     simulate(40, 2, PlacementSimTest::partition);
+    // The holder gets a peer's description of the merged view before that view.
+    PlacedCluster.run(655643754, 2, PlacementSimTest::partition);
   }
 
   @Test

@@ -48,6 +48,20 @@ class RestartSimTest {
   }
 
   @Test
+  void aSpeakerThatJoinsBeforeItsLinkIsOpenKeepsItsIps() {
+    simulate(
+        2,
+        run -> {
+          run.cluster.links.openNanos = 800_000_000L;
+          run.restart(run.victim);
+          run.expectUnmoved(1_000);
+          run.placed.start(run.victim);
+          run.expectUnmoved(3_000);
+          assertThat(run.placed.agreedOwners()).isEqualTo(run.owners);
+        });
+  }
+
+  @Test
   void aNodeThatCrashesBetweenWinningAnIpAndClaimingItGetsNoGraceForIt() {
     simulate(
         2,

@@ -44,6 +44,9 @@ class RingSimTest {
     PlacedCluster.run(32, 2, it -> history.accept(new Run(it, DRAIN)));
     // Two speakers crash 25 ms apart, and the second has no rule that leads to the first.
     PlacedCluster.run(105, 2, it -> history.accept(new Run(it, DRAIN)));
+    // One speaker crashes while another stops.
+    PlacedCluster.run(655_643_745, 2, it -> history.accept(new Run(it, DRAIN)));
+    PlacedCluster.run(655_643_724, 2, it -> history.accept(new Run(it, DRAIN)));
     // A holder that only the file names returns, and the members learn of it one by one.
     PlacedCluster.run(128, 2, it -> history.accept(new Run(it, DRAIN)));
     // The same for a holder that has taken the IP after the others had stored their files.

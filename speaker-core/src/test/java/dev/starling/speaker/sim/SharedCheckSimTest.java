@@ -81,23 +81,28 @@ class SharedCheckSimTest {
   /** The checks of a host without its cable time out, so it notices the outage last. */
   @Test
   void aHostWhoseCableReturnsDuringTheOutageTakesNothing() {
-    CheckedCluster.simulate(
-        80,
-        hosts -> {
-          hosts.failback = Preference.NEVER;
-          hosts.startAll();
-          SimNode away = hosts.cluster.nodes.get(hosts.random.nextInt(hosts.size));
-          hosts.cluster.faults.cut(away.index);
-          hosts.cluster.link(away, false);
-          hosts.setShared(Server.REFUSING);
-          hosts.cluster.runMillis(hosts.random.nextLong(1_500, 4_000));
-          hosts.pinned = hosts.owners();
-          assertThat(hosts.pinned).hasSize(4);
-          hosts.cluster.faults.heal();
-          hosts.cluster.link(away, true);
-          hosts.cluster.runMillis(REST_MILLIS);
-          assertThat(hosts.owners()).isEqualTo(hosts.pinned);
-        });
+    CheckedCluster.simulate(80, SharedCheckSimTest::returnDuringTheOutage);
+  }
+
+  @Test
+  void theReturningHostYieldsToAHolderThatIsNotItsFirstPeer() {
+    CheckedCluster.run(655_643_721, SharedCheckSimTest::returnDuringTheOutage);
+  }
+
+  private static void returnDuringTheOutage(CheckedCluster hosts) {
+    hosts.failback = Preference.NEVER;
+    hosts.startAll();
+    SimNode away = hosts.cluster.nodes.get(hosts.random.nextInt(hosts.size));
+    hosts.cluster.faults.cut(away.index);
+    hosts.cluster.link(away, false);
+    hosts.setShared(Server.REFUSING);
+    hosts.cluster.runMillis(hosts.random.nextLong(1_500, 4_000));
+    hosts.pinned = hosts.owners();
+    assertThat(hosts.pinned).hasSize(4);
+    hosts.cluster.faults.heal();
+    hosts.cluster.link(away, true);
+    hosts.cluster.runMillis(REST_MILLIS);
+    assertThat(hosts.owners()).isEqualTo(hosts.pinned);
   }
 
   @Test

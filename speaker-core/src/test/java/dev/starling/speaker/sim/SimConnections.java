@@ -60,7 +60,11 @@ final class SimConnections {
   /** The longest wait for a change of the rules. */
   long applyNanos = 3_000_000;
 
+  /** Grows whenever a kernel gets other rules or tables. */
+  long revision;
+
   final SimPaths paths;
+  final SimBuckets buckets;
 
   private final Cluster cluster;
   private final Set<Listed> listed = new HashSet<>();
@@ -74,6 +78,7 @@ final class SimConnections {
   SimConnections(Cluster cluster) {
     this.cluster = cluster;
     paths = new SimPaths(cluster, this);
+    buckets = new SimBuckets(cluster, this);
   }
 
   /** Starts the threads of a speaker whose settings keep connections. */
@@ -83,6 +88,17 @@ final class SimConnections {
             new LinkAddress(ServiceIp.of("198.51.100." + (node.index + 1)), 24),
             new LinkAddress(ServiceIp.of("fe80::" + Integer.toHexString(node.index + 1)), 64));
     boolean able = !unable.contains(node.index);
+    Set<ServiceIp> inherited = new HashSet<>(buckets.ips(node.index));
+    Rules old = rules.get(node.index);
+    long leastNanos = KernelReport.Inherited.LIFETIME.toNanos();
+    inherited.removeIf(
+        ip ->
+            old == null
+                || old.untilNanos - cluster.nowNanos() <= leastNanos
+                || !forwards(node.index, ip));
+    if (!inherited.isEmpty()) {
+      report(node, new KernelReport.Inherited(inherited));
+    }
     report(node, new KernelReport.Support(able, able, new TreeMap<>(Map.of(SimNode.LINK, card))));
     if (able) {
       paths.start(node);
@@ -144,6 +160,8 @@ final class SimConnections {
         pending.put(node, forward);
         cluster.timeline.in(1 + random.nextLong(applyNanos), () -> apply(node));
       }
+      case KernelRequest.Divide divide -> buckets.divide(node, divide);
+      case KernelRequest.DeleteClosed(var ips) -> buckets.deleteClosed(node.index, ips);
       case KernelRequest.Watch watch -> watches.put(node, watch);
       case KernelRequest.TestPaths test -> paths.test(node, test);
       case KernelRequest.Replicate replicate -> {
@@ -168,6 +186,8 @@ final class SimConnections {
       case KernelRequest.RemoveTable _ -> {
         pending.remove(node);
         rules.remove(node.index);
+        revision++;
+        buckets.remove(node.index);
       }
       case KernelRequest.KeepAddresses(var seconds) ->
           seconds.forEach(
@@ -188,6 +208,7 @@ final class SimConnections {
               new Rules(
                   request.rules(), cluster.nowNanos() + request.lifetimeSeconds() * SECOND_NANOS));
       if (before == null || !before.hops.equals(request.rules())) {
+        revision++;
         cluster.say(node.name + " forwards " + request.rules());
       }
       cluster.whenAwake(node, () -> report(node, new KernelReport.Applied(request.number())));
@@ -238,9 +259,14 @@ final class SimConnections {
 
   /** Follows a packet of {@code connection} from the host {@code first}, as {@link Hop} says. */
   Fate send(Connection connection, int first) {
-    int ttl = 64;
-    int host = first;
-    boolean arrives = cluster.faults.hearsClient(first);
+    return send(connection, first, 0);
+  }
+
+  /** The same for a connection that hashes to {@code bucket} if its IP is balanced. */
+  Fate send(Connection connection, int first, int bucket) {
+    int host = buckets.hostOf(connection.ip, bucket, first);
+    int ttl = host == first ? 64 : buckets.arrivalTtl(first);
+    boolean arrives = cluster.faults.hearsClient(first) && (host == first || passes(first, host));
     while (arrives && host != connection.host) {
       Hop hop = hopOf(host, connection.ip);
       if (hop == null) {

@@ -16,9 +16,22 @@ final class SimLinks {
   /** How long a configuration takes at most. */
   long delayMaxNanos = DELAY_MAX_NANOS;
 
+  /** How long a new speaker takes to open its capture. */
+  long openNanos;
+
   SimLinks(Cluster cluster, long seed) {
     this.cluster = cluster;
     random = new SplittableRandom(seed);
+  }
+
+  void open(SimNode node) {
+    if (openNanos == 0) {
+      cluster.link(node, true);
+    } else {
+      // The host's kernel uses the link meanwhile.
+      node.linkUp = true;
+      cluster.timeline.in(openNanos, () -> cluster.link(node, true));
+    }
   }
 
   void configure(SimNode node, Effect.ConfigureLinks request) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The setting {@code detection.stallGrace}, with placement, addresses and the restart grace. */
 class StallSimTest {
   private static final long GRACE_MILLIS = 3_000;
+  private static final long RESTART_GRACE_NANOS = 10_000_000_000L;
 
   @Test
   void aStallOfAnyNodeMovesNothingAndNewClientsAreServed() {
@@ -152,12 +153,30 @@ class StallSimTest {
 
   @Test
   void aStalledNodeWhoseServiceLinkFailsLosesItsIps() {
-    simulate(
-        3,
+    Consumer<Run> history =
         run -> {
           run.cluster.pause(run.victim, 2_900);
           run.expectUnmoved(500);
           run.cluster.network.path(run.victim, ServiceNetwork.Path.DEAD);
+          run.expectMovedAfter(250);
+        };
+    simulate(3, history);
+    // The successor gets the view before its own last probe has timed out.
+    PlacedCluster.run(655643728, 3, it -> history.accept(new Run(it)));
+  }
+
+  /** The host of a crashed speaker answers, so the crash looks like a stall after one timeout. */
+  @Test
+  void aCrashedOwnerGetsNoGraceWhenItsViewIsLate() {
+    simulate(
+        2,
+        0,
+        run -> {
+          Cluster cluster = run.cluster;
+          cluster.nodes.forEach(node -> cluster.keepingViews.add(node.index));
+          cluster.kill(run.victim);
+          cluster.runMillis(run.random.nextLong(150, 500));
+          cluster.resumeViews();
           run.expectMovedAfter(250);
         });
   }
@@ -294,10 +313,13 @@ class StallSimTest {
   }
 
   private static void simulate(int sizeMin, Consumer<Run> history) {
+    simulate(sizeMin, RESTART_GRACE_NANOS, history);
+  }
+
+  private static void simulate(int sizeMin, long restartGraceNanos, Consumer<Run> history) {
     int count = Math.max(2, Histories.COUNT / 60);
-    assertThat(
-            Histories.firstFailure(
-                count, seed -> PlacedCluster.run(seed, sizeMin, it -> history.accept(new Run(it)))))
+    Consumer<PlacedCluster> started = it -> history.accept(new Run(it, restartGraceNanos));
+    assertThat(Histories.firstFailure(count, seed -> PlacedCluster.run(seed, sizeMin, started)))
         .isEmpty();
   }
 
@@ -311,11 +333,15 @@ class StallSimTest {
     final int peer;
 
     Run(PlacedCluster placed) {
+      this(placed, RESTART_GRACE_NANOS);
+    }
+
+    Run(PlacedCluster placed, long restartGraceNanos) {
       this.placed = placed;
       cluster = placed.cluster;
       random = placed.random;
       cluster.stallNanos = GRACE_MILLIS * 1_000_000;
-      cluster.graceNanos = 10_000_000_000L;
+      cluster.graceNanos = restartGraceNanos;
       cluster.configuration.unique = random.nextBoolean();
       cluster.configuration.addresses = Map.of("web", AddressMode.OWNER, "lock", AddressMode.OWNER);
       if (random.nextInt(4) == 0) {

@@ -10,20 +10,25 @@ import java.util.TreeSet;
 
 /** What holds before the first fault, and again some time after the last. */
 public final class Calm {
+  /** Some 35 requests, which seldom miss one of four hosts. A miss only delays the calm. */
+  private static final double RECENT_SECONDS = 3.5;
+
   private Calm() {}
 
   /** What is amiss in the newest observations; empty if the cluster is calm. */
   public static Optional<String> flaw(Observations seen) {
     for (String ip : Service.allIps()) {
       Set<String> named = newest(seen.repliesFor(ip));
-      Set<String> reached = newest(seen.requestsTo(ip));
-      if (named.size() != 1 || !named.equals(reached)) {
+      boolean balanced = seen.setup().isBalanced(Service.of(ip));
+      Set<String> reached = balanced ? recent(seen, ip) : newest(seen.requestsTo(ip));
+      Set<String> expected = balanced ? Set.copyOf(seen.setup().hosts()) : named;
+      if (named.size() != 1 || !reached.equals(expected)) {
         return Optional.of(
             "%s answer for %s, and a request reaches %s".formatted(named, ip, reached));
       }
     }
-    Set<String> web = newest(seen.requestsTo(Service.WEB.ips().getFirst()));
-    if (!web.equals(newest(seen.requestsTo(Service.WEB.ips().getLast())))) {
+    Set<String> web = newest(seen.ownersOf(Service.WEB.ips().getFirst()));
+    if (!web.equals(newest(seen.ownersOf(Service.WEB.ips().getLast())))) {
       return Optional.of("the IPs of web are on different hosts");
     }
     Set<String> promoted = newest(PrimaryRules.promoted(seen));
@@ -49,6 +54,20 @@ public final class Calm {
         && setup.failsBack(Service.WEB)
         && (setup.has(Option.NO_DAMPING)
             || new Excuses(seen).failures(setup.prefer().getFirst()) <= 1);
+  }
+
+  /** The hosts that the last requests have reached; empty if one of the requests has failed. */
+  private static Set<String> recent(Observations seen, String ip) {
+    Set<String> hosts = new TreeSet<>();
+    for (Sample request : seen.requestsTo(ip)) {
+      if (request.at() >= seen.end() - RECENT_SECONDS) {
+        if (request.hosts().isEmpty()) {
+          return Set.of();
+        }
+        hosts.addAll(request.hosts());
+      }
+    }
+    return hosts;
   }
 
   private static Set<String> newest(List<Sample> samples) {

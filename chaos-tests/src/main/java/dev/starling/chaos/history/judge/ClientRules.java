@@ -16,6 +16,14 @@ final class ClientRules {
   private static final double OVERLAP_SECONDS = 6;
   private static final double UNIQUE_OVERLAP_SECONDS = 0.7;
 
+  /** A balanced IP sends no new connection to a failed host this long after its fault. */
+  private static final double FAILOVER_SECONDS = 3;
+
+  /**
+   * If the share of one host in four is lost, some request nearly always fails within this time.
+   */
+  private static final double RECURRENCE_SECONDS = 2;
+
   private ClientRules() {}
 
   static List<Finding> check(Observations seen, Excuses excuses) {
@@ -37,11 +45,29 @@ final class ClientRules {
         }
       }
     }
-    if (seen.setup().has(Option.WEB_DRAINS)) {
+    if (seen.setup().isBalanced(Service.WEB)) {
+      Service.WEB.ips().forEach(ip -> found.addAll(lostShares(seen, excuses, ip)));
+    }
+    if (seen.setup().has(Option.WEB_DRAINS) || seen.setup().isBalanced(Service.WEB)) {
       seen.breaks().stream()
           .filter(broken -> !excuses.explains(broken))
           .map(ClientRules::finding)
           .forEach(found::add);
+    }
+    return found;
+  }
+
+  /** Unlike in an outage, the requests that go to the other hosts succeed meanwhile. */
+  private static List<Finding> lostShares(Observations seen, Excuses excuses, String ip) {
+    List<Finding> found = new ArrayList<>();
+    for (Spell lossy : Spell.recurring(seen.requestsTo(ip), Set::isEmpty, RECURRENCE_SECONDS)) {
+      if (lossy.hasPart(
+          FAILOVER_SECONDS,
+          (from, to) ->
+              excuses.couldServe(Service.WEB, from, to) && !excuses.hasChange(from, to))) {
+        String text = "new connections to %s kept failing %s".formatted(ip, lossy.span());
+        found.add(new Finding(Rule.LOST_SHARE, lossy.from(), text));
+      }
     }
     return found;
   }

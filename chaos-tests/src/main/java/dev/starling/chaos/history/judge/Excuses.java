@@ -63,6 +63,12 @@ final class Excuses {
         .anyMatch(host -> of(host, from, to).noneMatch(each -> unfits(each.kind(), service)));
   }
 
+  /** Whether a fault began or ended within the span, and so may have started a failover. */
+  boolean hasChange(double from, double to) {
+    return episodes.stream()
+        .anyMatch(each -> each.touches(from, to) && (each.from() > from || each.to() < to));
+  }
+
   /** Whether a fault of the host itself, at some time in the span, may cost it the service. */
   boolean mayLose(String host, Service service, double from, double to) {
     return of(host, from, to).anyMatch(each -> costs(each, service));

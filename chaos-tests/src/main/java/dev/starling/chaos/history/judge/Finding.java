@@ -14,7 +14,8 @@ public record Finding(Rule rule, double at, String text) {
     NEEDLESS_MOVE,
     NOT_HEALED,
     CRASH,
-    BROKEN_CONNECTION;
+    BROKEN_CONNECTION,
+    LOST_SHARE;
 
     /** Its name in a report. */
     public String words() {

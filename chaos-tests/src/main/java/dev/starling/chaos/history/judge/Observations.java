@@ -1,5 +1,6 @@
 package dev.starling.chaos.history.judge;
 
+import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,11 @@ public record Observations(
   /** The requests to {@code ip}. */
   public List<Sample> requestsTo(String ip) {
     return requests.getOrDefault(ip, List.of());
+  }
+
+  /** Who owned {@code ip}. The requests to a balanced IP do not show that, but the replies do. */
+  public List<Sample> ownersOf(String ip) {
+    return setup.isBalanced(Service.of(ip)) ? repliesFor(ip) : requestsTo(ip);
   }
 
   /** The questions for {@code ip}. */

@@ -7,7 +7,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * A time during which all samples met a condition.
+ * A time during which samples met a condition.
  *
  * @param hosts those of its first sample
  */
@@ -29,6 +29,21 @@ record Spell(double from, double to, Set<String> hosts) {
     }
     if (first != null) {
       spells.add(new Spell(first.at(), samples.getLast().at(), first.hosts()));
+    }
+    return spells;
+  }
+
+  /** Each spell lasts while the condition holds again within {@code gapSeconds}. */
+  static List<Spell> recurring(
+      List<Sample> samples, Predicate<Set<String>> condition, double gapSeconds) {
+    List<Spell> spells = new ArrayList<>();
+    for (Sample sample : samples) {
+      if (condition.test(sample.hosts())) {
+        boolean continues = !spells.isEmpty() && sample.at() - spells.getLast().to <= gapSeconds;
+        Spell start =
+            continues ? spells.removeLast() : new Spell(sample.at(), sample.at(), sample.hosts());
+        spells.add(new Spell(start.from, sample.at(), start.hosts));
+      }
     }
     return spells;
   }

@@ -8,11 +8,15 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Draws a history from a seed. A longer history begins with the steps of a shorter one. */
 public final class RandomHistory {
   /** The usual time from the first fault to the start of the last. */
   public static final int SECONDS = 40;
+
+  /** Every third seed from here on balances. Lower seeds are in tests and in the manual. */
+  private static final int BALANCE_SEEDS_FROM = 1_000_000;
 
   private static final List<Integer> HOST_COUNTS = List.of(2, 2, 3, 3, 3, 4);
   private static final List<Double> PAUSES = List.of(0.1, 0.5, 2.0, 4.0, 7.0, 9.0);
@@ -23,20 +27,25 @@ public final class RandomHistory {
     random = new SplittableRandom(seed);
   }
 
+  /** A random seed from the range in which every setting occurs. */
+  public static long freshSeed() {
+    return ThreadLocalRandom.current().nextInt(BALANCE_SEEDS_FROM, 2 * BALANCE_SEEDS_FROM);
+  }
+
   /** The history of {@code seed} whose pauses add up to at least {@code seconds}. */
   public static History of(long seed, int seconds) {
     RandomHistory draw = new RandomHistory(seed);
-    Setup setup = draw.setup();
+    Setup setup = draw.setup(seed >= BALANCE_SEEDS_FROM && seed % 3 == 0);
     String replay =
         "--histories 1 --seed " + seed + (seconds == SECONDS ? "" : " --seconds " + seconds);
     return new History("seed-" + seed, replay, setup, draw.steps(setup, seconds));
   }
 
-  private Setup setup() {
+  private Setup setup(boolean balanced) {
     int hostCount = pick(HOST_COUNTS);
     Set<Option> options = EnumSet.noneOf(Option.class);
     for (Option option : Option.values()) {
-      if (random.nextDouble() < share(option)) {
+      if (option == Option.WEB_BALANCED ? balanced : random.nextDouble() < share(option)) {
         options.add(option);
       }
     }
@@ -59,6 +68,7 @@ public final class RandomHistory {
       case HOST_PROBE, NO_DAMPING, WEB_ON_HEALTHY -> 0.3;
       case EVEN_SPREAD, SHARED_CHECK, DB_UNIQUE, DB_EXCLUDES -> 0.5;
       case WEB_DRAINS, WEB_RESETS -> 0.7;
+      case WEB_BALANCED -> throw new IllegalArgumentException("a draw would change every history");
     };
   }
 

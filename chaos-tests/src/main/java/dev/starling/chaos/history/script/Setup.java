@@ -36,7 +36,9 @@ public record Setup(
     WEB_RESETS,
     DB_UNIQUE,
     /** The database's check has {@code onFailure: exclude}. */
-    DB_EXCLUDES
+    DB_EXCLUDES,
+    /** All hosts serve the web service, which implies a drain time. */
+    WEB_BALANCED
   }
 
   /** Copies the collections. */
@@ -80,6 +82,11 @@ public record Setup(
   /** Whether the service's IPs may return to a host that has recovered. */
   public boolean failsBack(Service service) {
     return !failback(service).equals(NEVER);
+  }
+
+  /** Whether a request to the service may reach any host, and not only the owner. */
+  public boolean isBalanced(Service service) {
+    return service == Service.WEB && has(Option.WEB_BALANCED);
   }
 
   /** Whether only a majority may serve the service. */

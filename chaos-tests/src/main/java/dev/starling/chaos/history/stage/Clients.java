@@ -4,7 +4,7 @@ import dev.starling.chaos.history.judge.Break;
 import dev.starling.chaos.history.judge.Sample;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.netns.Namespace;
-import java.io.EOFException;
+import dev.starling.chaos.observe.TcpEchoServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +27,6 @@ final class Clients implements AutoCloseable {
   private static final Duration CONNECTION_PAUSE = Duration.ofSeconds(4);
   private static final Duration BYTE_PAUSE = Duration.ofMillis(200);
   private static final int SILENCE_LIMIT_MILLIS = 15_000;
-  private static final int NAME_LIMIT = 16;
 
   private record Request(long nanos, Set<String> hosts) {}
 
@@ -48,11 +47,15 @@ final class Clients implements AutoCloseable {
     }
   }
 
-  /** From now on opens a long connection to each IP of the web service every few seconds. */
-  void keepConnecting() {
+  /** From now on opens {@code count} long connections to each web IP every few seconds. */
+  void keepConnecting(int count) {
     repeat(
         CONNECTION_PAUSE,
-        () -> Service.WEB.ips().forEach(ip -> namespace.start("connection", () -> converse(ip))));
+        () -> {
+          for (int i = 0; i < count; i++) {
+            Service.WEB.ips().forEach(ip -> namespace.start("connection", () -> converse(ip)));
+          }
+        });
   }
 
   /** The requests since the moment 0, for each IP. */
@@ -108,8 +111,7 @@ final class Clients implements AutoCloseable {
       host = connect(socket, ip);
       socket.setSoTimeout(SILENCE_LIMIT_MILLIS);
       while (open) {
-        socket.getOutputStream().write('x');
-        read(socket);
+        TcpEchoServer.exchange(socket);
         LockSupport.parkNanos(BYTE_PAUSE.toNanos());
       }
     } catch (IOException _) {
@@ -125,20 +127,6 @@ final class Clients implements AutoCloseable {
         new InetSocketAddress(InetAddress.ofLiteral(ip), Service.of(ip).port()),
         REQUEST_LIMIT_MILLIS);
     socket.setSoTimeout(REQUEST_LIMIT_MILLIS);
-    StringBuilder name = new StringBuilder();
-    for (char next = read(socket);
-        next != '\n' && name.length() < NAME_LIMIT;
-        next = read(socket)) {
-      name.append(next);
-    }
-    return name.toString();
-  }
-
-  private static char read(Socket socket) throws IOException {
-    int next = socket.getInputStream().read();
-    if (next < 0) {
-      throw new EOFException();
-    }
-    return (char) next;
+    return TcpEchoServer.readName(socket);
   }
 }

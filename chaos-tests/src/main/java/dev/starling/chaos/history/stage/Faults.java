@@ -6,6 +6,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerFiles;
+import dev.starling.chaos.observe.TcpEchoServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -95,7 +96,7 @@ public final class Faults {
     hold(() -> host.endSpeaker(signal), time, host::startSpeaker);
   }
 
-  private static void stopServer(Server server, Duration time) {
+  private static void stopServer(TcpEchoServer server, Duration time) {
     hold(server::stop, time, server::start);
   }
 

@@ -8,13 +8,11 @@ import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.nodes.Pages;
 import dev.starling.chaos.nodes.Speaker;
 import dev.starling.chaos.nodes.SpeakerFiles;
+import dev.starling.chaos.observe.TcpEchoServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,9 +27,6 @@ import java.util.stream.Stream;
 /** One host: its applications, and its speaker with the environment of the packaged unit. */
 final class Host implements AutoCloseable {
   private static final ObjectMapper MAPPER = new ObjectMapper();
-  private static final int HTTP_PORT = 7473;
-  private static final int HTTP_LIMIT_MILLIS = 3_000;
-  private static final int PAGE_LIMIT_BYTES = 1 << 20;
   private static final Duration EXIT_LIMIT = Duration.ofSeconds(20);
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(45);
   private static final Duration UNDRAIN_LIMIT = Duration.ofSeconds(20);
@@ -41,7 +36,7 @@ final class Host implements AutoCloseable {
   private final Path launcher;
   private final Path state;
   private final Path control;
-  private final Map<Service, Server> servers = new EnumMap<>(Service.class);
+  private final Map<Service, TcpEchoServer> servers = new EnumMap<>(Service.class);
   private final Speaker speaker;
 
   /** Starts the applications and the speaker. */
@@ -52,7 +47,7 @@ final class Host implements AutoCloseable {
     this.state = privateFolder(files.scratch(name).resolveSibling("state"));
     this.control = privateFolder(files.scratch(name).resolveSibling("control"));
     for (Service service : Service.values()) {
-      servers.put(service, new Server(namespace, name, service.port()));
+      servers.put(service, new TcpEchoServer(namespace, name, service.port()));
     }
     startServers();
     Map<String, String> environment =
@@ -67,12 +62,12 @@ final class Host implements AutoCloseable {
     return speaker;
   }
 
-  Server server(Service service) {
+  TcpEchoServer server(Service service) {
     return Objects.requireNonNull(servers.get(service));
   }
 
   void startServers() {
-    servers.values().forEach(Server::start);
+    servers.values().forEach(TcpEchoServer::start);
   }
 
   /** Sends the signal, and waits for the speaker's end. */
@@ -88,13 +83,13 @@ final class Host implements AutoCloseable {
         SETTLE_LIMIT,
         () -> {
           speaker.checkAlive();
-          return get("/readyz").startsWith("ok");
+          return Pages.get(namespace, "/readyz").startsWith("ok");
         });
   }
 
   /** Ends the applications, and removes what a speaker leaves that does not outlast a reboot. */
   void forgetAsInAReboot() {
-    servers.values().forEach(Server::stop);
+    servers.values().forEach(TcpEchoServer::stop);
     nft("flush ruleset\n");
     namespace.ip("addr flush dev lo scope global\nneigh flush all\n");
     try (Stream<Path> sockets = Files.list(control)) {
@@ -132,7 +127,7 @@ final class Host implements AutoCloseable {
   Optional<String> complaint() {
     JsonNode verdict;
     try {
-      verdict = MAPPER.readTree(get("/api/cluster")).path("verdict");
+      verdict = MAPPER.readTree(Pages.get(namespace, "/api/cluster")).path("verdict");
     } catch (IOException _) {
       verdict = MissingNode.getInstance();
     }
@@ -156,7 +151,7 @@ final class Host implements AutoCloseable {
   @Override
   public void close() {
     speaker.retire();
-    servers.values().forEach(Server::stop);
+    servers.values().forEach(TcpEchoServer::stop);
   }
 
   private void operate(String command, String timeout) {
@@ -173,26 +168,6 @@ final class Host implements AutoCloseable {
     } catch (LabException _) {
       // Both commands may refuse or time out during another fault. The judge sees the result.
     }
-  }
-
-  /** The body of a page; empty if the speaker does not answer. */
-  private String get(String path) {
-    return namespace.call(
-        () -> {
-          try (Socket socket = new Socket()) {
-            socket.setSoTimeout(HTTP_LIMIT_MILLIS);
-            socket.connect(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), HTTP_PORT),
-                HTTP_LIMIT_MILLIS);
-            String request = "GET " + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n";
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            byte[] bytes = socket.getInputStream().readNBytes(PAGE_LIMIT_BYTES);
-            String answer = new String(bytes, StandardCharsets.UTF_8);
-            return answer.substring(Math.max(0, answer.indexOf("\r\n\r\n"))).strip();
-          } catch (IOException _) {
-            return "";
-          }
-        });
   }
 
   private static Path privateFolder(Path folder) {

@@ -20,20 +20,33 @@ public final class HostSettings {
 
   private static final String EXTRA_IP = "10.77.0.106";
   private static final String DAMPING = "failbackDamping";
+  private static final String BALANCE = "balance";
   private static final String OFF = "false";
+  private static final Plan PAIR = Plan.of(2);
 
   private HostSettings() {}
 
   /** Whether the build has the setting that turns damping off. Writes files into {@code folder}. */
   public static boolean knowsDamping(Path launcher, Path folder) {
-    Plan plan = Plan.of(2);
-    SpeakerSettings settings = SpeakerSettings.standard(plan).with(DAMPING, OFF);
-    Path file = new SpeakerFiles(folder, plan, settings).configuration(plan.firstOwner());
+    return knows(launcher, folder, DAMPING, SpeakerSettings.standard(PAIR).with(DAMPING, OFF));
+  }
+
+  /** Whether the build has the setting {@code balance}. Writes files into {@code folder}. */
+  public static boolean knowsBalance(Path launcher, Path folder) {
+    SpeakerSettings settings =
+        SpeakerSettings.standard(PAIR)
+            .withoutServices()
+            .withService(Service.WEB.word(), Service.WEB.ips(), BALANCE + ": true");
+    return knows(launcher, folder, BALANCE, settings);
+  }
+
+  private static boolean knows(Path launcher, Path folder, String name, SpeakerSettings settings) {
+    Path file = new SpeakerFiles(folder, PAIR, settings).configuration(PAIR.firstOwner());
     try {
       Command.run(List.of(launcher.toString(), "check", file.toString()));
       return true;
     } catch (LabException refused) {
-      return !String.valueOf(refused.getMessage()).contains(DAMPING);
+      return !String.valueOf(refused.getMessage()).contains(name);
     }
   }
 
@@ -61,14 +74,15 @@ public final class HostSettings {
 
   private static String web(Setup setup) {
     String connections = ", connections: {drain: 5m, reset: " + setup.has(Option.WEB_RESETS) + "}";
-    return "together: true, address: %s, prefer: %s, failback: %s, checks: [{tcp: %s}%s]%s"
+    return "together: true, address: %s, prefer: %s, failback: %s, checks: [{tcp: %s}%s]%s%s"
         .formatted(
             setup.has(Option.WEB_ON_HEALTHY) ? "healthy" : "owner",
             setup.prefer(),
             setup.webFailback(),
             Service.WEB.port(),
             sharedCheck(setup),
-            setup.has(Option.WEB_DRAINS) ? connections : "");
+            setup.has(Option.WEB_DRAINS) ? connections : "",
+            setup.isBalanced(Service.WEB) ? ", " + BALANCE + ": true" : "");
   }
 
   private static String db(Setup setup, String command) {

@@ -10,6 +10,7 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Question;
+import dev.starling.chaos.observe.TcpEchoServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -35,7 +36,7 @@ public final class Stage implements AutoCloseable {
   private final Network network;
   private final CommandLog commands;
   private final SpeakerFiles files;
-  private final Server shared;
+  private final TcpEchoServer shared;
   private final Asker asker;
   private final Clients clients;
   private final Map<String, Host> hosts = new TreeMap<>();
@@ -60,7 +61,7 @@ public final class Stage implements AutoCloseable {
     closers.push(network::remove);
     try {
       network.attach(ROUTER, ROUTER_NUMBER);
-      this.shared = new Server(network.client(), "shared", HostSettings.SHARED_PORT);
+      this.shared = new TcpEchoServer(network.client(), "shared", HostSettings.SHARED_PORT);
       shared.start();
       closers.push(shared::stop);
       this.asker =
@@ -89,7 +90,7 @@ public final class Stage implements AutoCloseable {
 
   /** Starts the long connections. */
   public void keepConnecting() {
-    clients.keepConnecting();
+    clients.keepConnecting(setup.isBalanced(Service.WEB) ? setup.hostCount() : 1);
   }
 
   /** Asks every host for its verdict; returns those that are not healthy. */
@@ -149,7 +150,7 @@ public final class Stage implements AutoCloseable {
     return commands;
   }
 
-  Server shared() {
+  TcpEchoServer shared() {
     return shared;
   }
 

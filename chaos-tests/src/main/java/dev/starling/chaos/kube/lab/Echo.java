@@ -21,7 +21,12 @@ public final class Echo {
   /** Sends every byte of a TCP connection back. */
   public static final int STREAM_PORT = 7778;
 
-  private static final int PORT = 7777;
+  /** Like {@link #STREAM_PORT}, after a line with the name, the Pod and the client's address. */
+  public static final int GREETING_PORT = 7779;
+
+  /** Answers each datagram and each connection with the name. */
+  static final int PORT = 7777;
+
   private static final int DATAGRAM_BYTES = 128;
   private static final AtomicInteger STREAMS = new AtomicInteger();
 
@@ -32,6 +37,7 @@ public final class Echo {
     byte[] name = arguments[0].getBytes(StandardCharsets.UTF_8);
     DatagramChannel datagrams = DatagramChannel.open().bind(new InetSocketAddress(PORT));
     serveStreams(new ServerSocket(STREAM_PORT, 256));
+    serve(new ServerSocket(GREETING_PORT, 256), arguments[0] + " " + System.getenv("HOSTNAME"));
     ServerSocket connections = new ServerSocket(PORT);
     Thread.ofPlatform().start(() -> tell(connections, name));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> finishStreams(connections)));
@@ -50,6 +56,10 @@ public final class Echo {
 
   /** Echoes each connection of {@code server} in the background, until it is closed. */
   public static void serveStreams(ServerSocket server) {
+    serve(server, "");
+  }
+
+  private static void serve(ServerSocket server, String greeting) {
     Thread.ofPlatform()
         .daemon()
         .start(
@@ -57,7 +67,7 @@ public final class Echo {
               while (!server.isClosed()) {
                 try {
                   Socket client = server.accept();
-                  Thread.ofVirtual().start(() -> echo(client));
+                  Thread.ofVirtual().start(() -> echo(client, greeting));
                 } catch (IOException e) {
                   // Closed, or this client has gone.
                 }
@@ -77,9 +87,13 @@ public final class Echo {
     }
   }
 
-  private static void echo(Socket client) {
+  private static void echo(Socket client, String greeting) {
     STREAMS.incrementAndGet();
     try (client) {
+      if (!greeting.isEmpty()) {
+        String line = greeting + " " + client.getInetAddress().getHostAddress() + "\n";
+        client.getOutputStream().write(line.getBytes(StandardCharsets.UTF_8));
+      }
       for (int next; (next = client.getInputStream().read()) >= 0; ) {
         client.getOutputStream().write(next);
       }

@@ -30,7 +30,10 @@ final class Workload {
         externalTrafficPolicy: Local
         ipFamilyPolicy: RequireDualStack
         selector: {app: echo}
-        ports: [{name: datagrams, port: 7777, protocol: UDP}, {name: streams, port: 7778}]
+        ports:
+          - {name: datagrams, port: 7777, protocol: UDP}
+          - {name: streams, port: 7778}
+          - {name: greetings, port: 7779}
       """;
 
   /** The Service {@link #BALANCED}. */
@@ -115,6 +118,26 @@ final class Workload {
         .collect(Collectors.joining(",", "{\"status\":{\"loadBalancer\":{\"ingress\":[", "]}}}"));
   }
 
+  /** More Pods of the echo on a node. They outlive their deletion while they have connections. */
+  static String morePods(String node, int count) {
+    return """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: echo-%1$s, namespace: default}
+        spec:
+          replicas: %2$s
+          strategy: {rollingUpdate: {maxSurge: %2$s, maxUnavailable: 0}}
+          selector: {matchLabels: {app: echo, node: %1$s}}
+          template:
+            metadata: {labels: {app: echo, node: %1$s}}
+            spec:
+              nodeName: %1$s
+              terminationGracePeriodSeconds: 300
+        """
+            .formatted(node, count)
+        + containers("100m");
+  }
+
   private static String daemonSet() {
     return """
         apiVersion: apps/v1
@@ -126,6 +149,13 @@ final class Workload {
             metadata: {labels: {app: echo}}
             spec:
               terminationGracePeriodSeconds: 0
+        """
+        + containers("250m");
+  }
+
+  /** The rest of a Pod template, indented to follow its other fields. */
+  private static String containers(String cpu) {
+    return """
               containers:
                 - name: echo
                   # The speaker's image has a Java; it is on the nodes already.
@@ -135,13 +165,13 @@ final class Workload {
                   args: [-XX:-UsePerfData, -cp, /echo, %s, $(NODE)]
                   env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
                   # Without a request the Pod gets almost no CPU time on a busy node.
-                  resources: {requests: {cpu: 250m}}
+                  resources: {requests: {cpu: %s}}
                   readinessProbe: {tcpSocket: {port: 7777}, periodSeconds: 1}
                   volumeMounts: [{name: echo, mountPath: /echo}]
               volumes:
                 - name: echo
                   configMap: {name: echo, items: [{key: class, path: %s}]}
         """
-        .formatted(Echo.class.getName(), ECHO_PATH);
+        .formatted(Echo.class.getName(), cpu, ECHO_PATH);
   }
 }

@@ -35,7 +35,29 @@ final class MadeUp {
       requests.put(ip, samples);
       replies.put(ip, samples);
     }
+    if (setup.isBalanced(Service.WEB)) {
+      share(0, SECONDS, setup.hosts());
+    }
     claim(-5, "n1");
+  }
+
+  /** The requests to the web service go to these hosts in turn; an empty name loses its share. */
+  MadeUp share(double from, double to, List<String> hosts) {
+    for (String ip : Service.WEB.ips()) {
+      List<Sample> samples = new ArrayList<>(requests.getOrDefault(ip, List.of()));
+      for (int i = (int) (from * SAMPLES_A_SECOND); i < to * SAMPLES_A_SECOND; i++) {
+        String host = hosts.get(i % hosts.size());
+        samples.set(i, new Sample(samples.get(i).at(), host.isEmpty() ? Set.of() : Set.of(host)));
+      }
+      requests.put(ip, samples);
+    }
+    return this;
+  }
+
+  /** From then on the host answers for the service, whichever host gets the requests. */
+  MadeUp answer(Service service, double at, String host) {
+    change(replies, service, at, SECONDS, host);
+    return this;
   }
 
   MadeUp fault(Kind kind, String host, double from, double to) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.history.script.Setup.Option;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RandomHistoryTest {
@@ -24,8 +26,29 @@ class RandomHistoryTest {
   void everyFaultAndEveryOptionOccurs() {
     assertThat(many.stream().flatMap(each -> each.steps().stream()).map(Step::kind))
         .contains(Kind.values());
-    assertThat(many.stream().flatMap(each -> each.setup().options().stream()))
+    long fresh = RandomHistory.freshSeed();
+    Stream<History> three =
+        LongStream.range(fresh, fresh + 3).mapToObj(seed -> RandomHistory.of(seed, 40));
+    assertThat(Stream.concat(many.stream(), three).flatMap(each -> each.setup().options().stream()))
         .contains(Option.values());
+  }
+
+  @Test
+  void theSeedsOfTheSystemTestKeepTheirHistories() {
+    assertThat(outline(10))
+        .isEqualTo("[HOST_PROBE, DB_EXCLUDES] stall:n2 crash:n2 port:n1 switch:all db:n1");
+    assertThat(outline(12))
+        .isEqualTo(
+            "[HOST_PROBE, WEB_ON_HEALTHY, WEB_DRAINS, DB_UNIQUE, DB_EXCLUDES] switch:all"
+                + " datagrams:n1 keys:all switch:all cable:n2 edit:all firewall:n2");
+  }
+
+  private static String outline(long seed) {
+    History history = RandomHistory.of(seed, 12);
+    return history.setup().options().stream().sorted().toList()
+        + history.steps().stream()
+            .map(step -> " " + step.kind().word() + ":" + step.target())
+            .collect(Collectors.joining());
   }
 
   @Test

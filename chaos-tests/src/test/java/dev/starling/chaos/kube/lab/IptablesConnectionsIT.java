@@ -15,14 +15,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The defaults of the component {@code connections}, with kube-proxy in mode iptables. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class IptablesConnectionsIT {
   private @Nullable KubeLab started;
 
@@ -76,5 +80,11 @@ class IptablesConnectionsIT {
   @Test
   void waitingClientsAreWokenAfterAPowerCut() {
     new KeptConnections(lab).areResetAfterAPowerCut();
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void allPodsOfABalancedServiceShareItsConnections() {
+    new BalancedPods(lab).shareTheConnectionsAndKeepThemThroughPlannedWorkAndAPowerCut();
   }
 }

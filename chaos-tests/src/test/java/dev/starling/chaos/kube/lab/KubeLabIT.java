@@ -66,6 +66,9 @@ class KubeLabIT {
     lab.installation().addSetting("connections: off");
     lab.install();
     lab.deployEcho();
+    // The assignment is timed, so the speakers must not wait for CPU time.
+    lab.cluster().favourPods();
+    lab.awaitWarmUp();
     assigned = lab.assign();
     lab.awaitSteadyAnew();
   }
@@ -154,7 +157,7 @@ class KubeLabIT {
 
   /** Runs late: a second power cut delays the failback, which the first one measures. */
   @Test
-  @Order(Integer.MAX_VALUE - 1)
+  @Order(Integer.MAX_VALUE - 2)
   void waitingClientsAreWokenAfterAPowerCut() {
     new KeptConnections(lab).annotated(KeptConnections::areResetAfterAPowerCut);
   }
@@ -171,7 +174,7 @@ class KubeLabIT {
 
   @Test
   @Tag("long")
-  @Order(Integer.MAX_VALUE)
+  @Order(Integer.MAX_VALUE - 1)
   void aRolloutMovesNoIpAndBreaksNoConnectionThoughTheKeyChanges() {
     List<String> before = keys();
     String key = lab.installation().newKey();
@@ -214,6 +217,12 @@ class KubeLabIT {
       lab.installation().awaitRollout();
       lab.awaitSteadyAnew();
     }
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void allPodsOfABalancedServiceShareItsConnections() {
+    new BalancedPods(lab).shareTheConnectionsAndKeepThemThroughPlannedWorkAndAPowerCut();
   }
 
   private List<String> keys() {

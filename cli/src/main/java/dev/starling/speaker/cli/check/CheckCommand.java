@@ -109,6 +109,7 @@ public final class CheckCommand implements Command {
       return ExitCode.USAGE;
     }
     console.out().println(name + ": good: " + summary(config));
+    BalanceSummary.lines(config).forEach(console.out()::println);
     ConnectionSummary.lines(config).forEach(console.out()::println);
     ServiceRouteSummary.lines(config).forEach(console.out()::println);
     AssignSummary.lines(config).forEach(console.out()::println);
@@ -122,6 +123,7 @@ public final class CheckCommand implements Command {
     warnings.addAll(ProgramAudit.warnings(config));
     warnings.addAll(CheckWarnings.about(file, config));
     warnings.addAll(AddressWarnings.about(config));
+    warnings.addAll(BalanceSummary.warnings(config));
     warnings.addAll(ServiceRouteSummary.warnings(config));
     warnings.addAll(RoutingWarnings.about(config));
     AssignReview.warnings(config).forEach(warning -> warnings.add(warning.toString()));

@@ -37,7 +37,7 @@ final class ConnectionAudit {
   /** Has the node test its paths, and returns why the move would break connections. */
   List<String> begin(ClusterStatus cluster, Forecast forecast) {
     NodeState node = NodeState.in(cluster, client, request.node());
-    boolean moves = node.entry().owned() > 0 || node.routes() > 0;
+    boolean moves = node.hasClients();
     if (moves ? node.entry().drainCoverage() == null : node.entry().connections() == null) {
       return List.of();
     }

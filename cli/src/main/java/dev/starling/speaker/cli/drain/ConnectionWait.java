@@ -54,7 +54,7 @@ final class ConnectionWait {
       return Optional.empty();
     }
     NodeState node = atStart();
-    if (node.entry().owned() == 0 && node.routes() == 0) {
+    if (!node.hasClients()) {
       return Optional.empty();
     }
     if (node.lacksReport()) {

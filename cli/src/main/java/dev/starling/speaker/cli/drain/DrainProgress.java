@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Judges how far a move is, from the cluster before the change and the cluster now. */
 final class DrainProgress {
@@ -17,7 +18,11 @@ final class DrainProgress {
    *
    * @param held the IPs that the node owns or routes
    */
-  record Observation(NodeState node, Set<String> held, Map<String, Placement> ips) {}
+  record Observation(NodeState node, Set<String> held, Map<String, Placement> ips) {
+    long countOf(Predicate<Placement> test) {
+      return ips.values().stream().filter(test).count();
+    }
+  }
 
   private final DrainRequest request;
   private final String name;
@@ -72,15 +77,24 @@ final class DrainProgress {
     } else if (others > 0) {
       notes.add("Already before this command, no node announced " + count(others, "IP") + ".");
     }
+    long shares = now.countOf(ip -> !ip.problem() && wasShared(ip));
     String summary =
-        before.node.isDraining() && moves.isEmpty()
+        before.node.isDraining() && moves.isEmpty() && shares == 0
             ? name + " was already drained."
             : name + " is drained: " + count(moves.size(), "IP") + " moved" + losses(lost) + ".";
+    if (shares > 0) {
+      summary += " Its share of " + count(shares, "balanced IP") + " has moved to other nodes.";
+    }
     return new DrainResult(Outcome.DONE, summary, moves, lost, lost.size(), notes);
   }
 
   private static String losses(List<Lost> lost) {
     return lost.isEmpty() ? "" : ", " + lost.size() + " lost";
+  }
+
+  private boolean wasShared(Placement ip) {
+    Placement was = before.ips.get(ip.ip());
+    return was != null && was.shared();
   }
 
   private boolean wasAnnounced(Placement ip) {
@@ -104,6 +118,10 @@ final class DrainProgress {
     }
     if (node.routes() > 0) {
       return name + " still announces " + count(node.routes(), "route");
+    }
+    long shares = now.countOf(Placement::shared);
+    if (shares > 0) {
+      return name + " still has a share of " + count(shares, "balanced IP");
     }
     return lost > acceptedLosses ? "no node has taken over " + count(lost, "IP") : "";
   }
@@ -141,6 +159,18 @@ final class DrainProgress {
         before.node.isDraining() || !moves.isEmpty()
             ? name + " is back in service: " + count(moves.size(), "IP") + " returned."
             : name + " was not drained.";
+    long shares = now.countOf(Placement::shared);
+    if (shares > 0) {
+      summary += " It has a share of " + count(shares, "balanced IP") + ".";
+    }
+    long missing = now.countOf(ip -> !ip.leftOut().isEmpty());
+    if (missing > 0) {
+      notes.add(
+          name
+              + " gets no flows of "
+              + count(missing, "balanced IP")
+              + ". 'starling why IP' gives the reason.");
+    }
     return new DrainResult(Outcome.DONE, summary, moves, List.of(), 0, notes);
   }
 
@@ -158,6 +188,10 @@ final class DrainProgress {
             .count();
     if (silent > 0) {
       return name + " does not yet announce " + count(silent, "IP");
+    }
+    long joining = now.countOf(Placement::awaitsShare);
+    if (joining > 0) {
+      return name + " does not yet offer to serve " + count(joining, "balanced IP");
     }
     return node.agreesOnOwned() ? "" : "the nodes do not yet agree on the owners";
   }

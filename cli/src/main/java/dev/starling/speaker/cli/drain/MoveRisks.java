@@ -36,10 +36,13 @@ final class MoveRisks {
         .filter(it -> it.after() > it.before())
         .forEach(it -> successors.add(it.node()));
     for (ClusterStatus.Node each : cluster.nodes()) {
-      boolean routes = node.routes() > 0 && new NodeState(each, false).routes() > 0;
+      var other = new NodeState(each, false);
+      boolean routes = node.routes() > 0 && other.routes() > 0;
+      // The packets of a balanced IP enter at its owner or a route, and pass the whole ring.
+      boolean ring = node.hasShare() && other.hasClients();
       // A node that has lost its IPs already does not know which node has got them.
-      boolean heir = node.entry().connections() != null && each.owned() > 0;
-      if (each.member() && (routes || heir || each.connections() != null)) {
+      boolean heir = node.entry().connections() != null && (each.owned() > 0 || other.hasShare());
+      if (each.member() && (routes || ring || heir || each.connections() != null)) {
         successors.add(each.name());
       }
     }

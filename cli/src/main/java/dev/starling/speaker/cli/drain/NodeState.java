@@ -54,6 +54,16 @@ record NodeState(ClusterStatus.Node entry, boolean evenSpread) {
     return entry.report() == null || report().owned() == entry.owned();
   }
 
+  /** Whether the node gets new flows of a balanced IP, which it need not own. */
+  boolean hasShare() {
+    return Objects.requireNonNullElse(entry.balancedIps(), 0) > 0;
+  }
+
+  /** Whether clients reach the node, so that a drain has something to move. */
+  boolean hasClients() {
+    return entry.owned() > 0 || routes() > 0 || hasShare();
+  }
+
   long routes() {
     return bgp().routes();
   }

@@ -2,6 +2,8 @@ package dev.starling.speaker.cli.drain;
 
 import dev.starling.speaker.cli.client.SpeakerClient;
 import dev.starling.speaker.status.cluster.IpPage;
+import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.BalancedIp;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,8 @@ import java.util.Objects;
  * @param routedBy the first few of the nodes that announce a route
  * @param problem whether no node announces the IP
  * @param awaitsFailback whether the node of the request would own it but for its failback time
+ * @param shared whether that node has a share of the IP
+ * @param leftOut the code of the reason why it has none; empty unless it should have one
  */
 record Placement(
     String ip,
@@ -21,7 +25,9 @@ record Placement(
     String owner,
     List<String> routedBy,
     boolean problem,
-    boolean awaitsFailback) {
+    boolean awaitsFailback,
+    boolean shared,
+    String leftOut) {
   private static final int PAGE = IpPage.LIMIT_MAX;
   private static final int MAX_PAGES = 400;
 
@@ -49,13 +55,25 @@ record Placement(
   }
 
   private static Placement of(IpPage.Ip ip, String node) {
+    BalancedIp shares = ip.balance() == null ? Json.empty(BalancedIp.class) : ip.balance().shares();
     return new Placement(
         ip.ip(),
         ip.service(),
         Objects.requireNonNullElse(ip.owner(), ""),
         ip.routedBy(),
         ip.problem(),
-        ip.excluded().contains(new IpPage.Exclusion(node, "FAILBACK")));
+        ip.excluded().contains(new IpPage.Exclusion(node, "FAILBACK")),
+        shares.isServedBy(node),
+        shares.leftOut().stream()
+            .filter(it -> it.node().equals(node))
+            .map(BalancedIp.LeftOut::code)
+            .findFirst()
+            .orElse(""));
+  }
+
+  /** Whether the node of the request is about to get its share. */
+  boolean awaitsShare() {
+    return leftOut.equals("DRAINING") || leftOut.equals("NOT_OFFERED");
   }
 
   /** Returns the owner, or else the nodes with a route. */

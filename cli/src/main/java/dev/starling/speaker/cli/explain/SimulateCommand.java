@@ -8,6 +8,7 @@ import dev.starling.speaker.cli.client.SpeakerOption;
 import dev.starling.speaker.cli.status.Table;
 import dev.starling.speaker.status.cluster.Forecast;
 import dev.starling.speaker.status.cluster.Simulation;
+import dev.starling.speaker.status.node.BalancedIp;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -121,6 +122,7 @@ public final class SimulateCommand implements Command {
         result.moves(),
         result.moveCount(),
         Forecast.Change::to);
+    shares(result, out);
     List<Forecast.Owner> changed =
         result.owners().stream().filter(node -> node.before() != node.after()).toList();
     if (!changed.isEmpty()) {
@@ -136,6 +138,26 @@ public final class SimulateCommand implements Command {
     }
   }
 
+  private static void shares(Forecast result, PrintWriter out) {
+    if (result.shares().isEmpty()) {
+      return;
+    }
+    Table table = new Table("BALANCED IP", "SERVICE", "SHARES NOW", "SHARES THEN");
+    for (Forecast.ShareChange ip : result.shares()) {
+      for (int i = 0; i < Math.min(ip.before().size(), ip.after().size()); i++) {
+        BalancedIp.Group now = ip.before().get(i);
+        table.row(ip.ip(), now.service(), now.text(), ip.after().get(i).text());
+      }
+    }
+    out.println();
+    table.print(out);
+    int listed = result.shares().size();
+    int more = Objects.requireNonNullElse(result.shareCount(), 0) - listed;
+    if (more > 0) {
+      out.println("and " + more + " more" + (listed <= ROWS_DEFAULT ? "; see --all" : ""));
+    }
+  }
+
   private static String counts(Forecast result) {
     long lost = result.lostCount();
     String text =
@@ -147,6 +169,10 @@ public final class SimulateCommand implements Command {
       text += ", " + result.fewerRoutesCount() + " would have fewer routes";
     }
     text += ", " + result.unchangedCount() + " would stay";
+    Integer shares = result.shareCount();
+    if (shares != null) {
+      text += "; the shares of " + (shares == 1 ? "1 IP" : shares + " IPs") + " would change";
+    }
     long unannounced = result.unannouncedCount();
     return unannounced == 0
         ? text

@@ -66,6 +66,15 @@ final class Changes {
       String why = it.announced() ? "no session" : "withheld, " + it.reason();
       facts.put("route " + it.ip() + " " + it.service(), it.delivered() ? "announced" : why);
     }
+    for (var it : status.balance()) {
+      it.groups()
+          .forEach(group -> facts.put("shares " + it.ip() + " " + group.service(), group.text()));
+      it.leftOut()
+          .forEach(node -> facts.put("left out " + it.ip() + " " + node.node(), node.code()));
+      if (it.alone() != null) {
+        facts.put("alone " + it.ip(), it.alone().code());
+      }
+    }
     for (var it : status.connections().drains()) {
       facts.put("connections " + it.ip() + " " + it.node(), "draining");
     }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.cli.status;
 
 import dev.starling.speaker.cli.client.Parsed;
+import dev.starling.speaker.status.node.BalancedIp;
 import dev.starling.speaker.status.node.ConnectionsStatus.Drain;
 import dev.starling.speaker.status.node.NodeStatus;
 import dev.starling.speaker.status.node.RoutingStatus.Route;
@@ -13,10 +14,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Selects the IPs, routes, drains, checks and commands of a status. An empty name selects all.
+ * Selects the IPs, shares, routes, drains, checks and commands of a status. An empty name selects
+ * all.
  *
- * @param node the owner of an IP, or the node that drains it; the other rows are those of the asked
- *     speaker
+ * @param node the owner of an IP, or a node that shares or drains it; the other rows are those of
+ *     the asked speaker
  */
 public record StatusFilter(String service, String node, boolean problems) {
   private static final Pattern KIND = Pattern.compile("^(svc|services?)/");
@@ -41,6 +43,11 @@ public record StatusFilter(String service, String node, boolean problems) {
         it -> (node.isEmpty() || node.equals(it.owner())) && selects(it.service(), it.isSilent()));
     keep(
         kept,
+        "balance",
+        all.balance(),
+        it -> concerns(it) && selects(it.services(), it.isReduced()));
+    keep(
+        kept,
         "checks",
         all.applications().checks(),
         it -> own && selects(it.service(), it.isFailing()));
@@ -61,6 +68,12 @@ public record StatusFilter(String service, String node, boolean problems) {
       kept.put("connections", connections);
     }
     return Parsed.of(kept, NodeStatus.class);
+  }
+
+  private boolean concerns(BalancedIp ip) {
+    return node.isEmpty()
+        || ip.isServedBy(node)
+        || ip.leftOut().stream().anyMatch(it -> it.node().equals(node));
   }
 
   private Predicate<Drain> drains(NodeStatus status) {

@@ -5,6 +5,7 @@ import dev.starling.membership.MembershipStatus;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.status.cluster.Verdict;
+import dev.starling.speaker.status.node.BalancedIp;
 import dev.starling.speaker.status.node.ConnectionsStatus;
 import dev.starling.speaker.status.node.GroupStatus;
 import dev.starling.speaker.status.node.NodeStatus;
@@ -73,12 +74,13 @@ public final class StatusTable {
     links(status);
     List<NodeStatus.Ip> ips = status.ips();
     if (all || ips.size() <= IpSummary.ROWS_MAX) {
-      ips(ips);
+      ips(ips, served(status));
     } else {
       section(IpSummary.of(ips));
-      ips(IpSummary.silent(ips));
+      ips(IpSummary.silent(ips), Set.of());
       line("ips", ips.size() + " in all; list them with --service, --node or --all");
     }
+    balance(status);
     serviceRoutes(status);
     drains(status.connections().drains());
     section(PathTable.of(status.connections().paths(), all));
@@ -423,7 +425,23 @@ public final class StatusTable {
     return !obstacle.isEmpty() ? obstacle : link.carrier() ? "not captured" : "no carrier";
   }
 
-  private void ips(List<NodeStatus.Ip> ips) {
+  private static Set<String> served(NodeStatus status) {
+    return status.balance().stream()
+        .filter(it -> it.isServedBy(status.node()))
+        .map(BalancedIp::ip)
+        .collect(Collectors.toSet());
+  }
+
+  private void balance(NodeStatus status) {
+    var tables = new BalanceTables(status.balance(), all);
+    section(tables.shares());
+    tables.reasons(this::line);
+    if (!status.balance().isEmpty()) {
+      explained("SHARES", "of new flows, as this node sees them; 'starling why' has the owner's");
+    }
+  }
+
+  private void ips(List<NodeStatus.Ip> ips, Set<String> served) {
     boolean managed = ips.stream().anyMatch(StatusTable::isManaged);
     Table table =
         new Table(
@@ -441,10 +459,7 @@ public final class StatusTable {
               ? answering(ip)
               : ip.silence() != null
                   ? ip.silence()
-                  : ip.owned()
-                      ? "owned, silent"
-                      : explained(
-                          "elsewhere", "another node owns the IP; its status shows if it answers");
+                  : ip.owned() ? "owned, silent" : notOwned(served.contains(ip.ip()));
       List<String> reasons =
           ip.excluded().entrySet().stream().map(it -> it.getKey() + ":" + it.getValue()).toList();
       table.row(
@@ -458,6 +473,12 @@ public final class StatusTable {
           managed ? address(ip) : "");
     }
     section(table);
+  }
+
+  private String notOwned(boolean hasShare) {
+    return hasShare
+        ? explained("serving", "another node owns the IP, and this node has a share of its flows")
+        : explained("elsewhere", "another node owns the IP; its status shows if it answers");
   }
 
   private String answering(NodeStatus.Ip ip) {

@@ -53,6 +53,7 @@ public final class UnknownNames {
     status.ips().forEach(it -> rows.add(it.service()));
     status.applications().checks().forEach(it -> rows.add(it.service()));
     status.applications().commands().forEach(it -> rows.add(it.service()));
+    status.balance().forEach(it -> rows.add(it.services()));
     status.routes().forEach(it -> rows.add(it.service()));
     if (name.isEmpty() || rows.stream().anyMatch(filter::isOfService)) {
       return "";

@@ -28,15 +28,9 @@ final class ConnectionProbe {
     }
     Obstacle obstacle = obstacle(config).orElse(null);
     return List.of(
-        obstacle == null && drains(config)
+        obstacle == null && config.drainsConnections()
             ? ConnectionCheck.withoutSpeaker()
             : ConnectionCheck.ofKernel(obstacle));
-  }
-
-  private static boolean drains(SpeakerSettings config) {
-    return config.kubernetes() != null
-        ? config.connections().drains()
-        : config.services().stream().anyMatch(it -> it.connections().drains());
   }
 
   /** A full table drops clients, whichever program has turned conntrack on. */
@@ -50,7 +44,7 @@ final class ConnectionProbe {
         .filter(service -> service.connections().drains())
         .forEach(service -> service.ips().forEach(ip -> drained.add(Family.of(ip))));
     boolean kubernetes = config.kubernetes() != null;
-    if (kubernetes && config.connections().drains()) {
+    if (kubernetes && config.drainsConnections()) {
       drained.add(Family.of(new ServiceIp(config.bind())));
     }
     Optional<Obstacle> obstacle = Obstacles.ofKernel(drained);

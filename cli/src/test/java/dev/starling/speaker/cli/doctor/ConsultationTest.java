@@ -89,6 +89,17 @@ class ConsultationTest {
   }
 
   @Test
+  void aMissingShareBreaksNoClientAndIsAWarning() {
+    String problem =
+        "{'cause':'balance_rules_refused','message':'It serves alone.','remedy':'Look.'}";
+    speaker(true, "'state':'ACTIVE','report':{'problems':[" + problem + "]}", "");
+
+    assertThat(output("n1"))
+        .containsPattern("WARNING +connections +It serves alone")
+        .doesNotContain("FAILURE");
+  }
+
+  @Test
   void withoutAFileEverySkipAndTheLastLineAskForOne() {
     speaker(true, "'state':'ACTIVE'", "");
     List<String> lines = output("n1").lines().toList();

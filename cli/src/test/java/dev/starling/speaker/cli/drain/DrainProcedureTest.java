@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -53,6 +54,10 @@ class DrainProcedureTest {
   private volatile long uptimeMillis = 60_000;
   private volatile @Nullable DrainCheck check = check(0, List.of(), List.of());
   private boolean strict;
+
+  /** The field balance of every IP; null if they are not balanced. */
+  private volatile @Nullable Object balance;
+
   private final AtomicInteger polls = new AtomicInteger();
 
   /** The state of n1, and the owner of all IPs. */
@@ -265,6 +270,74 @@ class DrainProcedureTest {
         "Uncounted connections");
   }
 
+  @Test
+  void aNodeThatOwnsNothingIsDrainedOnceItsShareHasMoved() {
+    prepareShare();
+    assertThat(run(true, false, this::move)).isEqualTo(3);
+    assertThat(out.toString()).contains("n1 still has a share of 1 balanced IP");
+
+    prepareShare();
+    assertThat(run(true, false, this::moveShare)).isZero();
+    assertThat(out.toString())
+        .contains("Its share of 1 balanced IP has moved", "n1 has no connections left");
+  }
+
+  @Test
+  void theWaitAndStrictCoverTheConnectionsOfAShare() {
+    prepareShare();
+    check = check(0, List.of(untested("n2")), List.of());
+    assertThat(run(true, false, this::moveShare)).isEqualTo(3);
+    assertThat(out.toString()).contains("Refused", "The path from n1 to n2 on eth0 is not tested");
+
+    prepareShare();
+    strict = false;
+    problems = List.of(new Problem("connections_no_segment", "n2", "n2 is far", "move it"));
+    assertThat(run(true, false, this::moveShare)).isEqualTo(3);
+    assertThat(out.toString())
+        .contains("--wait-connections cannot keep the connections: n2 is far");
+  }
+
+  @Test
+  void undrainWaitsUntilTheNodeOffersToServe() {
+    assertThat(undrainTo(leftOut("NOT_OFFERED"))).isEqualTo(3);
+    assertThat(out.toString()).contains("n1 does not yet offer to serve 1 balanced IP");
+    assertThat(undrainTo(leftOut("UNHEALTHY"))).isZero();
+    assertThat(out.toString()).contains("n1 gets no flows of 1 balanced IP");
+    assertThat(undrainTo(sharedBy("n1"))).isZero();
+    assertThat(out.toString()).contains("back in service", "It has a share of 1 balanced IP.");
+  }
+
+  private int undrainTo(Object shares) {
+    polls.set(0);
+    moveShare();
+    return run(
+        false,
+        false,
+        () -> {
+          cluster = new Cluster("", "n2", false, 0, 0);
+          balance = shares;
+        });
+  }
+
+  private void prepareShare() {
+    prepareWait(true);
+    cluster = new Cluster("", "n2", false, 0, 0);
+    balance = sharedBy("n1");
+  }
+
+  private void moveShare() {
+    move();
+    balance = sharedBy("n2");
+  }
+
+  private static Object sharedBy(String node) {
+    return Map.of("groups", List.of(Map.of("shares", List.of(Map.of("node", node)))));
+  }
+
+  private static Object leftOut(String code) {
+    return Map.of("leftOut", List.of(Map.of("node", "n1", "code", code)));
+  }
+
   private void assertRisk(Runnable risk, String words) {
     for (boolean refuses : List.of(true, false)) {
       prepareWait(refuses);
@@ -370,7 +443,7 @@ class DrainProcedureTest {
                   "lost",
                   lost,
                   "owners",
-                  List.of(Map.of("node", "n2", "after", 1)));
+                  List.of(Map.of("node", "n2", "after", balance == null ? 1 : 0)));
         };
     try (exchange) {
       exchange.sendResponseHeaders(broken ? 500 : 200, 0);
@@ -379,7 +452,15 @@ class DrainProcedureTest {
   }
 
   private Object heir() {
-    return Map.of("name", "n2", "member", true, "report", Map.of("problems", heirProblems));
+    return Map.of(
+        "name",
+        "n2",
+        "member",
+        true,
+        "report",
+        Map.of("problems", heirProblems),
+        "balancedIps",
+        balance == null ? 0 : 1);
   }
 
   private Object node() {
@@ -401,7 +482,7 @@ class DrainProcedureTest {
     node.compute("connections", (_, _) -> connections.apply(polls.incrementAndGet()));
     node.compute("drainCoverage", (_, _) -> coverage);
     if (polls.get() == 1) {
-      node.put("owned", 1);
+      node.put(balance == null ? "owned" : "balancedIps", 1);
     }
     return node;
   }
@@ -412,7 +493,16 @@ class DrainProcedureTest {
     List<?> page =
         IntStream.range(offset, Math.min(matching, offset + 500))
             .mapToObj(
-                i -> Map.of("ip", "fd00::" + i, "owner", cluster.owner, "problem", cluster.problem))
+                i ->
+                    Map.of(
+                        "ip",
+                        "fd00::" + i,
+                        "owner",
+                        cluster.owner,
+                        "problem",
+                        cluster.problem,
+                        "balance",
+                        Objects.requireNonNullElse(balance, "none")))
             .toList();
     return Map.of("matching", matching, "ips", page);
   }

@@ -67,6 +67,19 @@ class StatusTableTest {
     assertThat(table("{}".getBytes(UTF_8))).doesNotContain("KERNEL ROUTE");
   }
 
+  @ParameterizedTest
+  @CsvSource({"n2, serving", "n3, elsewhere"})
+  void aNodeWithAShareServesAnIpThatItDoesNotOwn(String node, String state) throws IOException {
+    String json =
+        """
+        {"node":"%s","ips":[{"ip":"10.0.0.1","service":"web","owner":"n1"}],
+        "balance":[{"ip":"10.0.0.1","groups":[{"shares":[{"node":"n2","share":1.0}]}]}]}
+        """
+            .formatted(node);
+
+    assertThat(table(json.getBytes(UTF_8))).containsPattern("10.0.0.1 +web +n1 +" + state);
+  }
+
   @Test
   void whatAnOtherSpeakerDoesNotTellIsLeftOut() throws IOException {
     assertThat(table("{}".getBytes(UTF_8)))

@@ -2,7 +2,9 @@ package dev.starling.speaker.kube.inputs;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.starling.speaker.kube.model.BalanceFacts;
 import dev.starling.speaker.kube.model.KubeService;
+import dev.starling.speaker.kube.model.Rules;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
@@ -26,7 +28,33 @@ public final class ServiceReader implements ObjectReader<KubeService> {
   public @Nullable ApiObject<KubeService> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
     draft.metadata.read(json, draft::spec, Json.in("loadBalancer", draft::loadBalancer));
-    return draft.metadata.with(draft.kept(), draft.bytes());
+    SortedMap<String, String> facts = draft.balanceFacts();
+    return draft.metadata.with(draft.kept(facts), draft.bytes(facts));
+  }
+
+  private static final class PortDraft {
+    private static final int NUMBER_MAX = 65_535;
+
+    private String protocol = "TCP";
+    private int number;
+
+    /** Returns null unless the port is one of TCP or UDP. */
+    static BalanceFacts.@Nullable Port read(JsonParser json) throws IOException {
+      var draft = new PortDraft();
+      Json.object(json, draft::field);
+      boolean udp = draft.protocol.equals("UDP");
+      return (udp || draft.protocol.equals("TCP")) && draft.number > 0 && draft.number <= NUMBER_MAX
+          ? new BalanceFacts.Port(udp, draft.number)
+          : null;
+    }
+
+    private void field(String name, JsonParser json) throws IOException {
+      switch (name) {
+        case "protocol" -> protocol = Json.textOrEmpty(json);
+        case "port" -> number = Json.number(json, 0);
+        default -> {}
+      }
+    }
   }
 
   private final class Draft {
@@ -36,12 +64,16 @@ public final class ServiceReader implements ObjectReader<KubeService> {
     private @Nullable String externalTrafficPolicy;
     private @Nullable String healthCheckPort;
     private List<String> ingress = List.of();
+    private List<BalanceFacts.Port> ports = List.of();
+    private boolean clientAffinity;
 
     private void spec(String name, JsonParser json) throws IOException {
       switch (name) {
         case "type" -> type = Json.textOrEmpty(json);
         case "loadBalancerClass" -> loadBalancerClass = Json.text(json);
         case "externalTrafficPolicy" -> externalTrafficPolicy = Json.text(json);
+        case "ports" -> ports = Json.list(json, PortDraft::read);
+        case "sessionAffinity" -> clientAffinity = "ClientIP".equals(Json.text(json));
         case "healthCheckNodePort" -> {
           if (json.hasToken(JsonToken.VALUE_NUMBER_INT) && json.getTextLength() <= PORT_DIGITS) {
             healthCheckPort = json.getText();
@@ -62,19 +94,36 @@ public final class ServiceReader implements ObjectReader<KubeService> {
       return Json.map(json, "ip"::equals).getOrDefault("ip", "");
     }
 
-    private long bytes() {
+    /** Returns the facts for {@code balance}, unless the Service cannot be balanced. */
+    private SortedMap<String, String> balanceFacts() {
+      SortedMap<String, String> facts = new TreeMap<>();
+      boolean possible =
+          "Local".equals(externalTrafficPolicy)
+              ? annotationWanted.test(Rules.BALANCE_ANNOTATION)
+              : metadata.annotations().containsKey(Rules.BALANCE_ANNOTATION);
+      if (possible && !ports.isEmpty()) {
+        facts.put(shared.one(BalanceFacts.PORTS), shared.one(BalanceFacts.portsText(ports)));
+      }
+      if (possible && clientAffinity) {
+        facts.put(shared.one(BalanceFacts.AFFINITY), shared.one("ClientIP"));
+      }
+      return facts;
+    }
+
+    private long bytes(SortedMap<String, String> facts) {
       return metadata.bytes()
+          + Weight.ofShared(facts, shared)
           + Weight.of(ingress)
           + (loadBalancerClass == null ? 0 : Weight.of(loadBalancerClass));
     }
 
-    private @Nullable KubeService kept() {
+    private @Nullable KubeService kept(SortedMap<String, String> facts) {
       if (!type.equals("LoadBalancer")) {
         return null;
       }
-      SortedMap<String, String> annotations = metadata.annotations();
+      SortedMap<String, String> annotations = new TreeMap<>(metadata.annotations());
+      annotations.putAll(facts);
       if (healthCheckPort != null) {
-        annotations = new TreeMap<>(annotations);
         annotations.put(KubeService.HEALTH_CHECK_PORT, healthCheckPort);
       }
       return new KubeService(

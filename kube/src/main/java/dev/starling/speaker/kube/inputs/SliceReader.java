@@ -5,6 +5,7 @@ import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeEndpoints.Endpoint;
 import dev.starling.speaker.kube.model.ObjectName;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -45,6 +46,25 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     return new SliceReader(true);
   }
 
+  /** Returns a reader like {@link #withTerminating} that also keeps the ready Pods. */
+  @Internal
+  public static ObjectReader<CountedSlice> counting() {
+    return withTerminating()::readCounted;
+  }
+
+  private @Nullable ApiObject<CountedSlice> readCounted(JsonParser json) throws IOException {
+    Draft draft = new Draft();
+    draft.metadata.read(json, draft::field);
+    KubeEndpoints kept = draft.kept();
+    if (kept == null) {
+      return draft.metadata.with(null, 0);
+    }
+    // kube-proxy ignores a slice of host names.
+    List<CountedSlice.Pod> pods = draft.addressType.equals("FQDN") ? List.of() : draft.pods;
+    var slice = new CountedSlice(kept, draft.addressType.equals("IPv6"), pods);
+    return draft.metadata.with(slice, draft.metadata.bytes() + bytes(kept) + slice.bytes());
+  }
+
   @Override
   public @Nullable ApiObject<KubeEndpoints> read(JsonParser json) throws IOException {
     Draft draft = new Draft();
@@ -65,10 +85,14 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     return sum;
   }
 
-  private @Nullable Endpoint endpoint(JsonParser json) throws IOException {
+  private @Nullable Endpoint endpoint(JsonParser json, List<CountedSlice.Pod> pods)
+      throws IOException {
     Conditions found = new Conditions();
     Json.object(json, found::field);
     var read = new Endpoint(found.node, found.ready, found.serving);
+    if (found.node != null && read.isReady() && !found.terminating) {
+      pods.add(new CountedSlice.Pod(found.node, found.addressHash));
+    }
     boolean servable = read.isServable();
     return servable || (keepsTerminating && found.terminating)
         ? shared.one(
@@ -81,6 +105,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     private @Nullable Boolean ready;
     private @Nullable Boolean serving;
     private boolean terminating;
+    private int addressHash;
 
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
@@ -88,6 +113,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
           String text = Json.text(json);
           node = text == null || text.length() > NAME_LENGTH_MAX ? null : text;
         }
+        case "addresses" -> addressHash = Json.texts(json).hashCode();
         case "conditions" -> Json.object(json, this::condition);
         default -> {}
       }
@@ -105,11 +131,16 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
 
   private final class Draft {
     private final Metadata metadata = Metadata.withLabel(SERVICE_LABEL::equals);
+    private final List<CountedSlice.Pod> pods = new ArrayList<>();
     private List<Endpoint> endpoints = List.of();
+    private String addressType = "";
 
     void field(String name, JsonParser json) throws IOException {
       if (name.equals("endpoints")) {
-        endpoints = Json.list(json, SliceReader.this::endpoint);
+        pods.clear();
+        endpoints = Json.list(json, element -> endpoint(element, pods));
+      } else if (name.equals("addressType")) {
+        addressType = Json.textOrEmpty(json);
       }
     }
 

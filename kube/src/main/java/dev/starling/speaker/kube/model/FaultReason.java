@@ -52,6 +52,6 @@ public enum FaultReason {
    * An older Service shares an IP and has another {@code prefer} or {@code failback}, which wins.
    */
   PLACEMENT_CONFLICT,
-  /** An annotation for connections is invalid or cannot apply; it is ignored. */
+  /** An annotation for connections or balance is invalid or cannot apply; it is ignored. */
   CONNECTIONS
 }

@@ -37,6 +37,12 @@ public record Rules(
   @Internal
   public static final String CONNECTIONS_RESET_ANNOTATION = "starling.dev/connections-reset";
 
+  /** The annotation of a Service that turns {@code balance} on or off. */
+  @Internal public static final String BALANCE_ANNOTATION = "starling.dev/balance";
+
+  /** The annotation of a balanced Service that chooses its hash. */
+  @Internal public static final String BALANCE_HASH_ANNOTATION = "starling.dev/balance-hash";
+
   /** Copies the list. */
   public Rules {
     pools = List.copyOf(pools);
@@ -64,6 +70,8 @@ public record Rules(
     names.add(FAILBACK_ANNOTATION);
     names.add(CONNECTIONS_DRAIN_ANNOTATION);
     names.add(CONNECTIONS_RESET_ANNOTATION);
+    names.add(BALANCE_ANNOTATION);
+    names.add(BALANCE_HASH_ANNOTATION);
     if (nodes.drainAnnotation() != null) {
       names.add(nodes.drainAnnotation());
     }

@@ -1,6 +1,7 @@
 package dev.starling.speaker.kube.plan;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.balance.Balance;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.kube.model.Admitted;
 import dev.starling.speaker.kube.model.FaultReason;
@@ -10,6 +11,7 @@ import dev.starling.speaker.kube.model.ObjectFault;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Rules;
 import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.model.Verdict;
 import dev.starling.speaker.kube.writes.IgnoredAnnotations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -24,17 +27,22 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives each IP's rule for connections from the annotations of its Services. For a shared IP,
- * each setting comes from the oldest Service that has a valid value.
+ * Derives each IP's rule for connections from the annotations of its Services. For a shared IP, the
+ * drain and the reset come from the oldest Service that has a valid value.
  */
 @Internal
 public final class ConnectionPlanner {
   private static final String DRAIN = Rules.CONNECTIONS_DRAIN_ANNOTATION;
   private static final String RESET = Rules.CONNECTIONS_RESET_ANNOTATION;
-  private static final int VALUE_LENGTH_MAX = 64;
+  private static final String UNIQUE =
+      "its IP has the policy unique, which forbids that two nodes serve at once";
+  private static final String NO_DRAIN =
+      DRAIN + " turns off the drain of its IP, which a balanced IP needs";
 
   private final Setting<Duration> drain;
   private final Setting<Boolean> reset;
+  private final Setting<Boolean> balance;
+  private final Parser<Boolean> hashesClient;
 
   /** Reads a value by the rules of the settings file. */
   @Internal
@@ -68,15 +76,24 @@ public final class ConnectionPlanner {
     }
   }
 
-  public ConnectionPlanner(Setting<Duration> drain, Setting<Boolean> reset) {
+  /** The default of {@code balance} is that of Local Services. */
+  public ConnectionPlanner(
+      Setting<Duration> drain,
+      Setting<Boolean> reset,
+      Setting<Boolean> balance,
+      Parser<Boolean> hashesClient) {
     this.drain = drain;
     this.reset = reset;
+    this.balance = balance;
+    this.hashesClient = hashesClient;
   }
 
   /** Whether the settings or an annotation ask for anything. */
   public boolean isNeeded(Snapshot snapshot) {
     return drain.otherwise.isPositive()
         || reset.otherwise
+        || snapshot.services().values().stream()
+            .anyMatch(it -> BalancePlanner.mayAsk(it, balance.otherwise))
         || snapshot.services().values().stream()
             .map(KubeService::annotations)
             .anyMatch(it -> it.containsKey(DRAIN) || it.containsKey(RESET));
@@ -87,8 +104,10 @@ public final class ConnectionPlanner {
    * only Pod may be terminating while the next one starts on another node.
    *
    * @param services the oldest first
+   * @param verdicts those for layer 2
    */
-  public Result plan(Snapshot snapshot, List<Admitted> services, String self) {
+  public Result plan(
+      Snapshot snapshot, List<Admitted> services, Map<ObjectName, Verdict> verdicts, String self) {
     Map<ServiceIp, List<Admitted>> sharers = new LinkedHashMap<>();
     for (Admitted service : services) {
       service.ips().forEach(ip -> sharers.computeIfAbsent(ip, _ -> new ArrayList<>()).add(service));
@@ -99,10 +118,12 @@ public final class ConnectionPlanner {
             .filter(slice -> slice.endpoints().stream().anyMatch(it -> self.equals(it.node())))
             .map(KubeEndpoints::service)
             .collect(Collectors.toSet());
-    var result = new Result(new HashMap<>(), new HashMap<>());
+    var values = new AnnotationValues();
+    var balancer = new BalancePlanner(balance, hashesClient, snapshot, verdicts, values);
+    var result = new Result(new HashMap<>(), values.ignored);
     sharers.forEach(
         (ip, all) -> {
-          ConnectionRule rule = ruleOf(all, withPod, result);
+          ConnectionRule rule = ruleOf(ip, all, withPod, balancer, values);
           if (rule.drains() || rule.reset()) {
             result.rules.put(ip, rule);
           }
@@ -110,58 +131,49 @@ public final class ConnectionPlanner {
     return result;
   }
 
-  private ConnectionRule ruleOf(List<Admitted> sharers, Set<ObjectName> withPod, Result result) {
+  private ConnectionRule ruleOf(
+      ServiceIp ip,
+      List<Admitted> sharers,
+      Set<ObjectName> withPod,
+      BalancePlanner balancer,
+      AnnotationValues values) {
     List<KubeService> services = sharers.stream().map(Admitted::service).toList();
-    Setting<Duration> allowed =
-        sharers.stream().anyMatch(Admitted::unique)
-            ? new Setting<>(Duration.ZERO, this::drainOfUnique)
-            : drain;
+    boolean unique = sharers.stream().anyMatch(Admitted::unique);
+    Duration asked = oldest(services, DRAIN, unique ? this::drainOfUnique : drain.parser, values);
+    String obstacle = asked != null && !asked.isPositive() ? NO_DRAIN : null;
+    Balance balanced = balancer.plan(ip, services, unique ? UNIQUE : obstacle);
+    Duration time = unique ? Duration.ZERO : Objects.requireNonNullElse(asked, drain.otherwise);
     return new ConnectionRule(
         services.stream().map(it -> it.name().toString()).collect(Collectors.joining(" ")),
-        oldest(services, DRAIN, allowed, result),
-        oldest(services, RESET, reset, result),
-        services.stream().anyMatch(it -> !it.isLocal() || withPod.contains(it.name())));
+        balanced == null || time.isPositive() ? time : Balance.DRAIN,
+        Objects.requireNonNullElse(oldest(services, RESET, reset.parser, values), reset.otherwise),
+        services.stream().anyMatch(it -> !it.isLocal() || withPod.contains(it.name())),
+        balanced);
   }
 
   private Duration drainOfUnique(String text, Consumer<String> refusal) {
     Duration wanted = drain.parser.parse(text, refusal);
     if (wanted != null && wanted.isPositive()) {
-      refusal.accept("its IP has the policy unique, which forbids that two nodes serve at once");
+      refusal.accept(UNIQUE);
     }
     return Duration.ZERO;
   }
 
-  private static <T> T oldest(
-      List<KubeService> services, String annotation, Setting<T> setting, Result result) {
-    T chosen = setting.otherwise;
+  /** Returns null if no Service has a valid value. */
+  private static <T> @Nullable T oldest(
+      List<KubeService> services, String annotation, Parser<T> parser, AnnotationValues values) {
+    T chosen = null;
     ObjectName source = null;
     for (KubeService service : services) {
-      Consumer<String> refusal = why -> report(service, annotation + " is ignored: " + why, result);
-      String text = service.annotations().get(annotation);
-      if (text != null && text.length() > VALUE_LENGTH_MAX) {
-        refusal.accept("it has more than " + VALUE_LENGTH_MAX + " characters");
-        continue;
-      }
-      T value = text == null ? null : setting.parser.parse(text.strip(), refusal);
+      T value = values.of(service, annotation, parser);
       if (value != null && source == null) {
         chosen = value;
         source = service.name();
       } else if (value != null && !value.equals(chosen)) {
-        refusal.accept("the older Service " + source + " shares an IP and has another value");
+        String why = "the older Service " + source + " shares an IP and has another value";
+        values.ignore(service, annotation, why);
       }
     }
     return chosen;
-  }
-
-  /** Each IP of a Service may find the same fault. */
-  private static void report(KubeService service, String fault, Result result) {
-    String text = fault.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
-    result.ignored.merge(
-        service.name(),
-        new IgnoredAnnotations(service.uid(), text),
-        (was, _) ->
-            was.text().contains(text)
-                ? was
-                : new IgnoredAnnotations(was.uid(), was.text() + ". " + text));
   }
 }

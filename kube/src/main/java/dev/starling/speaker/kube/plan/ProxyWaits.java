@@ -93,6 +93,11 @@ public final class ProxyWaits {
     return waiting.containsKey(service);
   }
 
+  /** Returns the names of all Services that {@link #isWaiting} is true for. */
+  Set<String> waitingServices() {
+    return waiting.keySet().stream().map(ObjectName::toString).collect(Collectors.toSet());
+  }
+
   /** Returns the ports to ask; 0 stands for a Service without one. */
   public Set<Integer> ports() {
     return waits.values().stream().map(it -> it.pods.port).collect(Collectors.toSet());

@@ -293,12 +293,19 @@ public final class ObjectStore<T> implements ObjectSink<T> {
       if (old == null && has(object.name())) {
         arrived.accept(object.name());
       }
-      if (!isSame(old, objects.all().get(object.name())) || objects.all().size() != count) {
+      Held<T> now = objects.all().get(object.name());
+      // Each Pod of the cluster changes a slice, and no snapshot has those that lack their user.
+      boolean matters = !isSame(old, now) && !(isUnused(old) && isUnused(now));
+      if (matters || objects.all().size() != count) {
         signal();
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  private boolean isUnused(@Nullable Held<T> held) {
+    return held != null && lackingUser.apply(held.object) != null;
   }
 
   @Override

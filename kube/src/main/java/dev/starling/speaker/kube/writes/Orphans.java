@@ -90,7 +90,10 @@ final class Orphans {
     }
   }
 
-  /** Returns the nodes whose sweep is due. The caller must {@link #mark} their objects. */
+  /**
+   * Returns the nodes that have been out of the view long enough for their status objects to be
+   * deleted now. The caller must {@link #mark} those objects for deletion.
+   */
   List<Sweep> sweep(long nowNanos) {
     List<Sweep> sweeps = new ArrayList<>();
     absences.replaceAll(

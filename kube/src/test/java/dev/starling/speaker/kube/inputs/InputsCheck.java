@@ -38,6 +38,7 @@ final class InputsCheck {
       List.of(
           new ServiceReader(_ -> true),
           new SliceReader(),
+          SliceReader.counting(),
           new NodeReader(_ -> true),
           new PodReader(),
           new PoolReader(_ -> true),
@@ -51,6 +52,18 @@ final class InputsCheck {
           (ObjectReader<Observed.Stored>) FrrK8sReaders::configuration,
           (ObjectReader<Observed.NodeState>) FrrK8sReaders::nodeState,
           (ObjectReader<Observed.Session>) FrrK8sReaders::session);
+
+  private static final KubeService COUNTED =
+      new KubeService(
+          new ObjectName("shop", "web"),
+          "",
+          "",
+          "LoadBalancer",
+          null,
+          "Local",
+          new TreeMap<>(),
+          new TreeMap<>(),
+          List.of("192.0.2.10", "2001:db8::10"));
 
   private InputsCheck() {}
 
@@ -144,6 +157,8 @@ final class InputsCheck {
     switch (kept) {
       case KubeService service -> services.put(service.name(), service);
       case KubeEndpoints slice -> slices.add(slice);
+      case CountedSlice slice ->
+          services.put(COUNTED.name(), CountedSlice.withCounts(COUNTED, List.of(slice)));
       case KubeNode node -> nodes.put(node.name(), node);
       case SpeakerPod pod -> pods.put(pod.name(), pod);
       case AddressPool pool -> pools.put(pool.name(), pool);

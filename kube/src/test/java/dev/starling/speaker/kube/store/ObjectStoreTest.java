@@ -54,6 +54,18 @@ class ObjectStoreTest {
   }
 
   @Test
+  void aChangeOfAnUnusedObjectIsKeptButIsNoNews() {
+    unused.add("idle");
+    replace("5", List.of(object("a", 1, "spare")));
+    store.pollFresh();
+    store.changed(object("a", 6, "idle"));
+    assertThat(store.pollFresh()).isFalse();
+    assertThat(contents()).isEqualTo("{a=idle}");
+    store.changed(object("a", 7, "x"));
+    assertThat(store.pollFresh()).isTrue();
+  }
+
+  @Test
   void aChangeIsNewsOnlyIfWhatIsKeptDiffers() {
     replace("5", List.of(object("a", 1, "x")));
     store.pollFresh();

@@ -225,7 +225,8 @@ public final class Ports {
     }
     gateways.values().forEach(routers::addAll);
     if (current != null && reserved.update(current.policy(), routers, own)) {
-      // Configure the ports first: the core may at once announce an IP that is no longer reserved.
+      // Update each link's service IPs first: the core may at once announce an IP that was withheld
+      // until now because this node or its gateway had that address.
       table.all().forEach(this::configure);
       queue.post(new Event.AddressesReserved(reserved.addresses()));
     }

@@ -6,6 +6,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Family;
+import dev.starling.netfilter.ForwardingTable;
 import dev.starling.netfilter.Obstacle;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.speaker.core.Event;
@@ -15,6 +16,7 @@ import dev.starling.speaker.core.link.LinkAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -55,12 +58,15 @@ final class Inspector {
   private final CardSurvey survey;
   private final ConnectionCounter counter;
   private final Adoption adoption;
+  private final ReturnRouteSurvey returnRoutes;
+  private final Set<ServiceIp> regained = ConcurrentHashMap.newKeySet();
   private volatile Set<ServiceIp> counted = Set.of();
   private volatile Map<String, Card> cards = Map.of();
   private volatile List<Problem> problems = List.of();
   private Event.@Nullable PlanChanged plan;
   private @Nullable HostChanges changes;
   private KernelReport.@Nullable Support support;
+  private KernelReport.ReturnRoutes routes = new KernelReport.ReturnRoutes(false, false);
   private Optional<Obstacle> ofKernel = Optional.empty();
   private Optional<Obstacle> obstacle = Optional.empty();
   private Set<Family> checked = Set.of();
@@ -69,6 +75,7 @@ final class Inspector {
   private boolean needsReview;
   private long reviewNanos = System.nanoTime();
   private long countNanos = System.nanoTime();
+  private long regainNanos = System.nanoTime();
   private String failure = "";
 
   Inspector(
@@ -81,7 +88,7 @@ final class Inspector {
     this.forwarder = forwarder;
     this.reports = reports;
     var routing = new NetlinkRouting();
-    forwarder.onChange(routine::wake);
+    returnRoutes = new ReturnRouteSurvey(routing);
     survey = new CardSurvey(host.node(), host.bind(), routing);
     counter = new ConnectionCounter(conntrack, routing);
     adoption = new Adoption(conntrack, forwarder);
@@ -99,6 +106,13 @@ final class Inspector {
   void count(Set<ServiceIp> ips) {
     counted = ips;
     routine.wake();
+  }
+
+  /** Takes the IPs of which this host has got more buckets, to delete their closed entries. */
+  void regain(Set<ServiceIp> ips) {
+    if (regained.addAll(ips)) {
+      routine.wake();
+    }
   }
 
   Map<String, Card> cards() {
@@ -133,6 +147,7 @@ final class Inspector {
       // kube-proxy keeps conntrack on.
       adoption.follow(
           host.kubernetes() ? Set.of() : current.connections().keySet(), deleteClosed());
+      regainIfDue();
       countIfDue();
     } catch (IOException e) {
       if (!failure.equals(e.toString())) {
@@ -142,7 +157,9 @@ final class Inspector {
       return REACTION.toNanos();
     }
     long now = System.nanoTime();
-    return counted.isEmpty() ? reviewNanos - now : Math.min(reviewNanos - now, countNanos - now);
+    long rest =
+        regained.isEmpty() ? reviewNanos - now : Math.min(reviewNanos - now, regainNanos - now);
+    return counted.isEmpty() ? rest : Math.min(rest, countNanos - now);
   }
 
   private boolean hasHostChanged() {
@@ -185,9 +202,32 @@ final class Inspector {
     SortedMap<String, List<LinkAddress>> addresses = new TreeMap<>();
     cards.forEach((name, card) -> addresses.put(name, card.addresses()));
     var next = new KernelReport.Support(forwards, allowsReset(obstacle), addresses);
+    if (support == null && forwards) {
+      reportInherited(current);
+    }
     if (!next.equals(support)) {
       support = next;
       reports.accept(next);
+    }
+    KernelReport.ReturnRoutes returns = returnRoutes.read(current, cards.values());
+    if (!returns.equals(routes)) {
+      routes = returns;
+      reports.accept(returns);
+    }
+  }
+
+  private void reportInherited(Event.PlanChanged current) {
+    Map<ServiceIp, ConnectionRule> balanced = new HashMap<>(current.connections());
+    balanced.values().removeIf(rule -> rule.balance() == null);
+    if (balanced.isEmpty()) {
+      return;
+    }
+    try (var table = new ForwardingTable(host.cluster())) {
+      reports.accept(
+          new KernelReport.Inherited(
+              table.withDetours(balanced.keySet(), KernelReport.Inherited.LIFETIME)));
+    } catch (IOException e) {
+      LOG.debug("cannot read an earlier speaker's rules: {}", e.getMessage());
     }
   }
 
@@ -204,6 +244,16 @@ final class Inspector {
     forwarded = all;
     conntrack.deleteClosed(added);
     return added;
+  }
+
+  private void regainIfDue() throws IOException {
+    long began = System.nanoTime();
+    if (!regained.isEmpty() && began - regainNanos >= 0) {
+      Set<ServiceIp> ips = Set.copyOf(regained);
+      regained.removeAll(ips);
+      conntrack.deleteClosed(ips);
+      regainNanos = began + COST_FACTOR * (System.nanoTime() - began);
+    }
   }
 
   private void countIfDue() throws IOException {

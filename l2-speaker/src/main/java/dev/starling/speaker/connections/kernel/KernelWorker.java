@@ -1,9 +1,11 @@
 package dev.starling.speaker.connections.kernel;
 
 import dev.starling.membership.Problem;
+import dev.starling.netfilter.BalanceTable;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.connections.KernelReport;
 import dev.starling.speaker.core.connections.KernelRequest;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The kernel's side of a drain. It has no thread and no socket until a plan keeps connections. */
+/**
+ * The kernel's side of a drain. It keeps no thread and no socket until a plan keeps connections.
+ */
 public final class KernelWorker {
   private static final Logger LOG = LoggerFactory.getLogger(KernelWorker.class);
   private static final Duration CLOSE_LIMIT = Duration.ofMillis(500);
@@ -33,12 +37,15 @@ public final class KernelWorker {
       boolean kubernetes,
       Supplier<List<String>> ports) {}
 
-  private record Parts(Forwarder forwarder, Inspector inspector, Prober prober, PathProber paths) {}
+  private record Parts(
+      Forwarder forwarder, Divider divider, Inspector inspector, Prober prober, PathProber paths) {}
 
   private final Host host;
   private final Consumer<Event> events;
   private volatile @Nullable Parts parts;
   private List<String> checkedPorts = List.of();
+  private boolean planned;
+  private boolean cleaned;
   private volatile boolean hasPort;
   private volatile boolean closed;
 
@@ -55,8 +62,16 @@ public final class KernelWorker {
           new PathProber(forwarder.tableName(), () -> forwarder.problems().isEmpty(), this::report);
       var inspector = new Inspector(host, forwarder, paths, this::report);
       var prober = new Prober(inspector::cards, () -> forwarder.rules().keySet(), this::report);
-      parts = new Parts(forwarder, inspector, prober, paths);
+      var divider = new Divider(host.cluster, () -> hasPort, this::report);
+      parts = new Parts(forwarder, divider, inspector, prober, paths);
+      // The program that has flushed the forwarding table has flushed the other one too.
+      forwarder.onChange(
+          () -> {
+            inspector.routine.wake();
+            divider.routine.wake();
+          });
       forwarder.start();
+      divider.start();
       inspector.start();
       prober.start();
       paths.start();
@@ -65,6 +80,26 @@ public final class KernelWorker {
     if (running != null) {
       running.paths.plan(plan);
       running.inspector.plan(plan);
+    }
+    planned = true;
+    removeLeftovers();
+  }
+
+  /* An earlier speaker's bucket tables would lead to nodes that have stopped serving. */
+  private synchronized void removeLeftovers() {
+    if (planned && hasPort && !cleaned) {
+      cleaned = true;
+      if (parts == null) {
+        Thread.ofPlatform().daemon().name("balance").start(this::removeBuckets);
+      }
+    }
+  }
+
+  private void removeBuckets() {
+    try {
+      BalanceTable.removeOf(host.cluster);
+    } catch (IOException e) {
+      LOG.debug("cannot look for an earlier speaker's bucket tables: {}", e.getMessage());
     }
   }
 
@@ -76,7 +111,9 @@ public final class KernelWorker {
     Parts running = parts;
     if (running != null) {
       running.forwarder.routine.wake();
+      running.divider.routine.wake();
     }
+    removeLeftovers();
   }
 
   /** Looks for a change of {@link Host#ports}. For the one thread that changes them. */
@@ -100,6 +137,10 @@ public final class KernelWorker {
     if (running != null) {
       if (request instanceof KernelRequest.Forward forward) {
         running.forwarder.forward(forward);
+      } else if (request instanceof KernelRequest.Divide divide) {
+        running.divider.divide(divide);
+      } else if (request instanceof KernelRequest.DeleteClosed delete) {
+        running.inspector.regain(delete.ips());
       } else if (request instanceof KernelRequest.Watch watch) {
         running.inspector.count(watch.counted());
         running.prober.probe(watch.probed());
@@ -108,6 +149,7 @@ public final class KernelWorker {
       } else if (request instanceof KernelRequest.RemoveTable remove) {
         // kube-proxy keeps conntrack on.
         running.forwarder.removeAtEnd(host.kubernetes() ? Set.of() : remove.drained());
+        running.divider.removeAtEnd();
       }
     }
   }
@@ -131,8 +173,11 @@ public final class KernelWorker {
   public List<Problem> problems() {
     Parts running = parts;
     return running != null
-        ? Stream.concat(
-                running.inspector.problems().stream(), running.forwarder.problems().stream())
+        ? Stream.of(
+                running.inspector.problems(),
+                running.forwarder.problems(),
+                running.divider.problems())
+            .flatMap(List::stream)
             .toList()
         : List.of();
   }
@@ -143,10 +188,12 @@ public final class KernelWorker {
     Parts running = parts;
     if (running != null) {
       running.forwarder.routine.stop();
+      running.divider.routine.stop();
       running.prober.routine.stop();
       running.paths.routine.stop();
       running.inspector.routine.stop();
-      if (!running.forwarder.routine.awaitEnd(CLOSE_LIMIT)) {
+      if (!running.forwarder.routine.awaitEnd(CLOSE_LIMIT)
+          || !running.divider.routine.awaitEnd(CLOSE_LIMIT)) {
         LOG.warn("the last forwarding rules were not applied in time");
       }
     }

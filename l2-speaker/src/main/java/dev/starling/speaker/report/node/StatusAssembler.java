@@ -142,6 +142,7 @@ public final class StatusAssembler {
         serviceRoutes,
         new ConnectionsStatus(
             drains(), reset, diagnosis.connections().coverage(), diagnosis.paths().paths()),
+        BalanceReport.of(core.node(), diagnosis.balance()),
         bgp,
         assignment,
         applications,

@@ -163,6 +163,7 @@ public final class Overview {
             snapshot,
             local.membership(),
             local.connections().drains(),
+            local.balance(),
             reports,
             report.routes(),
             peers.failovers(began),

@@ -18,6 +18,8 @@ import dev.starling.speaker.status.cluster.Drain;
 import dev.starling.speaker.status.node.ApplicationStatus;
 import dev.starling.speaker.status.node.AssignmentStatus;
 import dev.starling.speaker.status.node.AssignmentStatus.Finding;
+import dev.starling.speaker.status.node.BalancedIp;
+import dev.starling.speaker.status.node.Division;
 import dev.starling.speaker.status.node.NodeStatus;
 import dev.starling.speaker.status.why.IpFacts;
 import dev.starling.speaker.status.why.KubernetesReasons;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
   /** With these limits an answer fits into one message to a peer. */
   static final int IPS_MAX = 16;
 
+  private static final int DIVISIONS_BYTES = 16_000;
   private static final int LIST_MAX = 4;
   private static final int TEXT_MAX = 300;
 
@@ -76,7 +80,10 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         new NodeAnswer.Match(
             names.stream().limit(Subject.NEAR_MAX).map(name -> service(name, whole)).toList(),
             ips.size(),
-            ips.stream().limit(IPS_MAX).map(ip -> ip(ip, names.getFirst(), whole)).toList());
+            ips.stream()
+                .limit(IPS_MAX)
+                .map(ip -> ip(ip, names.getFirst(), whole, ips.size()))
+                .toList());
     return new NodeAnswer(null, match);
   }
 
@@ -110,7 +117,7 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
     return new NodeAnswer.Service(name, plan, finding, allocator);
   }
 
-  private IpFacts ip(ServiceIp ip, String service, boolean whole) {
+  private IpFacts ip(ServiceIp ip, String service, boolean whole, int ipCount) {
     NodeStatus.Ip status = find(node.ips(), ip);
     // Of Services that share an IP, one is enough for its route.
     List<BgpStatus.Route> routes =
@@ -121,6 +128,9 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
             .map(this::route)
             .orElse(null);
     String text = ip.text();
+    boolean receives = (status != null && status.owned()) || (route != null && route.delivered());
+    Division division = whole || receives ? division(ip) : null;
+    int room = whole ? Integer.MAX_VALUE : DIVISIONS_BYTES / Math.min(ipCount, IPS_MAX);
     return new IpFacts(
         text,
         service,
@@ -131,7 +141,13 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
             .filter(it -> (whole || it.progress() != null) && it.ip().equals(text))
             .toList(),
         status == null ? List.of() : damping(status.service(), whole),
-        conflict(text));
+        conflict(text),
+        division != null && division.bytes() <= room ? division : null);
+  }
+
+  private @Nullable Division division(ServiceIp ip) {
+    BalancedIp balanced = find(node.balance(), BalancedIp::ip, ip);
+    return balanced == null ? null : Division.of(balanced);
   }
 
   /** The problem's message names the first IPs that the machine uses. */
@@ -151,14 +167,18 @@ public record Answerer(NodeStatus node, OwnerTable.@Nullable Outcome outcome, Ca
         .toList();
   }
 
-  /** A binary search ranks 15 of 20,000 IPs. */
   static NodeStatus.@Nullable Ip find(List<NodeStatus.Ip> sorted, ServiceIp ip) {
+    return find(sorted, NodeStatus.Ip::ip, ip);
+  }
+
+  /** A binary search ranks 15 of 20,000 IPs. */
+  private static <T> @Nullable T find(List<T> sorted, Function<T, String> ipOf, ServiceIp ip) {
     int low = 0;
     int high = sorted.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      NodeStatus.Ip status = sorted.get(middle);
-      int order = ServiceIp.of(status.ip()).compareTo(ip);
+      T status = sorted.get(middle);
+      int order = ServiceIp.of(ipOf.apply(status)).compareTo(ip);
       if (order == 0) {
         return status;
       }

@@ -289,12 +289,14 @@ final class ClusterPlanner {
     var keeper =
         new ConnectionPlanner(
             new ConnectionPlanner.Setting<>(config.connections().drain(), CommandValues::drain),
-            new ConnectionPlanner.Setting<>(config.connections().reset(), CommandValues::reset));
+            new ConnectionPlanner.Setting<>(config.connections().reset(), CommandValues::reset),
+            new ConnectionPlanner.Setting<>(kubernetes.balance(), CommandValues::balance),
+            CommandValues::hashesClient);
     boolean keeps = keeper.isNeeded(known);
     BgpPlanner.Result result = resolve(marked, kubernetes, keeps);
     connections =
         keeps
-            ? keeper.plan(known, result.admitted(), config.node())
+            ? keeper.plan(known, result.admitted(), result.planned().verdicts(), config.node())
             : ConnectionPlanner.Result.NONE;
     Resolution resolved = result.resolution();
     located.accept(resolved.peers());
@@ -314,14 +316,16 @@ final class ClusterPlanner {
     services = () -> ClusterService.all(known, shared);
     verdicts.accept(shared.verdicts());
     if (begun || next.absence() == null) {
-      Map<ServiceIp, ClusterDemotion> demotions =
-          proxyChecks == null
-              ? Map.of()
-              : proxyChecks.demotions(known, next, ip -> leavesCordon(ip, kubernetes));
+      Map<ServiceIp, ClusterDemotion> demotions = Map.of();
+      Map<ServiceIp, ConnectionRule> kept = connections.rules();
+      if (proxyChecks != null) {
+        demotions = proxyChecks.demotions(known, next, ip -> leavesCordon(ip, kubernetes));
+        kept = proxyChecks.withholdWeights(known, kept, ip -> leavesCordon(ip, kubernetes));
+      }
       var rules =
           new PlacementRules(
               config.defaults(), placement.rules().services(), config.evenSpread(), demotions);
-      apply(shared, rules, result.bgp(), kubernetes);
+      apply(shared, rules, result.bgp(), kept, kubernetes);
     }
   }
 
@@ -380,7 +384,11 @@ final class ClusterPlanner {
   }
 
   private void apply(
-      Planned next, PlacementRules placement, BgpPlan bgp, KubernetesSection kubernetes) {
+      Planned next,
+      PlacementRules placement,
+      BgpPlan bgp,
+      Map<ServiceIp, ConnectionRule> kept,
+      KubernetesSection kubernetes) {
     Planned before = last;
     last = next;
     HashOrders orders =
@@ -406,7 +414,7 @@ final class ClusterPlanner {
             placement,
             Map.of(),
             bgp,
-            connections.rules(),
+            kept,
             orders);
     if (!change.equals(posted)) {
       posted = change;

@@ -1,8 +1,11 @@
 package dev.starling.speaker.source.kubernetes;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.placement.ClusterDemotion;
+import dev.starling.speaker.kube.model.KubeNode;
 import dev.starling.speaker.kube.model.Snapshot;
+import dev.starling.speaker.kube.plan.BalanceWaits;
 import dev.starling.speaker.kube.plan.DemotionPlanner;
 import dev.starling.speaker.kube.plan.Planned;
 import dev.starling.speaker.kube.plan.ProxyWaits;
@@ -17,6 +20,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -34,7 +38,9 @@ final class ProxyChecks implements AutoCloseable {
   private final Runnable replan;
   private final LongSupplier clock;
   private final GuardedExecutor thread;
+  private final BalanceWaits weights;
   private boolean asking;
+  private boolean delaying;
 
   ProxyChecks(
       String node,
@@ -43,6 +49,7 @@ final class ProxyChecks implements AutoCloseable {
       LongSupplier clock,
       Consumer<Throwable> fatalErrors) {
     this.node = node;
+    weights = new BalanceWaits(node);
     this.address = address;
     this.replan = replan;
     this.clock = clock;
@@ -58,6 +65,27 @@ final class ProxyChecks implements AutoCloseable {
       askLater();
     }
     return demotions;
+  }
+
+  /** See {@link BalanceWaits#apply}. Call it after {@link #demotions}. */
+  synchronized Map<ServiceIp, ConnectionRule> withholdWeights(
+      Snapshot snapshot, Map<ServiceIp, ConnectionRule> rules, Predicate<ServiceIp> leavesCordon) {
+    KubeNode own = snapshot.nodes().get(node);
+    boolean cordoned = own != null && own.unschedulable();
+    var result =
+        weights.apply(rules, ip -> cordoned && leavesCordon.test(ip), waits, clock.getAsLong());
+    if (!delaying && weights.remainingNanos() > 0) {
+      delaying = true;
+      thread.schedule(this::endDelay, TimeUnit.NANOSECONDS.toMillis(weights.remainingNanos()) + 1);
+    }
+    return result;
+  }
+
+  private void endDelay() {
+    synchronized (this) {
+      delaying = false;
+    }
+    replan.run();
   }
 
   private synchronized void askLater() {

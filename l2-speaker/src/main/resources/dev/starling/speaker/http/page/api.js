@@ -29,7 +29,7 @@
  *
  * @typedef {{name: string, self: boolean, member: boolean, state: string, key: string,
  *   lastHeardMillis: number | null, owned: number, usableLinks: string[],
- *   connections?: {ips: number, open: number | null},
+ *   connections?: {ips: number, open: number | null}, balancedIps?: number,
  *   excluded?: boolean, reports: boolean, report: Report | null}} ClusterNode
  * @typedef {{name: string, millis: number}} Phase
  * @typedef {{id: string, cause: string, from: string | null, to: string | null, ips: string[],
@@ -40,10 +40,12 @@
  *   members: number, verdict: Verdict, ips: {total: number, announced: number},
  *   nodes: ClusterNode[], failovers: Failover[], pools: Pool[]}} Cluster
  *
+ * @typedef {{service: string, shares: {node: string, share: number}[]}} Group
+ * @typedef {{groups: Group[], leftOut: {node: string}[], alone: {code: string} | null}} Balance
  * @typedef {{ip: string, service: string, policy: string, elected: boolean, routed: boolean,
  *   owner: string | null, problem: boolean, sinceMillis: number | null, candidates: string[],
  *   candidateCount: number, excludedCount: number, routedBy: string[],
- *   routedByCount: number, drainedBy?: string[]}} Ip
+ *   routedByCount: number, drainedBy?: string[], balance?: Balance}} Ip
  * @typedef {{total: number, matching: number, offset: number, ips: Ip[]}} IpPage
  * @typedef {{node: string, rank: number | null, text: string}} Standing
  * @typedef {{summary: string, sentences: string[], remedies: string[],

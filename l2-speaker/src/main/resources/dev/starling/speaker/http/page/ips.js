@@ -8,6 +8,7 @@ import { button, cell, detailRow, disclosure, muted, remedy, status, table } fro
 /** @typedef {import("./api.js").Why | string} Detail the explanation, or why there is none */
 
 export const PAGE_SIZE = 25;
+const GROUPS = 3;
 const COLUMNS = ["IP", "Service", "Announced by", "For", "Next in line"];
 
 /**
@@ -46,7 +47,12 @@ function cells(ip) {
   const standby = next.length > 0 ? list(next, 3, total) : muted(ip.elected ? "no node" : "");
   return [
     cell("", ip.service, ip.policy === "unique" && muted(" unique")),
-    cell("By", announcer(ip), ip.drainedBy && muted(` (draining on ${list(ip.drainedBy, 2)})`)),
+    cell(
+      "By",
+      announcer(ip),
+      ip.drainedBy && muted(` (draining on ${list(ip.drainedBy, 2)})`),
+      ip.balance && shares(ip.balance),
+    ),
     ip.sinceMillis === null ? cell("") : cell("For", age(ip.sinceMillis)),
     cell(
       ip.elected ? "Next" : "",
@@ -61,6 +67,26 @@ function announcer({ problem, owner, routedBy, routedByCount }) {
   if (problem) return status("critical", owner ? `No node (${owner} is silent)` : "No node");
   const routes = routedByCount > 0 && `routed by ${list(routedBy, 2, routedByCount)}`;
   return h("span", {}, owner && h("b", {}, owner), owner && routes && ", ", routes);
+}
+
+/** @param {import("./api.js").Balance} balance */
+function shares({ groups, leftOut, alone }) {
+  const lines = alone ? ["balanced, but served alone"] : groups.slice(0, GROUPS).map(line);
+  if (!alone && groups.length > GROUPS) lines.push(`and ${groups.length - GROUPS} more services`);
+  const missing = leftOut.map(({ node }) => node);
+  if (missing.length > 0) lines.push(`left out: ${list(missing, 2)}`);
+  const rows = lines.map((text) => h("div", {}, text));
+  return h("div.muted", {}, rows);
+}
+
+/**
+ * @param {import("./api.js").Group} group
+ * @param {number} _
+ * @param {unknown[]} all
+ */
+function line({ service, shares }, _, all) {
+  const parts = shares.map(({ node, share }) => `${node} ${Math.round(100 * share) || "<1"}%`);
+  return `${all.length > 1 ? service : "shares"}: ${list(parts, 4)}`;
 }
 
 /** @param {Detail} detail */

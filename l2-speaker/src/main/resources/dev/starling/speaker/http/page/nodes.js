@@ -112,7 +112,8 @@ function stateOf({ state, excluded, report }, level) {
  * @param {boolean} open
  */
 function chip(node, level, open) {
-  const label = `${node.name}: ${stateOf(node, level)}, ${count(node.owned, "IP")}`;
+  const shares = node.balancedIps ? `, a share of ${count(node.balancedIps, "IP")}` : "";
+  const label = `${node.name}: ${stateOf(node, level)}, ${count(node.owned, "IP")}${shares}`;
   const attributes = { "aria-label": label, title: label, "aria-expanded": String(open) };
   const content = [icon(level), node.name];
   return h(
@@ -157,6 +158,7 @@ function row(node, level, open, bgp) {
       cell(
         "Owns",
         node.owned ? button("node", name, owned, { class: "link", title }) : muted("none"),
+        !!node.balancedIps && muted(` (has a share of ${count(node.balancedIps, "IP")})`),
         draining(node),
       ),
       cells,

@@ -105,7 +105,8 @@ public final class NodeSamples {
                   new PathStatus.Path("n2", "eth0", "ipv4", PathStatus.PASSED, ""),
                   new PathStatus.Path("n3", "eth0", "ipv4", PathStatus.UNTESTED, "it is old")),
               List.of(),
-              null));
+              null),
+          Map.of());
   private static final List<Problem> PROBLEMS =
       List.of(new Problem("peer_silent", "n2", "n2 is silent.", "Start it."));
   private static final AddressReport ADDRESSES =

@@ -56,6 +56,7 @@ public final class Verdicts {
                     asked.election,
                     MEMBERSHIP,
                     List.of(),
+                    List.of(),
                     reports,
                     routes,
                     List.of(),

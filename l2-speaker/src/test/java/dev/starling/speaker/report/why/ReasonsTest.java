@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.election.Exclusion;
 import dev.starling.ipam.model.Finding;
 import dev.starling.speaker.core.Silence;
+import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.kube.model.NodeExclusion;
 import dev.starling.speaker.kube.model.WithheldReason;
 import dev.starling.speaker.kube.plan.Absence;
+import dev.starling.speaker.status.why.BalanceReasons;
 import dev.starling.speaker.status.why.ElectionReasons;
 import dev.starling.speaker.status.why.KubernetesReasons;
 import dev.starling.speaker.status.why.Reason;
@@ -65,6 +67,13 @@ class ReasonsTest {
             "l2-speaker/src/main/java/dev/starling/speaker/announce/bgp/observe/Reasons.java")) {
       assertExplained(literals(file, "\"([a-z][a-zA-Z]+)\""), RouteReasons::withheld);
     }
+  }
+
+  @Test
+  void everyMissingShareIsExplained() {
+    assertExplained(
+        Stream.of(BalanceStatus.LeftOut.values()).map(Enum::name), BalanceReasons::leftOut);
+    assertExplained(Stream.of(BalanceStatus.Alone.values()).map(Enum::name), BalanceReasons::alone);
   }
 
   @Test

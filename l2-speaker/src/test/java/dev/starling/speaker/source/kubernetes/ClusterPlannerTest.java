@@ -16,6 +16,7 @@ import dev.starling.speaker.core.ServicePlan;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.core.link.LinkPolicy;
 import dev.starling.speaker.core.placement.Preference;
+import dev.starling.speaker.kube.model.BalanceFacts;
 import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeNode;
 import dev.starling.speaker.kube.model.KubeService;
@@ -317,6 +318,30 @@ class ClusterPlannerTest {
   }
 
   @Test
+  void theDefaultBalancesALocalServiceAndEachCountOfPodsGivesAPlan() {
+    planner.accept(localWithPods(2));
+    planner.accept(localWithPods(3));
+    assertThat(changes).singleElement().satisfies(it -> assertThat(it.connections()).isEmpty());
+
+    planner.configure(config(POOLS + "  balance: true"));
+    planner.accept(localWithPods(4));
+    assertThat(changes.subList(1, changes.size()))
+        .flatMap(it -> it.connections().values())
+        .flatMap(it -> Objects.requireNonNull(it.balance()).groups())
+        .map(it -> it.weightOf("n1"))
+        .containsExactly(3, 4);
+  }
+
+  @Test
+  void aBadBalanceAnnotationIsReportedAndTheServiceKeepsItsIp() {
+    planner.accept(annotated("starling.dev/balance", "maybe"));
+
+    assertThat(changes.getLast().plan().services()).hasSize(1);
+    assertThat(changes.getLast().connections()).isEmpty();
+    assertThat(planner.unplanned()).singleElement().asString().contains("balance is ignored: ");
+  }
+
+  @Test
   void aConflictIsToldOfTheServiceThatHasTheIp() {
     planner.conflict("192.0.2.130", new Conflict("192.0.2.130", "eth0", "02:00:00:00:00:09"));
     planner.accept(snapshot("192.0.2.130", "n1", "n2"));
@@ -424,7 +449,16 @@ class ClusterPlannerTest {
     return Objects.requireNonNull(reading.config(), reading.result().toString());
   }
 
+  private static Snapshot localWithPods(int pods) {
+    return annotated(
+        "Local", Map.of(BalanceFacts.PORTS, "tcp/80", "ready IPv4 Pods", "n1=" + pods));
+  }
+
   private static Snapshot annotated(String annotation, String value) {
+    return annotated("Cluster", Map.of(annotation, value));
+  }
+
+  private static Snapshot annotated(String policy, Map<String, String> annotations) {
     Snapshot plain = snapshot("192.0.2.130", "n1", "n2");
     KubeService web = plain.services().firstEntry().getValue();
     var changed =
@@ -434,9 +468,9 @@ class ClusterPlannerTest {
             "",
             web.type(),
             null,
-            null,
+            policy,
             web.labels(),
-            new TreeMap<>(Map.of(annotation, value)),
+            new TreeMap<>(annotations),
             web.ingress());
     return new Snapshot(
         Snapshot.byName(List.of(changed), KubeService::name),

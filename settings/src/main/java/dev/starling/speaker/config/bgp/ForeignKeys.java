@@ -67,12 +67,24 @@ public final class ForeignKeys {
               "address = peer peeraddress neighbor",
               "source = localaddress sourceaddress",
               "bfd = profile bfdprofile"),
+          "",
+          table(
+              "give it in each entry of services, or on Kubernetes in the section kubernetes = balance"),
+          "services[].balance.",
+          table(
+              "remove it: the section turns balance on, and balance: false turns it off = enable enabled",
+              "hash = algorithm algo lbalgo scheduler method mode",
+              "give hash: client = affinity sessionaffinity sticky persistence persistencetimeout",
+              "give it in each entry of ports, as in udp/53 = protocol",
+              "give the service nodes, or weights here = nodes servers backends realservers"),
           "kubernetes.",
           table("pools = ipaddresspools addresspools ippools", "assign = ipam allocate controller"),
           "kubernetes.pools[].",
           table("addresses = cidr cidrs range ranges blocks ips", "announce = protocol"),
           "services[].",
-          table("announce = protocol mode advertise advertisement"),
+          table(
+              "announce = protocol mode advertise advertisement",
+              "balance = balanced balancing loadbalance loadbalancing lb"),
           "options",
           table("localPref = localpreference", "communities = community largecommunities"));
 

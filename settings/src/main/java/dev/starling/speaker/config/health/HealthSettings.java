@@ -11,6 +11,9 @@ public final class HealthSettings {
   /** The most distinct tests in one file. Each takes a thread. */
   public static final int TESTS_MAX = 64;
 
+  /** The most checks of one service. */
+  public static final int CHECKS_MAX = 16;
+
   private static final int PATH_MAX = 4_096;
   private static final int ARGUMENTS_MAX = 64;
   private static final int COUNT_MAX = 1_000;
@@ -20,7 +23,7 @@ public final class HealthSettings {
   private static final Table ROWS = new Table("services[].");
 
   static final Setting CHECKS =
-      ROWS.row("checks", Kind.SECTIONS, 0, 16)
+      ROWS.row("checks", Kind.SECTIONS, 0, CHECKS_MAX)
           .doc(
               "[Health checks](../guides/health-checks.md) that each node runs."
                   + " A check has one of `tcp`,"

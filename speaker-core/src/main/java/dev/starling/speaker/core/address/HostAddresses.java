@@ -157,7 +157,7 @@ public final class HostAddresses implements Part {
     return dropped;
   }
 
-  /** Keeps the addresses of these IPs, whose connections this node drains. */
+  /** Keeps the addresses of these IPs, which this node drains or serves beside their owner. */
   public void keep(Set<ServiceIp> ips) {
     stale |= !ips.equals(draining);
     draining = ips;
@@ -216,7 +216,9 @@ public final class HostAddresses implements Part {
     stale = false;
     SortedSet<ServiceIp> served = new TreeSet<>(managed.keySet());
     served.removeIf(ip -> !assignment.owned().containsKey(ip) && !isAnswered(ip));
-    RouteWish wish = ownerRoutes.update(served, draining, step.hasLease(), nowNanos);
+    RouteWish wish =
+        ownerRoutes.update(
+            served, draining, assignment.owners().keySet(), step.hasLease(), nowNanos);
     Set<ServiceIp> routed = routed();
     served.addAll(routed);
     served.addAll(draining);

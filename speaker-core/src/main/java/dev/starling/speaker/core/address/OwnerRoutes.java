@@ -3,6 +3,7 @@ package dev.starling.speaker.core.address;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.Event;
 import dev.starling.speaker.core.ServicePlan;
+import dev.starling.speaker.core.time.Instants;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +20,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class OwnerRoutes {
   private final ReleaseGrace grace = new ReleaseGrace();
+
+  /**
+   * Runs after an inherited drain while the service has no owner, because a starting speaker may
+   * end that drain just before it claims the IP.
+   */
+  private final ReleaseGrace drainGrace = new ReleaseGrace();
+
+  /** The IPs that this speaker has served, so that their drains are not inherited. */
+  private final Set<ServiceIp> everOwned = new HashSet<>();
+
   private List<ServiceRoute> routes = List.of();
 
   /** The IPs of each service that has routes. */
@@ -52,12 +63,25 @@ final class OwnerRoutes {
    * Returns the routes of a node that owns or answers for the IPs {@code served}.
    *
    * @param draining the IPs whose connections it drains
+   * @param withOwner the IPs that have an owner
    */
   RouteWish update(
-      Set<ServiceIp> served, Set<ServiceIp> draining, boolean hasLease, long nowNanos) {
+      Set<ServiceIp> served,
+      Set<ServiceIp> draining,
+      Set<ServiceIp> withOwner,
+      boolean hasLease,
+      long nowNanos) {
     Set<ServiceIp> owned = new HashSet<>(ips);
     owned.retainAll(served);
     grace.update(owned, ips, nowNanos);
+    everOwned.retainAll(ips);
+    everOwned.addAll(owned);
+    Set<ServiceIp> graced = new HashSet<>(draining);
+    ipsByService.values().stream()
+        .filter(
+            each -> each.stream().noneMatch(ip -> withOwner.contains(ip) || everOwned.contains(ip)))
+        .forEach(graced::addAll);
+    drainGrace.update(draining, graced, nowNanos);
     List<ServiceRoute> all = new ArrayList<>();
     List<ServiceRoute> wanted = new ArrayList<>();
     List<ServiceRoute> fading = new ArrayList<>();
@@ -66,9 +90,9 @@ final class OwnerRoutes {
       ServiceIp drained = owned.contains(route.ip()) ? null : drainedIp(route, draining);
       route = drained == null ? route : route.withoutSource().following(drained);
       all.add(route);
-      if (drained != null || (hasLease && owned.contains(route.ip()))) {
+      if (drained == null ? hasLease && owned.contains(route.ip()) : draining.contains(drained)) {
         wanted.add(route);
-      } else if (grace.covers(route.ip())) {
+      } else if (drained != null || grace.covers(route.ip())) {
         fading.add(route);
       }
     }
@@ -79,7 +103,11 @@ final class OwnerRoutes {
     SortedSet<ServiceIp> choice = ipsByService.get(route.service());
     return choice == null
         ? null
-        : choice.stream().filter(draining::contains).findFirst().orElse(null);
+        : choice.stream()
+            .filter(draining::contains)
+            .findFirst()
+            .or(() -> choice.stream().filter(drainGrace::covers).findFirst())
+            .orElse(null);
   }
 
   /** Without a source any IP of the service will do, since one that a reload adds comes late. */
@@ -97,6 +125,6 @@ final class OwnerRoutes {
   }
 
   long deadlineNanos() {
-    return grace.deadlineNanos();
+    return Instants.earlier(grace.deadlineNanos(), drainGrace.deadlineNanos());
   }
 }

@@ -124,7 +124,10 @@ public final class IsolationDetector {
     return cutOff;
   }
 
-  /** Whether a lone speaker may claim IPs: a link works, and the wait after the hello is over. */
+  /**
+   * Whether a speaker that is alone may claim IPs: one of its links counts as working, and the
+   * missing members have had time to answer its hello, in case they were evicted by mistake.
+   */
   public boolean mayClaimAlone() {
     return witness.answers() && helloWaitIsOver;
   }

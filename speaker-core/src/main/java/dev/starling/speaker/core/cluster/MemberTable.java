@@ -137,6 +137,14 @@ public final class MemberTable {
             .count();
   }
 
+  /** Returns the other members that have not described themselves in the current view. */
+  public List<MemberId> unconfirmed() {
+    View current = view;
+    return current == null
+        ? List.of()
+        : others().stream().filter(it -> !describedIn(it, current.id())).toList();
+  }
+
   private boolean describedIn(MemberId member, ViewId id) {
     PeerMessage.Described last = descriptions.get(member);
     return last != null && last.view().equals(id);

@@ -4,13 +4,41 @@ import dev.starling.election.NodeFacts;
 import dev.starling.membership.Problem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Says why a move would break connections although this host can forward packets. */
 final class ConnectionProblems {
   private ConnectionProblems() {}
 
-  static Problem noSegment(String peer) {
+  /** Names the successors and the other holders that share no segment with this node. */
+  static List<Problem> ofSegments(
+      PeerHolders peers,
+      KernelReport.Support support,
+      Supplier<Set<String>> successors,
+      @Nullable Rings rings) {
+    Set<String> remote = new TreeSet<>();
+    peers
+        .live()
+        .forEach(
+            (peer, theirs) -> {
+              if (support.resets() && theirs.resets() && !theirs.sharesSegment(support)) {
+                remote.add(peer);
+              }
+            });
+    if (!remote.isEmpty()) {
+      remote.retainAll(successors.get());
+    }
+    if (rings != null) {
+      remote.addAll(rings.unreachable);
+    }
+    return remote.stream().map(ConnectionProblems::noSegment).toList();
+  }
+
+  private static Problem noSegment(String peer) {
     return new Problem(
         "connections_no_segment",
         peer,
@@ -51,7 +79,9 @@ final class ConnectionProblems {
           new Problem(
               "connections_ring_too_large",
               "",
-              "more than " + Hop.SIZE_MAX + " nodes hold one IP, so a move breaks some connections",
+              "more than "
+                  + Hop.WIDE_SIZE_MAX
+                  + " nodes hold one IP, so a move breaks some connections",
               "announce the IP from fewer nodes"));
     }
     if (own.serving().size() + own.draining().size() > keysMax) {

@@ -5,6 +5,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.core.Effect;
 import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.bgp.BgpStatus;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.ownership.Assignment;
@@ -18,7 +19,6 @@ import dev.starling.speaker.core.wire.FieldCodec;
 import dev.starling.speaker.core.wire.FieldSource;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,8 +27,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ public final class Connections implements Part, FieldSource {
 
   /** The inputs that come from other parts. */
   private record Input(
-      long election, long members, long health, boolean settled, boolean stopping) {}
+      long election, long members, long health, long graces, boolean settled, boolean stopping) {}
 
   private final String node;
   private final StepContext step;
@@ -60,6 +61,9 @@ public final class Connections implements Part, FieldSource {
   private final CutOff cutOff;
   private final MemoryRequests memory;
   private final PathTests paths;
+  private final Graces graces;
+  private final Balancing balancing;
+  private final InheritedRing inherited = new InheritedRing();
   private final RouteGate routeGate = new RouteGate();
   private final LocalDrains drains = new LocalDrains();
   private final HostSilence silence = new HostSilence();
@@ -73,6 +77,7 @@ public final class Connections implements Part, FieldSource {
   private List<BgpStatus.Route> routes = List.of();
   private Set<ServiceIp> drained = Set.of();
   private Set<ServiceIp> serving = Set.of();
+  private Set<ServiceIp> kept = Set.of();
   private Set<ServiceIp> inheritable = Set.of();
   private ConnectionStatus status = ConnectionStatus.NONE;
   private List<Problem> problems = List.of();
@@ -92,13 +97,15 @@ public final class Connections implements Part, FieldSource {
   private long updateNanos = Instants.NEVER;
   private long afterwardsNanos = Instants.NEVER;
 
-  public Connections(StepContext step, MemberTable members, OwnerTable table, LocalHealth health) {
+  public Connections(
+      StepContext step, MemberTable members, OwnerTable table, LocalHealth health, Graces graces) {
+    this.graces = graces;
     this.step = step;
     node = step.node();
     forwarding = new Forwarding(step);
     this.members = members;
     this.health = health;
-    peers = new PeerHolders(node, members);
+    peers = new PeerHolders(node, members, forwarding::assuredNanos);
     replicas = new Replicas(node, members, table, peers);
     resets = new ResetRequests(node, peers);
     hosts = new HostWatch(peers, silence);
@@ -106,13 +113,16 @@ public final class Connections implements Part, FieldSource {
     ranks = new Ranks(node);
     memory = new MemoryRequests(node, peers, drains);
     paths = new PathTests(node, members);
+    balancing = new Balancing(node, members, table, health, peers, paths, graces);
   }
 
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
     forwarding.handle(event, nowNanos);
     cutOff.handle(event, nowNanos);
+    inherited.handle(event);
     paths.handle(event, nowNanos);
+    input = balancing.handle(event) ? null : input;
     supportNanos = Instants.hasCome(supportNanos, nowNanos) ? Instants.NEVER : supportNanos;
     switch (event) {
       case Event.PlanChanged changed -> plan(changed, nowNanos);
@@ -160,7 +170,8 @@ public final class Connections implements Part, FieldSource {
       supportNanos = nowNanos + SUPPORT_NANOS;
     }
     planned = true;
-    forwarding.outlast(ips.values().stream().mapToLong(KeptIp::afterStopNanos).max().orElse(0));
+    forwarding.outlast(ips.values());
+    balancing.plan(changed, ips.values());
 
     inheritable = drained;
   }
@@ -191,12 +202,18 @@ public final class Connections implements Part, FieldSource {
             next.election(),
             members.revision(),
             health.revision(),
+            balancing.isUsed() ? graces.revision().getAsLong() : 0,
             self != null && self.settled(),
             stopping);
     if (forwarding.isClaiming() && Instants.hasCome(afterwardsNanos, nowNanos)) {
       afterwardsNanos = nowNanos + AFTERWARDS_NANOS;
     }
-    if (!now.equals(input) || Instants.hasCome(updateNanos, nowNanos)) {
+    boolean due = !now.equals(input) || Instants.hasCome(updateNanos, nowNanos);
+    long announcedNanos = step.viewNanos() + Balancing.ANNOUNCING_NANOS;
+    boolean mayWait = !stopping && !restarting && !Instants.hasCome(announcedNanos, nowNanos);
+    if (due && mayWait && balancing.gainsOnlyServed(assignment, next, drained)) {
+      updateNanos = announcedNanos;
+    } else if (due) {
       input = now;
       assignment = next;
       facts = known;
@@ -211,6 +228,7 @@ public final class Connections implements Part, FieldSource {
       memory.due(report, null).forEach(out::send);
     }
     paths.advance(report, peers.live(), undrained, nowNanos, out);
+    balancing.advance(forwarding.isClaiming(), forwarding.balancedNanos(), nowNanos, out);
     return forwarding.gate.waiting();
   }
 
@@ -230,6 +248,10 @@ public final class Connections implements Part, FieldSource {
     followPeers(nowNanos);
     Set<ServiceIp> before = serving;
     serving = served();
+    Predicate<KeptIp> holds = it -> before.contains(it.ip()) || drains.all().containsKey(it.ip());
+    serving.addAll(
+        balancing.choose(facts, serving, holds, it -> wasHeldHere(it, nowNanos), nowNanos));
+    updateNanos = Instants.earlier(updateNanos, balancing.chooseNanos());
     routesChanged = false;
     undrained = new HashSet<>(serving);
     ips.values().stream()
@@ -254,13 +276,20 @@ public final class Connections implements Part, FieldSource {
               status.absent(),
               coverage());
     }
+    kept = new HashSet<>(drains.all().keySet());
+    kept.addAll(balancing.served());
     // Until it is ready, a speaker leaves its predecessor's rules alone, and counts as absent.
-
     if (ready) {
       forward(joining, nowNanos);
     } else {
       findInheritable(nowNanos);
     }
+    describe(now.stopping);
+    updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
+    afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
+  }
+
+  private void describe(boolean stopping) {
     HolderReport next =
         ips.isEmpty()
             ? null
@@ -268,17 +297,16 @@ public final class Connections implements Part, FieldSource {
                 support.forwards() && !drained.isEmpty(),
                 support.resets(),
                 ready,
-                restarting || now.stopping,
-                now.stopping,
+                restarting || stopping,
+                stopping,
                 List.copyOf(support.cards().values()),
                 keys(drains.all().keySet()),
                 servingKeys(),
                 ready ? peers.absences(step.viewNanos()) : List.of(),
                 ranks.aboveZero());
     field.set(next);
+    balancing.describe(next);
     report = next;
-    updateNanos = Instants.earlier(updateNanos, drains.deadlineNanos());
-    afterwardsNanos = Instants.earlier(afterwardsNanos, nowNanos + AFTERWARDS_NANOS);
   }
 
   private void endLingering(long nowNanos) {
@@ -302,10 +330,14 @@ public final class Connections implements Part, FieldSource {
     } else {
       inheritable =
           ips.values().stream()
-              .filter(ip -> peers.wasHeldHere(ip, nowNanos))
+              .filter(ip -> wasHeldHere(ip, nowNanos))
               .map(KeptIp::ip)
               .collect(Collectors.toSet());
     }
+  }
+
+  private boolean wasHeldHere(KeptIp ip, long nowNanos) {
+    return inherited.has(ip) || peers.wasHeldHere(ip, nowNanos);
   }
 
   private Set<ServiceIp> served() {
@@ -342,7 +374,7 @@ public final class Connections implements Part, FieldSource {
     for (KeptIp ip : ips.values()) {
       boolean held =
           before.contains(ip.ip())
-              || (!ready && peers.wasHeldHere(ip, nowNanos) && !drains.passesOn(ip.ip()));
+              || (!ready && wasHeldHere(ip, nowNanos) && !drains.passesOn(ip.ip()));
       if (held && isForwarded(ip) && !serving.contains(ip.ip())) {
         if (isSick(ip)) {
           drains.linger(ip.ip(), nowNanos);
@@ -356,7 +388,11 @@ public final class Connections implements Part, FieldSource {
 
   /* A speaker has its first check results before it is ready. */
   private boolean isSick(KeptIp ip) {
-    return ready && (!ip.rule().hasBackend() || health.isDown(ip.rule().service()));
+    boolean down =
+        ip.isBalanced()
+            ? balancing.isReplaced(ip, drains.isIdle(ip.ip()))
+            : health.isDown(ip.rule().service());
+    return ready && (!ip.rule().hasBackend() || down);
   }
 
   private LocalDrains.@Nullable End obstacle(KeptIp ip, long nowNanos) {
@@ -389,7 +425,10 @@ public final class Connections implements Part, FieldSource {
     }
     rings = next;
 
-    forwarding.set(next.rules, joining, peers::isHeld, nowNanos);
+    if (!inherited.stays(joining, peers.isAnyUnknown(), nowNanos)) {
+      forwarding.set(next.rules, joining, peers::isHeld, nowNanos);
+    }
+    updateNanos = Instants.earlier(updateNanos, inherited.deadlineNanos());
   }
 
   /** A node whose port comes back may claim its IPs again before it has rejoined the others. */
@@ -436,28 +475,10 @@ public final class Connections implements Part, FieldSource {
     if (report != null && rings != null && !drained.isEmpty() && support.forwards()) {
       found.addAll(ConnectionProblems.of(node, facts, peers, rings, report, field.keysMax()));
     }
-    remotePeers().forEach(peer -> found.add(ConnectionProblems.noSegment(peer)));
+    Supplier<Set<String>> heirs =
+        () -> replicas.heirsOf(serving.stream().map(ips::get).toList(), facts);
+    found.addAll(ConnectionProblems.ofSegments(peers, support, heirs, rings));
     problems = found;
-  }
-
-  /** Returns the successors and the other holders that share no segment with this node. */
-  private Set<String> remotePeers() {
-    Set<String> remote = new TreeSet<>();
-    peers
-        .live()
-        .forEach(
-            (peer, theirs) -> {
-              if (support.resets() && theirs.resets() && !theirs.sharesSegment(support)) {
-                remote.add(peer);
-              }
-            });
-    if (!remote.isEmpty()) {
-      remote.retainAll(replicas.heirsOf(serving.stream().map(ips::get).toList(), facts));
-    }
-    if (rings != null) {
-      remote.addAll(rings.unreachable);
-    }
-    return remote;
   }
 
   private ConnectionStatus.@Nullable Coverage coverage() {
@@ -477,7 +498,7 @@ public final class Connections implements Part, FieldSource {
   public void complete(long nowNanos, StepEffects out) {
     if (used && out.stop() != null) {
       if (out.stop() instanceof Effect.Leave) {
-        out.first(beforeStop());
+        out.first(forwarding.beforeStop(ips.values().stream().filter(this::isHeld).toList()));
       }
       out.first(memory.due(report, nowNanos));
     }
@@ -489,24 +510,17 @@ public final class Connections implements Part, FieldSource {
     routeGate.release(drained, routesChanged || !forwarding.gate.waiting().isEmpty(), out);
   }
 
-  /** The host serves on without its speaker, and leads to the hosts that stopped before it. */
-  private List<Effect> beforeStop() {
-    Map<ServiceIp, Integer> seconds = new HashMap<>();
-    Set<ServiceIp> held = new HashSet<>();
-    for (KeptIp ip : ips.values()) {
-      if (drains.all().containsKey(ip.ip()) || (isForwarded(ip) && serving.contains(ip.ip()))) {
-        held.add(ip.ip());
-        if (ip.managed()) {
-          seconds.put(ip.ip(), (int) Math.ceilDiv(ip.afterStopNanos(), 1_000_000_000L));
-        }
-      }
-    }
-    Effect keep = new Effect.AskKernel(new KernelRequest.KeepAddresses(seconds));
-    if (forwarding.isDispensable()) {
-      var remove = new KernelRequest.RemoveTable(held);
-      return List.of(keep, new Effect.AskKernel(remove));
-    }
-    return Stream.concat(Stream.of(keep), forwarding.lastRequest().stream()).toList();
+  private boolean isHeld(KeptIp ip) {
+    return drains.all().containsKey(ip.ip()) || (isForwarded(ip) && serving.contains(ip.ip()));
+  }
+
+  /** Returns the IPs that this host serves without owning them, and so needs the addresses of. */
+  public Set<ServiceIp> kept() {
+    return kept;
+  }
+
+  public Map<ServiceIp, BalanceStatus> balance() {
+    return balancing.statuses();
   }
 
   /** Returns the IPs whose other holders this speaker does not know yet. */
@@ -521,8 +535,9 @@ public final class Connections implements Part, FieldSource {
 
   @Override
   public int reservedBytes() {
-    List<Byte> token = paths.field();
-    return token == null ? 0 : token.size();
+    return Stream.of(paths.field(), balancing.field())
+        .mapToInt(it -> it == null ? 0 : it.size())
+        .sum();
   }
 
   /** Fits the field into half of {@code room} bytes, and returns the room that remains. */
@@ -535,6 +550,7 @@ public final class Connections implements Part, FieldSource {
   public void fields(BiConsumer<Integer, @Nullable List<Byte>> sink) {
     sink.accept(FieldCodec.CONNECTIONS, field.bytes());
     sink.accept(FieldCodec.PATHS, paths.field());
+    sink.accept(FieldCodec.OFFERS, balancing.field());
   }
 
   public ConnectionStatus status() {
@@ -547,16 +563,16 @@ public final class Connections implements Part, FieldSource {
 
   @Override
   public List<Problem> problems() {
-    List<Problem> ofPaths = paths.status().problems();
-    return ofPaths.isEmpty()
-        ? problems
-        : Stream.concat(problems.stream(), ofPaths.stream()).toList();
+    List<Problem> all = new ArrayList<>(problems);
+    all.addAll(paths.status().problems());
+    all.addAll(balancing.problems());
+    return all;
   }
 
   @Override
   public long deadlineNanos() {
-    return Instants.earlier(
-        Instants.earlier(Instants.earlier(updateNanos, afterwardsNanos), paths.deadlineNanos()),
-        Instants.earlier(supportNanos, forwarding.deadlineNanos()));
+    long own = Instants.earlier(Instants.earlier(updateNanos, afterwardsNanos), supportNanos);
+    long kernel = Instants.earlier(forwarding.deadlineNanos(), balancing.deadlineNanos());
+    return Instants.earlier(Instants.earlier(own, kernel), paths.deadlineNanos());
   }
 }

@@ -7,10 +7,12 @@ import dev.starling.speaker.core.step.KernelWait;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -27,6 +29,9 @@ final class Forwarding {
    */
   private static final long HANDOVER_NANOS = 750_000_000L;
 
+  /** A client that has missed an announcement asks again within this time. */
+  private static final long NEIGHBOUR_NANOS = 60 * SECOND_NANOS;
+
   private final StepContext step;
   final KernelWait gate = new KernelWait();
   private @Nullable Map<Hop, Set<ServiceIp>> rules;
@@ -35,6 +40,7 @@ final class Forwarding {
   private boolean urgent;
   private boolean claiming;
   private boolean idleAtStop;
+  private boolean balances;
   private long drainNanos;
 
   Forwarding(StepContext step) {
@@ -57,9 +63,26 @@ final class Forwarding {
     return LIFETIME_SECONDS * SECOND_NANOS + step.stallGraceNanos() + step.restartGraceNanos();
   }
 
-  /** Sets the longest time for which a host without a speaker keeps connections. */
-  void outlast(long nanos) {
-    drainNanos = nanos;
+  /**
+   * Returns how long a peer's rules surely last after it has left the view. Its last renewal may
+   * precede that view by a stall, the renewal period and the detection.
+   */
+  long assuredNanos() {
+    return lifetimeNanos() - step.stallGraceNanos() - 2 * SECOND_NANOS;
+  }
+
+  /** Sets the IPs whose connections a host without a speaker may keep. */
+  void outlast(Collection<KeptIp> ips) {
+    balances = ips.stream().anyMatch(KeptIp::isBalanced);
+    drainNanos = ips.stream().mapToLong(KeptIp::afterStopNanos).max().orElse(0);
+  }
+
+  /**
+   * Returns how long the rules of a balanced IP last without renewal. A host that still gets its
+   * packets would otherwise reset the connections of all other nodes.
+   */
+  long balancedNanos() {
+    return Math.max(drainNanos, lifetimeNanos() + NEIGHBOUR_NANOS);
   }
 
   /**
@@ -105,15 +128,30 @@ final class Forwarding {
     return claiming;
   }
 
-  /** Returns the request of a stop, if the rules must last for other hosts' connections. */
-  Optional<Effect> lastRequest() {
+  /**
+   * Returns the requests of a stop. The host serves the {@code held} IPs on without its speaker,
+   * and leads to the hosts that stopped before it.
+   */
+  List<Effect> beforeStop(List<KeptIp> held) {
+    Map<ServiceIp, Integer> seconds = new HashMap<>();
+    for (KeptIp ip : held) {
+      if (ip.managed()) {
+        seconds.put(ip.ip(), (int) Math.ceilDiv(ip.afterStopNanos(), SECOND_NANOS));
+      }
+    }
+    Effect keep = new Effect.AskKernel(new KernelRequest.KeepAddresses(seconds));
+    if (isDispensable()) {
+      Set<ServiceIp> ips = held.stream().map(KeptIp::ip).collect(Collectors.toSet());
+      return List.of(keep, new Effect.AskKernel(new KernelRequest.RemoveTable(ips)));
+    }
     boolean leadsOn = rules != null && rules.keySet().stream().anyMatch(it -> it.onward() != null);
-    return leadsOn ? Optional.of(request(drainNanos)) : Optional.empty();
+    return leadsOn ? List.of(keep, request(drainNanos)) : List.of(keep);
   }
 
   /** Returns a request for the present rules, which then last for {@code nanos} or more. */
   private Effect request(long nanos) {
-    int seconds = (int) Math.ceilDiv(Math.max(nanos, lifetimeNanos()), SECOND_NANOS);
+    long least = balances ? balancedNanos() : lifetimeNanos();
+    int seconds = (int) Math.ceilDiv(Math.max(nanos, least), SECOND_NANOS);
     return new Effect.AskKernel(
         new KernelRequest.Forward(
             gate.request(forwarded), Objects.requireNonNullElse(rules, Map.of()), seconds));
@@ -127,7 +165,7 @@ final class Forwarding {
    * Whether a stop needs no rules. Those of its own handover lead to the successor, whose clients
    * send there already.
    */
-  boolean isDispensable() {
+  private boolean isDispensable() {
     return idleAtStop && !hasTail();
   }
 

@@ -242,6 +242,14 @@ record HolderReport(
     return support.cards().values().stream().anyMatch(it -> !addressesBeside(it).isEmpty());
   }
 
+  /** Returns the address by which another node's card reaches this member, or null. */
+  @Nullable ServiceIp addressOn(List<LinkAddress> card, boolean ipv6) {
+    return addressesBeside(card).stream()
+        .filter(it -> it.isIpv6() == ipv6)
+        .findFirst()
+        .orElse(null);
+  }
+
   /**
    * Returns this member's addresses on the segment of another node's card; none if it has no card
    * there.

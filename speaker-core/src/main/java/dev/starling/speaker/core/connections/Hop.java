@@ -20,25 +20,34 @@ import org.jspecify.annotations.Nullable;
  * @param size the hops in the ring; 0 without {@code next}
  * @param tail the youngest holder whose speaker is away
  * @param onward the next holder in the chain
+ * @param wide whether the ring may have more than {@link #SIZE_MAX} members
  */
 public record Hop(
     String link,
     int size,
     @Nullable ServiceIp next,
     @Nullable ServiceIp tail,
-    @Nullable ServiceIp onward) {
+    @Nullable ServiceIp onward,
+    boolean wide) {
   public static final int TTL_BASE = 8;
   public static final int SIZE_MAX = 8;
-  public static final int TTL_MAX = TTL_BASE + SIZE_MAX;
+
+  /** A larger ring would need the TTLs with which distant clients arrive. */
+  public static final int WIDE_SIZE_MAX = 23;
 
   /** A hop whose chain has only the tail. */
   public Hop(String link, int size, @Nullable ServiceIp next, @Nullable ServiceIp tail) {
-    this(link, size, next, tail, tail);
+    this(link, size, next, tail, tail, false);
+  }
+
+  /** Returns the highest TTL of a packet in a ring. */
+  static int ttlMax(boolean wide) {
+    return TTL_BASE + (wide ? WIDE_SIZE_MAX : SIZE_MAX);
   }
 
   /** Returns the highest TTL that stays. Without {@code next} the ring ends at this host. */
   public int ttlMax() {
-    return next == null ? TTL_BASE : TTL_MAX;
+    return next == null ? TTL_BASE : ttlMax(wide);
   }
 
   public Stream<ServiceIp> gateways() {

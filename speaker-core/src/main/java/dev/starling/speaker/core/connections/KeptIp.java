@@ -1,6 +1,8 @@
 package dev.starling.speaker.core.connections;
 
 import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.balance.Balance;
+import java.util.Objects;
 
 /**
  * An IP with the setting {@code connections}.
@@ -11,6 +13,15 @@ import dev.starling.election.ServiceIp;
 record KeptIp(ServiceIp ip, int key, ConnectionRule rule, boolean managed) {
   /** A speaker recognises its addresses by a lifetime of at most this. */
   private static final long ADDRESS_NANOS_MAX = 300_000_000_000L;
+
+  boolean isBalanced() {
+    return rule.balance() != null && rule.drains();
+  }
+
+  /** The IP must be balanced. */
+  Balance balance() {
+    return Objects.requireNonNull(rule.balance());
+  }
 
   long drainNanos() {
     return rule.drain().toNanos();

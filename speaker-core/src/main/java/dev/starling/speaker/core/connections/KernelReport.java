@@ -2,9 +2,11 @@ package dev.starling.speaker.core.connections;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.link.LinkAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,15 @@ public sealed interface KernelReport {
 
   /** The kernel has taken or refused the {@link KernelRequest.Forward} with this number. */
   record Applied(long number) implements KernelReport {}
+
+  /** Whether the kernel accepts the bucket tables; reported when that changes. */
+  record Divided(boolean accepted) implements KernelReport {}
+
+  /**
+   * For each family, whether replies to clients behind a router leave by a link of a balanced IP;
+   * reported on each change.
+   */
+  record ReturnRoutes(boolean ipv4, boolean ipv6) implements KernelReport {}
 
   /** The open connections of each counted IP, also where there is none. */
   record Counted(Map<ServiceIp, Integer> connections) implements KernelReport {}
@@ -44,6 +55,14 @@ public sealed interface KernelReport {
 
   /** Whether each host has answered its last probe. A silent host is probed every 100 ms. */
   record Probed(Map<Neighbour, Boolean> answered) implements KernelReport {}
+
+  /**
+   * The balanced IPs for which the kernel still has an earlier speaker's ring, for at least {@link
+   * #LIFETIME}; reported before the first {@link Support}.
+   */
+  record Inherited(Set<ServiceIp> ips) implements KernelReport {
+    public static final Duration LIFETIME = Duration.ofSeconds(20);
+  }
 
   /** What the host's previous speaker stored; reported before the first plan. */
   record Recalled(RingMemory memory) implements KernelReport {}

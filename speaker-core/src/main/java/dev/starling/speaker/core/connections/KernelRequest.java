@@ -2,6 +2,7 @@ package dev.starling.speaker.core.connections;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
+import dev.starling.speaker.core.balance.BucketTable;
 import java.util.Map;
 import java.util.Set;
 
@@ -14,6 +15,22 @@ public sealed interface KernelRequest {
    */
   record Forward(long number, Map<Hop, Set<ServiceIp>> rules, int lifetimeSeconds)
       implements KernelRequest {}
+
+  /**
+   * Replace all bucket tables. The core repeats the request while there are tables. Those of an
+   * earlier speaker stay until the first request.
+   *
+   * @param ttlMax the highest TTL in a ring. A divided packet arrives with the next one, and only a
+   *     packet with a still higher TTL is divided
+   */
+  record Divide(Map<BucketTable, Set<BucketTable.Target>> tables, int ttlMax, int lifetimeSeconds)
+      implements KernelRequest {}
+
+  /**
+   * This host gets more buckets of these IPs: delete their closed conntrack entries. One from an
+   * earlier time would capture another host's connection with the same ports.
+   */
+  record DeleteClosed(Set<ServiceIp> ips) implements KernelRequest {}
 
   /** Keep counting these IPs' connections and probing these hosts. Replaces the last request. */
   record Watch(Set<ServiceIp> counted, Set<Neighbour> probed) implements KernelRequest {}

@@ -72,6 +72,12 @@ final class LocalDrains {
     return draining;
   }
 
+  /** Whether the IP drains, and its last count has found no connection. */
+  boolean isIdle(ServiceIp ip) {
+    Drain drain = draining.get(ip);
+    return drain != null && Objects.equals(drain.connections(), 0);
+  }
+
   /** Whether peers may send this node packets for the IP, although it does not serve it. */
   boolean passesOn(ServiceIp ip) {
     return draining.containsKey(ip) || lingering.containsKey(ip);

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tests whether a move to each peer would keep connections: at the start, when a tool asks before a
- * move, during a drain, and seldom in between. The results only inform; they change no election and
- * no rule.
+ * move, while connections use the paths, and seldom in between. The results change no election and
+ * no ring; only {@link ProvenPaths} acts on them.
  */
 public final class PathTests {
   /** A change is looked at this much later, so that a failover does not wait for it. */
@@ -74,6 +74,7 @@ public final class PathTests {
   private long checkNanos = Instants.NEVER;
   private boolean asked;
   private boolean drains;
+  private boolean balances;
   private boolean uncounted;
   private boolean changed;
 
@@ -109,6 +110,7 @@ public final class PathTests {
     Set<ServiceIp> drained = new HashSet<>(next.connections().keySet());
     drained.removeIf(ip -> !Objects.requireNonNull(next.connections().get(ip)).drains());
     plan = next;
+    balances = next.connections().values().stream().anyMatch(it -> it.balance() != null);
     ways = null;
     if (drained.isEmpty()) {
       own = null;
@@ -185,7 +187,7 @@ public final class PathTests {
       finishRound(new KernelReport.PathsTested(rounds, Map.of(), null), nowNanos);
     }
     boolean drained = drains;
-    drains = !report.draining().isEmpty();
+    drains = balances || !report.draining().isEmpty();
     if (drains && (changed || !drained)) {
       paths.values().forEach(it -> it.hurry(nowNanos));
       changed = true;
@@ -240,7 +242,7 @@ public final class PathTests {
     String obstacle = obstacle(peer);
     for (var way : known.ways.entrySet()) {
       List<String> links = way.getKey().links();
-      String family = way.getKey().ipv6() ? "ipv6" : "ipv4";
+      String family = familyOf(way.getKey().ipv6());
       String why = obstacle;
       boolean probed = false;
       if (obstacle.isEmpty() && peer.field != null && peer.report != null) {
@@ -350,6 +352,16 @@ public final class PathTests {
         });
     problems.addAll(lacks);
     status = new PathStatus(List.copyOf(results), List.copyOf(problems), check);
+  }
+
+  private static String familyOf(boolean ipv6) {
+    return ipv6 ? "ipv6" : "ipv4";
+  }
+
+  /** Returns null before the path's first result. */
+  @Nullable Reach resultOf(String peer, String link, boolean ipv6) {
+    PathState path = paths.get(new Key(peer, link, familyOf(ipv6)));
+    return path == null ? null : path.result;
   }
 
   /** Returns this speaker's field of a description, or null. */

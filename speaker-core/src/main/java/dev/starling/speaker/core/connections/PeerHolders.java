@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -103,13 +104,19 @@ final class PeerHolders {
 
   private final String self;
   private final MemberTable members;
+
+  /** How long the rules of a speaker that did not stop surely last after it has left. */
+  private final LongSupplier rulesNanos;
+
   private final PeerField<HolderReport> reports =
       new PeerField<>(FieldCodec.CONNECTIONS, HolderReport::decode, null);
   private final List<Absent> absent = new ArrayList<>();
   private final Map<String, MemberId> speakers = new HashMap<>();
   private @Nullable Absent predecessor;
+  private boolean informed;
 
-  PeerHolders(String self, MemberTable members) {
+  PeerHolders(String self, MemberTable members, LongSupplier rulesNanos) {
+    this.rulesNanos = rulesNanos;
     this.self = self;
     this.members = members;
   }
@@ -138,12 +145,15 @@ final class PeerHolders {
           if (report.ready() && !isReady(node)) {
             var gone = new Absent(node, report, nowNanos);
             gone.speaker = speakers.get(node);
-            gone.beside = report.stopping() ? null : own;
+            // The ring may end at a crashed host, whose rule has no tail that leads to this one.
+            boolean stays = !report.stopping() || absent.stream().anyMatch(it -> it.beside != null);
+            gone.beside = stays ? own : null;
             remember(gone, ips, addressNanos);
           }
         });
     // A member that saw this node leave knows better what has happened since.
     boolean witnessed = starting && told().anyMatch(it -> it.node().equals(self));
+    informed |= witnessed || predecessor != null;
     absent.removeIf(it -> it.assumed && witnessed);
     for (HolderReport.Absence told : told().toList()) {
       if (!told.node().equals(self)
@@ -253,6 +263,12 @@ final class PeerHolders {
     return false;
   }
 
+  /** Whether neither a file nor a peer has told of this host's past, and some node is not ready. */
+  boolean isAnyUnknown() {
+    return !informed
+        && members.knownNodes().stream().anyMatch(it -> !it.equals(self) && !isReady(it));
+  }
+
   boolean isReady(String node) {
     HolderReport report = live().get(node);
     return report != null && report.ready();
@@ -274,7 +290,7 @@ final class PeerHolders {
     }
     // Rules with a tail last for the drain time.
     if (crashed && absent.stream().allMatch(it -> it.held.isEmpty())) {
-      gone.rulesEndNanos = gone.sinceNanos + addressNanos;
+      gone.rulesEndNanos = gone.sinceNanos + rulesNanos.getAsLong();
     }
     absent.removeIf(it -> it.node.equals(gone.node));
     absent.addFirst(gone);
@@ -305,9 +321,10 @@ final class PeerHolders {
     absent.removeIf(each -> Instants.hasCome(each.forgetNanos, nowNanos));
     long next = Instants.NEVER;
     // They leave the ring together. The last one's rule may have no tail that leads to the others.
+    // For the same reason a host that has stopped leaves after them.
     long skewEndNanos =
         absent.stream()
-            .filter(it -> it.beside != null)
+            .filter(it -> it.beside != null && !it.report.stopping())
             .map(it -> it.sinceNanos + SKEW_NANOS)
             .reduce(Instants::later)
             .orElse(nowNanos);
@@ -322,7 +339,12 @@ final class PeerHolders {
       }
       each.dead = dead;
       each.wasDead |= dead;
-      next = Instants.earlier(next, each.age(skewEndNanos, nowNanos));
+      next =
+          Instants.earlier(
+              next,
+              each.age(
+                  each.report.stopping() ? each.sinceNanos + 2 * SKEW_NANOS : skewEndNanos,
+                  nowNanos));
       each.held.values().removeIf(until -> dead || Instants.hasCome(until, nowNanos));
       next =
           each.held.values().stream()

@@ -9,6 +9,7 @@ final class ReportField {
   private @Nullable HolderReport report;
   private @Nullable List<Byte> field;
   private int keysMax;
+  private int bytesMax;
 
   void set(@Nullable HolderReport next) {
     field = Objects.equals(next, report) ? field : null;
@@ -17,12 +18,23 @@ final class ReportField {
 
   /** Fits the field into half of {@code room} bytes, and returns the room that remains. */
   int fit(int room) {
-    int max = (room / 2 - HolderReport.HEAD_BYTES) / 4;
-    if (field == null || max != keysMax) {
-      keysMax = max;
-      field = report == null || max < 0 ? null : report.encode(max);
+    if (field == null || room / 2 != bytesMax) {
+      bytesMax = room / 2;
+      field = report == null ? null : encode(report);
     }
     return room - (field == null ? 0 : field.size());
+  }
+
+  /* A key takes four bytes, and one for its rank. Many absent nodes need the fixed reserve. */
+  private @Nullable List<Byte> encode(HolderReport whole) {
+    int surely = (bytesMax - HolderReport.HEAD_BYTES) / 4;
+    keysMax = Math.max(surely, (bytesMax - HolderReport.HEAD_BYTES / 4) / 5);
+    List<Byte> bytes = surely < 0 ? null : whole.encode(keysMax);
+    if (bytes == null || bytes.size() <= bytesMax) {
+      return bytes;
+    }
+    keysMax = surely;
+    return whole.encode(surely);
   }
 
   @Nullable List<Byte> bytes() {

@@ -4,6 +4,7 @@ import dev.starling.election.ServiceIp;
 import dev.starling.speaker.core.connections.Ranks.Place;
 import dev.starling.speaker.core.link.LinkAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,12 +27,18 @@ final class Rings {
   /**
    * The nodes that may have a connection to an IP.
    *
+   * @param wide whether the ring may outgrow {@link Hop#SIZE_MAX} at any moment
    * @param members the other holders in the ring
    * @param tails the holders whose speakers are leaving or gone, youngest first
    * @param chain the candidates for {@link Hop#onward}, best first
    */
   private record Holders(
-      boolean ipv6, boolean own, List<String> members, List<String> tails, List<String> chain) {}
+      boolean ipv6,
+      boolean own,
+      boolean wide,
+      List<String> members,
+      List<String> tails,
+      List<String> chain) {}
 
   final Map<Hop, Set<ServiceIp>> rules = new HashMap<>();
 
@@ -103,6 +110,9 @@ final class Rings {
     if (!ranked) {
       chain.clear();
       chain.addAll(tails);
+    } else if (places.size() >= Hop.TTL_BASE) {
+      // The TTL does not last for the whole chain, and the ring has visited the other holders.
+      chain.sort(Comparator.comparing(name -> !tails.contains(name)));
     }
     // A host that may not have served has no rule, so it comes last.
     for (PeerHolders.Absent each : peers.absent()) {
@@ -114,8 +124,9 @@ final class Rings {
     }
     // The oldest holder leads back to the front, where a host may have lost its rule.
     chain.addAll(tails);
+    boolean wide = ip.isBalanced() && nodes > Hop.SIZE_MAX;
     var holders =
-        new Holders(ip.ip().isIpv6(), ranks.declared().contains(key), members, tails, chain);
+        new Holders(ip.ip().isIpv6(), ranks.declared().contains(key), wide, members, tails, chain);
     for (Set<ServiceIp> ips : known.computeIfAbsent(holders, this::rulesOf)) {
       ips.add(ip.ip());
     }
@@ -149,20 +160,22 @@ final class Rings {
     TreeSet<String> ring =
         holders.members.stream().filter(usable).collect(Collectors.toCollection(TreeSet::new));
     if (ring.isEmpty()) {
-      return new Hop(link, 0, null, tail, onward);
+      return new Hop(link, 0, null, tail, onward, false);
     }
     int size = ring.size() + (holders.own ? 1 : 0);
-    tooLarge |= size > Hop.SIZE_MAX;
+    boolean wide = holders.wide || size > Hop.SIZE_MAX;
+    tooLarge |= size > Hop.WIDE_SIZE_MAX;
     String next = Objects.requireNonNullElse(ring.higher(node), ring.first());
-    return new Hop(link, hops(size), addressOf(next, link, holders.ipv6), tail, onward);
+    return new Hop(link, hops(size, wide), addressOf(next, link, holders.ipv6), tail, onward, wide);
   }
 
   /**
    * Returns enough hops for a ring of all nodes, because others may join before this node hears of
    * them. Whole rounds bring a packet that nobody knows back to its first node.
    */
-  private int hops(int size) {
-    return Math.min(Math.ceilDiv(Math.max(nodes, size), size) * size, Hop.SIZE_MAX);
+  private int hops(int size, boolean wide) {
+    int max = Hop.ttlMax(wide) - Hop.TTL_BASE;
+    return Math.min(Math.ceilDiv(Math.max(nodes, size), size) * size, max);
   }
 
   private @Nullable ServiceIp firstOf(Stream<String> names, String link, Holders holders) {
@@ -170,9 +183,6 @@ final class Rings {
   }
 
   private @Nullable ServiceIp addressOf(String peer, String link, boolean ipv6) {
-    return peers.reportOf(peer).addressesBeside(cards.getOrDefault(link, List.of())).stream()
-        .filter(it -> it.isIpv6() == ipv6)
-        .findFirst()
-        .orElse(null);
+    return peers.reportOf(peer).addressOn(cards.getOrDefault(link, List.of()), ipv6);
   }
 }

@@ -1,7 +1,9 @@
 package dev.starling.speaker.core.explain;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.election.Subnet;
 import dev.starling.membership.Problem;
+import dev.starling.speaker.core.balance.BalanceStatus;
 import dev.starling.speaker.core.connections.ConnectionStatus;
 import dev.starling.speaker.core.connections.PathStatus;
 import dev.starling.speaker.core.damping.FailbackDelay;
@@ -10,6 +12,7 @@ import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.core.stall.StallStatus;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -23,6 +26,7 @@ import java.util.stream.Stream;
  * @param graces the nodes that keep their IPs while their speakers restart
  * @param failbackDelays of this node and the other members
  * @param peerSubnets the subnets of the peers' service links
+ * @param balance the shares of each balanced IP
  */
 public record Diagnosis(
     SortedMap<String, LinkEvidence> links,
@@ -33,7 +37,8 @@ public record Diagnosis(
     ConnectionStatus connections,
     List<FailbackDelay> failbackDelays,
     List<Subnet> peerSubnets,
-    PathStatus paths) {
+    PathStatus paths,
+    Map<ServiceIp, BalanceStatus> balance) {
   /** The state before the first step. */
   public static final Diagnosis NONE =
       new Diagnosis(
@@ -45,7 +50,7 @@ public record Diagnosis(
           ConnectionStatus.NONE,
           List.of());
 
-  /** One without peers' subnets and paths. */
+  /** One without peers' subnets, paths and balanced IPs. */
   public Diagnosis(
       SortedMap<String, LinkEvidence> links,
       List<Problem> linkProblems,
@@ -63,7 +68,8 @@ public record Diagnosis(
         connections,
         failbackDelays,
         List.of(),
-        PathStatus.NONE);
+        PathStatus.NONE,
+        Map.of());
   }
 
   /** Returns all problems. The first call may take long. */

@@ -355,6 +355,13 @@ public final class DuplicateAddressProbe {
     return true;
   }
 
+  /** Delays the next probe for a yielded IP, so that a peer that yielded too claims it first. */
+  void standBack(ServiceIp ip) {
+    Check check = Objects.requireNonNull(checks.get(ip));
+    // The due time has the jitter that separates two speakers that both stand back.
+    at(check, check.dueNanos + SECOND_ROUND_NANOS);
+  }
+
   /**
    * Advances the probes that are due, and judges the rounds that have ended.
    *

@@ -235,7 +235,14 @@ public final class L2Advertiser implements Advertiser {
     lastClaim = claim;
     boolean member = members.memberWithMac(claim.mac()) != null;
     probe.answeredBy(claim.ip(), claim.mac(), member, listening.at(nowNanos));
-    return probe.heard(claim.ip(), lower || deference.defers(claim.ip()), listening.at(nowNanos));
+    boolean defers = deference.defers(claim.ip());
+    // The larger group may have a quorum, and then it does not yield to a lower MAC address.
+    boolean losesTie = lower || defers || (segment.yields() && !member);
+    boolean keeps = probe.heard(claim.ip(), losesTie, listening.at(nowNanos));
+    if (defers && !keeps) {
+      probe.standBack(claim.ip());
+    }
+    return keeps;
   }
 
   private void defend(Event.ForeignClaim claim, long nowNanos, StepEffects out) {

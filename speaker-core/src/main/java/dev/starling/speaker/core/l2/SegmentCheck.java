@@ -232,4 +232,9 @@ public final class SegmentCheck implements SegmentProbe {
     String mac = probe.answeredElsewhereBy(ip);
     return mac != null && deference.isPeer(mac);
   }
+
+  /** Whether this speaker has heard a larger group, and is joining it. */
+  boolean yields() {
+    return input.yields();
+  }
 }

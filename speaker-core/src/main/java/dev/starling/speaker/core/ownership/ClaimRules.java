@@ -229,6 +229,7 @@ public final class ClaimRules implements ElectionPart {
       case Event.PlanChanged changed -> namedLinks = changed.plan().links();
       case Event.ViewInstalled(View view) -> {
         ViewChange change = step.viewChange();
+        members.previous().unconfirmed().forEach(it -> fencing.laggedBehind(members.nameOf(it)));
         fencing.viewInstalled(
             view, change.leavers(), members.names(view.members()), change.complete(), nowNanos);
       }
@@ -253,9 +254,13 @@ public final class ClaimRules implements ElectionPart {
     return segment;
   }
 
-  /** Whether this speaker was cut off recently, so that its election may name wrong owners. */
-  boolean awaitsAllAbsent() {
-    return headStart.awaited().allAbsent();
+  /**
+   * Whether the election may name owners that do not serve: this speaker was cut off recently, or
+   * the winners leave IPs free for a stalled or restarting node.
+   */
+  boolean mayPeersDefer() {
+    HeadStart.Awaited awaited = headStart.awaited();
+    return awaited.allAbsent() || !awaited.stalled().isEmpty() || !awaited.restarting().isEmpty();
   }
 
   SortedMap<String, NodeFacts> expectedFacts(ElectionInputs inputs) {

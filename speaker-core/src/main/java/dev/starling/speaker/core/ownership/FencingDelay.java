@@ -51,12 +51,21 @@ public final class FencingDelay {
     guarded = sparse;
   }
 
+  /**
+   * The node has not confirmed the view that now ends. Its lease may rest on the observers of an
+   * earlier view, of which too few have found it silent.
+   */
+  void laggedBehind(String node) {
+    heardNanos.replace(node, NEVER);
+  }
+
   public void unsuspected(String node) {
     heardNanos.remove(node);
   }
 
   /**
-   * Starts the waits for the members that a new view lacks.
+   * Records a new view, and starts the delays that let the leases of departed members expire before
+   * their IPs are claimed. The class comment says which IPs wait. A drained member causes no delay.
    *
    * @param leavers the last description of each node that has left
    * @param nodes the nodes of the view

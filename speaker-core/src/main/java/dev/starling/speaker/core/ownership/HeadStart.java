@@ -95,6 +95,12 @@ public final class HeadStart {
   /** The stalled members whose speakers have answered on the segment, and whose hosts still do. */
   private final Set<MemberId> running = new HashSet<>();
 
+  /**
+   * When the detector stopped watching each stalled member. It reports no later return, so a member
+   * that stays in the view counts as back after {@link #REJOIN_NANOS}.
+   */
+  private final Map<MemberId, Long> unwatchedNanos = new HashMap<>();
+
   /** When the last stall of each member ended with its return. */
   private final Map<MemberId, Long> resumedNanos = new HashMap<>();
 
@@ -163,7 +169,11 @@ public final class HeadStart {
 
   private void stallChanged(Stall stall, long nowNanos) {
     switch (stall.phase()) {
-      case STALLED -> stalled.put(stall.member(), nowNanos - stall.silentNanos());
+      case STALLED -> {
+        if (!step.crashHints().hasCrashed(stall.member(), nowNanos)) {
+          stalled.put(stall.member(), nowNanos - stall.silentNanos());
+        }
+      }
       case RESUMED -> {
         if (stalled.containsKey(stall.member())) {
           resumedNanos.put(stall.member(), nowNanos);
@@ -179,10 +189,16 @@ public final class HeadStart {
       }
       case LATE, EXPIRED, REVOKED -> {}
     }
+    if (stall.phase() == Stall.Phase.STALLED) {
+      unwatchedNanos.remove(stall.member());
+    } else if (stall.phase() != Stall.Phase.LATE && stalled.containsKey(stall.member())) {
+      unwatchedNanos.putIfAbsent(stall.member(), nowNanos);
+    }
   }
 
   private void forget(MemberId member) {
     stalled.remove(member);
+    unwatchedNanos.remove(member);
     answering.remove(member);
     running.remove(member);
   }
@@ -208,6 +224,7 @@ public final class HeadStart {
       awaitUnsuspected(nowNanos);
     }
     stalled.keySet().retainAll(view.members());
+    unwatchedNanos.keySet().retainAll(view.members());
     answering.retainAll(view.members());
     running.retainAll(view.members());
     resumedNanos.keySet().retainAll(view.members());
@@ -322,6 +339,13 @@ public final class HeadStart {
     remainingGraces.removeIf(each -> !trackWait(each.endNanos, nowNanos));
     settlingSinceNanos.values().removeIf(since -> !trackWait(since + REJOIN_NANOS, nowNanos));
     joinedNanos.values().removeIf(since -> !trackWait(since + START_NANOS, nowNanos));
+    if (!unwatchedNanos.isEmpty()) {
+      unwatchedNanos.entrySet().stream()
+          .filter(each -> !trackWait(each.getValue() + REJOIN_NANOS, nowNanos))
+          .map(Map.Entry::getKey)
+          .toList()
+          .forEach(this::forget);
+    }
     boolean allAbsent = reconnectEndNanos != Instants.NEVER;
     if (deadlineNanos == Instants.NEVER && restarting.isEmpty()) {
       awaited = Awaited.NONE;

@@ -64,6 +64,10 @@ record LastOwners(HeadStart.Awaited awaited) implements ClaimRule {
     if (last != null && awaited.restarting().contains(last)) {
       return ranking.demand().eligibility().of(last) != null;
     }
+    if (round.table().lastServedBy(ranking.ip()) == null
+        && isOutrankedByRestarting(round, ranking)) {
+      return true;
+    }
     return awaited.starting().stream()
         .anyMatch(
             peer ->
@@ -71,6 +75,14 @@ record LastOwners(HeadStart.Awaited awaited) implements ClaimRule {
                     && !round.node().equals(last)
                     && ranking.demand().eligibility().of(peer) != null
                     && round.table().standings().isHeldBy(peer, ranking.ip()));
+  }
+
+  /* A speaker that has started after a crash knows no last owner, and so goes by the ranking. */
+  private boolean isOutrankedByRestarting(Proposal.Round round, IpRanking ranking) {
+    return ranking.order().stream()
+        .takeWhile(each -> !each.equals(round.node()))
+        .filter(peer -> awaited.restarting().contains(peer) && awaited.starting().contains(peer))
+        .anyMatch(peer -> ranking.demand().eligibility().of(peer) != null);
   }
 
   /*

@@ -53,7 +53,11 @@ public final class MergeCarryOver {
     membersRevision = -1;
   }
 
-  /** Ends the carry-over when it is due, or else updates the candidates for the election. */
+  /**
+   * Refreshes the candidates against which this speaker ranks the IPs that it has kept through a
+   * merge. Ends this carry-over once the speaker has settled or lost its lease, another speaker has
+   * replaced it, a member runs an older release, or {@link #LIMIT_NANOS} has passed.
+   */
   public void update(boolean leased, long nowNanos) {
     if (endNanos == Instants.NEVER) {
       return;

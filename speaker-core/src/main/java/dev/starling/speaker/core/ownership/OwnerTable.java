@@ -296,7 +296,7 @@ public final class OwnerTable {
   /**
    * Returns the nodes that refuse the IP: their settings file lacks it, or their plan is outdated.
    */
-  Set<String> refusing(ServiceIp ip) {
+  public Set<String> refusing(ServiceIp ip) {
     return refusals.getOrDefault(ip, Collections.emptySortedSet());
   }
 

@@ -166,7 +166,7 @@ public final class OwnershipReconciler implements ElectionPart {
     }
     NodeFacts self = inputs.self();
     boolean connected =
-        step.hasLease() && inputs.quorum().silence(false) == null && !rules.awaitsAllAbsent();
+        step.hasLease() && inputs.quorum().silence(false) == null && !rules.mayPeersDefer();
     table.recordServing(connected && self != null && self.settled(), step.hasLease() ? node : null);
     trigger = Claims.Trigger.OTHER;
     updateOwners();
@@ -308,7 +308,10 @@ public final class OwnershipReconciler implements ElectionPart {
     return rules.bootstrap().isOver();
   }
 
-  /** Whether the group formed by timeout, which a member that joined later cannot know. */
+  /**
+   * Whether this speaker's wait for all members of a new group to be ready ({@link
+   * BootstrapBarrier}) ended by its time limit. A member that joined later cannot know that.
+   */
   public boolean formedByTimeout() {
     return rules.bootstrap().formedByTimeout();
   }

@@ -11,15 +11,21 @@ import dev.starling.speaker.core.step.Part;
 import dev.starling.speaker.core.step.StepContext;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.step.ViewChange;
+import dev.starling.speaker.core.time.Instants;
 import java.util.Objects;
 
 /** Decides how this speaker describes itself: whether it has settled, drains, and has links. */
 final class Candidacy implements Part {
+  /** How long after a view a restarted speaker waits for the first report of a link. */
+  private static final long LINKS_NANOS = 3_000_000_000L;
+
   private final Parts parts;
   private final StepContext step;
   private final LocalNode local;
   private final MemberTable members;
   private final Settling settling;
+  private boolean knowsLinks;
+  private long linksDueNanos = Instants.NEVER;
 
   Candidacy(Parts parts) {
     this.parts = parts;
@@ -32,6 +38,7 @@ final class Candidacy implements Part {
   /** Must run before the link table stores a link event, to compare it with the previous state. */
   @Override
   public void record(Event event, long nowNanos, StepEffects out) {
+    knowsLinks |= event instanceof Event.LinkSeen;
     if (event instanceof Event.ViewInstalled) {
       viewChanged(step.viewChange().resettling(), nowNanos);
     } else if (event instanceof Event.OutsiderHeard(var outsider) && members.mayMerge(outsider)) {
@@ -58,7 +65,9 @@ final class Candidacy implements Part {
 
   @Override
   public void derive(long nowNanos, StepEffects out) {
-    boolean awaitsChecks = awaitsChecks() && !local.isCandidate();
+    boolean awaitsLinks = awaitsLinks(nowNanos);
+    linksDueNanos = awaitsLinks ? step.viewNanos() + LINKS_NANOS : Instants.NEVER;
+    boolean awaitsChecks = (awaitsChecks() || awaitsLinks) && !local.isCandidate();
     QuorumStatus quorum = parts.quorums.at(nowNanos);
     boolean informed = knowsPeers(nowNanos) && step.hasLease() && parts.restarts.knowsPeers();
     boolean connected = local.isolation().witnessAnswers() || quorum.hasQuorum();
@@ -87,6 +96,16 @@ final class Candidacy implements Part {
         || parts.stale.delaysCandidacy();
   }
 
+  /**
+   * A restarted speaker that became a candidate before its first link is open would lose its IPs.
+   */
+  private boolean awaitsLinks(long nowNanos) {
+    return !knowsLinks
+        && parts.restarts.isResuming()
+        && !Objects.requireNonNull(step.plan()).links().isEmpty()
+        && nowNanos - step.viewNanos() < LINKS_NANOS;
+  }
+
   /** Whether a new speaker waits for its first checks, a restarting peer or the kernel. */
   boolean waitsAtStart() {
     return parts.placement.awaitsFirstResults()
@@ -102,6 +121,6 @@ final class Candidacy implements Part {
 
   @Override
   public long deadlineNanos() {
-    return settling.deadlineNanos();
+    return Instants.earlier(settling.deadlineNanos(), linksDueNanos);
   }
 }

@@ -53,7 +53,7 @@ public final class Inspector {
 
   public Set<ServiceIp> draining() {
     Set<ServiceIp> open = parts.connections.inheritable();
-    return open.isEmpty() || !knowsOwners() ? parts.connections.status().draining().keySet() : open;
+    return open.isEmpty() ? parts.connections.status().draining().keySet() : open;
   }
 
   public @Nullable Owners owners() {
@@ -95,7 +95,8 @@ public final class Inspector {
         parts.connections.status(),
         parts.damping.delays(),
         parts.linkChecks.peerSubnets(),
-        parts.connections.paths().status());
+        parts.connections.paths().status(),
+        parts.connections.balance());
   }
 
   public List<Capability.Support> capabilities() {

@@ -10,6 +10,7 @@ import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.QuorumTracker;
 import dev.starling.speaker.core.cluster.UniqueGuard;
 import dev.starling.speaker.core.connections.Connections;
+import dev.starling.speaker.core.connections.Graces;
 import dev.starling.speaker.core.damping.FailbackDamping;
 import dev.starling.speaker.core.explain.StateTracker;
 import dev.starling.speaker.core.l2.L2Advertiser;
@@ -100,7 +101,8 @@ final class Parts {
     candidacy = new Candidacy(this);
     spread = new EvenSpread(step, local, placement, ownership, restarts, this::isCalm);
     stale = new StalePlans(node, members, local.exchange(), ownership);
-    connections = new Connections(step, members, table, placement.health());
+    var graces = new Graces(restarts::isInGrace, restarts::revision);
+    connections = new Connections(step, members, table, placement.health(), graces);
     addresses = new HostAddresses(step, placement.health(), links::hasLostCard);
     damping = new FailbackDamping(step, local, table, placement, restarts::isRestarting);
     describer = new Describer(this);

@@ -23,7 +23,7 @@ record Recorder(
     StallGrace stalls) {
 
   void record(Event event, long nowNanos) {
-    step.record(event);
+    step.record(event, nowNanos);
     switch (event) {
       case Event.Configured _, Event.PlanChanged _ -> members.expect(step.expected());
       case Event.ViewInstalled(View view) -> step.viewChanged(install(view, nowNanos));

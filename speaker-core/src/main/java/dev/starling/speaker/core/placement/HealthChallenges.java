@@ -44,6 +44,7 @@ public final class HealthChallenges {
   private long nextId;
   private long deadlineNanos = Instants.NEVER;
   private boolean starting = true;
+  private boolean wasCandidate;
   private boolean delaysCandidacy;
   private boolean stale;
   private long revision;
@@ -118,13 +119,17 @@ public final class HealthChallenges {
       Role role,
       long nowNanos,
       StepEffects out) {
-    stale |= starting && role.candidate;
+    stale |= role.candidate != wasCandidate;
+    wasCandidate = role.candidate;
     starting &= !role.candidate;
     boolean news = membersRevision != members.revision();
     if (!stale && !news && role.owners == owners && !Instants.hasCome(deadlineNanos, nowNanos)) {
       return;
     }
-    changes.values().forEach(it -> it.elected(role.node, role.owners, role.inherited, role.held));
+    // While this speaker settles again, its election names peers that are still waiting for it.
+    if (starting || role.candidate) {
+      changes.values().forEach(it -> it.elected(role.node, role.owners, role.inherited, role.held));
+    }
     challengeLeads(members, standings, role.candidate);
     boolean open = changes.values().stream().anyMatch(HealthChange::isOpen);
     revision += open || (stale && !changes.isEmpty()) ? 1 : 0;

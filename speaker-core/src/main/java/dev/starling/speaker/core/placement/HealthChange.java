@@ -121,14 +121,14 @@ final class HealthChange {
           Bid theirs = Objects.requireNonNull(peer.standing.entries().get(ip)).bid();
           confirmedLevel = levelOf(peer, ip);
           confirmedBid = new Bid(theirs.health(), false, Bid.UNLISTED, theirs.weight());
-          // The peer has served the IPs that it holds, while this node had no owner for them.
-          own.removeAll(peer.standing.held());
         }
       }
     }
     if (confirmedLevel == level) {
       return false;
     }
+    // The peers have served the IPs that they hold, while this node had no owner for them.
+    peers.forEach(peer -> own.removeAll(peer.standing.held()));
     starting = false;
     ask(new Challenge(id, name.hashCode(), ALL_CHECKS, ALL_CHECKS));
     return true;

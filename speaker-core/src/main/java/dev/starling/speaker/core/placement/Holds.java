@@ -25,6 +25,12 @@ final class Holds {
   /** How long a hold outlasts a move to a node that declares none. */
   static final long GRACE_NANOS = 3_000_000_000L;
 
+  /**
+   * A peer's description of a merged view can arrive just before that view, and ends the quorum. A
+   * side that has really lost its quorum merges later than this.
+   */
+  private static final long VIEW_SKEW_NANOS = 100_000_000L;
+
   /** What a member declares. */
   record Peer(SortedSet<ServiceIp> held, Seniority seniority, boolean settled) {}
 
@@ -58,6 +64,8 @@ final class Holds {
   private ServingState state = ServingState.STARTING;
   private List<Peer> peers = List.of();
   private boolean peersHaveSettled;
+  private long quorumLostNanos = Instants.NEVER;
+  private boolean hadQuorum;
   private int clock;
   private int generation;
   private Seniority seniority = Seniority.UNDECLARED;
@@ -90,18 +98,21 @@ final class Holds {
   }
 
   /** Fixes the level of each hold as it was before this merge. */
-  void merged() {
-    byIp.values().forEach(hold -> hold.declared = levelOf(hold));
+  void merged(long nowNanos) {
+    boolean quorum =
+        state.quorum()
+            || (quorumLostNanos != Instants.NEVER && nowNanos - quorumLostNanos < VIEW_SKEW_NANOS);
+    byIp.values().forEach(hold -> hold.declared = levelOf(hold, quorum));
   }
 
-  private Level levelOf(Hold hold) {
+  private static Level levelOf(Hold hold, boolean quorum) {
     if (hold.inherited) {
       return Level.UNCONFIRMED;
     }
     if (hold.idleNanos != Instants.NEVER) {
       return Level.DORMANT;
     }
-    if (state.quorum()) {
+    if (quorum) {
       return Level.CONFIRMED;
     }
     return hold.unbroken ? Level.UNBROKEN : Level.UNCONFIRMED;
@@ -113,6 +124,8 @@ final class Holds {
    * @param leaders for each IP with a failback time, the first IP of those that share its owner
    */
   SortedSet<ServiceIp> update(Map<ServiceIp, ServiceIp> leaders, Election election, long nowNanos) {
+    quorumLostNanos = hadQuorum && !state.quorum() ? nowNanos : quorumLostNanos;
+    hadQuorum = state.quorum();
     Map<ServiceIp, List<ServiceIp>> services = new HashMap<>();
     leaders.forEach(
         (ip, leader) -> {

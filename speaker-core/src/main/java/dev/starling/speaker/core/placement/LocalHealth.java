@@ -68,8 +68,8 @@ public final class LocalHealth {
       }
       case Event.AddressesRefused(Set<String> services) -> {
         refused.forEach(service -> acceptedNanos.put(service, nowNanos));
+        revision += refused.isEmpty() && services.isEmpty() ? 0 : 1;
         refused = services;
-        revision++;
       }
       default -> {}
     }

@@ -112,7 +112,7 @@ public final class Placement implements Part, FieldSource {
     health.handle(event, nowNanos);
 
     if (event instanceof Event.ViewInstalled(View view) && view.isMerge()) {
-      local.holds.merged();
+      local.holds.merged(nowNanos);
       ownIsStale = true;
     }
     if (event instanceof Event.ViewInstalled(View view) && view.members().size() == 1) {

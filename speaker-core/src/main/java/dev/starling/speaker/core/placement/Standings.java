@@ -136,6 +136,12 @@ public final class Standings {
     return bid(node, versions(node).getLast(), ip, service).rank(afterFailback);
   }
 
+  /** Whether the node's failback time has passed or is running. It runs only on a healthy node. */
+  public boolean canFailBack(String node, ServiceIp ip, ServicePlan service) {
+    Bid bid = bid(node, versions(node).getLast(), ip, service);
+    return bid.stable() || bid.health() == ServiceHealth.HEALTHY;
+  }
+
   /** Returns a key that is equal for IPs that give each node the same {@link #rank}. */
   public Object rankKey(ServiceIp ip, ServicePlan service) {
     for (Standing standing : withEntries) {

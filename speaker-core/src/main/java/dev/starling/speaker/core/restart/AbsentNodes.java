@@ -8,15 +8,14 @@ import dev.starling.speaker.core.Description;
 import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.cluster.MemberTable;
 import dev.starling.speaker.core.cluster.PeerField;
+import dev.starling.speaker.core.step.CrashHints;
 import dev.starling.speaker.core.step.StepEffects;
 import dev.starling.speaker.core.time.Instants;
 import dev.starling.speaker.core.wire.Capability;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -27,24 +26,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when the grace of a peer begins and ends. */
 final class AbsentNodes {
-  /** A view follows a crash hint within milliseconds, or within the longest timeout of a peer. */
-  private static final long HINT_NANOS = 1_000_000_000L;
-
   private static final long DECLARE_NANOS = 500_000_000L;
 
   private final MemberTable members;
   private final PeerField<RestartField> peers;
   private final MissedRestarts missed;
   private final LastAnnouncers announcers;
+  private final CrashHints crashHints;
   private final SortedMap<String, AbsentNode> byNode = new TreeMap<>();
-  private final Map<MemberId, Long> portClosedNanos = new HashMap<>();
   private long revision;
 
   AbsentNodes(
       MemberTable members,
       PeerField<RestartField> peers,
       MissedRestarts missed,
-      LastAnnouncers announcers) {
+      LastAnnouncers announcers,
+      CrashHints crashHints) {
+    this.crashHints = crashHints;
     this.announcers = announcers;
     this.missed = missed;
     this.members = members;
@@ -64,14 +62,7 @@ final class AbsentNodes {
     return byNode.values();
   }
 
-  void portClosed(MemberId member, long nowNanos) {
-    if (members.members().contains(member)) {
-      portClosedNanos.put(member, nowNanos);
-    }
-  }
-
   void signOfLife(MemberId member, StepEffects out) {
-    portClosedNanos.remove(member);
     // The last heartbeats before a planned restart may arrive after the view.
     end(
         each -> !each.departure.planned() && each.departure.member().equals(member),
@@ -120,7 +111,6 @@ final class AbsentNodes {
       revision++;
       out.note(new Note.GraceBegan(node, field.restarting(), field.graceMillis()));
     }
-    portClosedNanos.keySet().retainAll(next.members());
   }
 
   private AbsentNode.Departure departure(
@@ -240,9 +230,7 @@ final class AbsentNodes {
 
   /* A new speaker may join before a view has dropped its crashed predecessor. */
   private boolean hasRestarted(MemberId member, String node, View next, long nowNanos) {
-    Long closedNanos = portClosedNanos.get(member);
-    boolean ended =
-        peers.of(node).restarting() || (closedNanos != null && nowNanos - closedNanos < HINT_NANOS);
+    boolean ended = peers.of(node).restarting() || crashHints.hasCrashed(member, nowNanos);
     boolean replaced =
         next.members().stream().anyMatch(each -> each.node() == member.node() && isArrival(each));
     return replaced || (ended && !next.members().contains(member));

@@ -50,7 +50,12 @@ final class MissedRestarts {
   private Map<ServiceIp, String> owners = Map.of();
   private Set<String> awaited = Set.of();
   private long mergeEndNanos = Instants.NEVER;
-  private boolean merged;
+
+  /**
+   * Whether a start or a merge has brought peers, which may honour graces that are unknown here.
+   */
+  private boolean merged = true;
+
   private long deadlineNanos = Instants.NEVER;
 
   MissedRestarts(MemberTable members, PeerField<RestartField> peers, OwnerTable table) {
@@ -98,7 +103,7 @@ final class MissedRestarts {
     declared.clear();
     awaited = Set.of();
     boolean joining = merged && peers.all().anyMatch(each -> !each.absent().isEmpty());
-    merged = joining || (merged && !members.hasAllFields());
+    merged = joining || (merged && (!members.hasAllFields() || members.others().isEmpty()));
     if (byNode.isEmpty() && !joining) {
       return;
     }

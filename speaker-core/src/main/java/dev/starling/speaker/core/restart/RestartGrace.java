@@ -122,7 +122,7 @@ public final class RestartGrace implements Part, FieldSource {
     own = new OwnRestart(members, drain);
     missed = new MissedRestarts(members, peers, table);
     announcers = new LastAnnouncers(node, members, table);
-    absent = new AbsentNodes(members, peers, missed, announcers);
+    absent = new AbsentNodes(members, peers, missed, announcers, step.crashHints());
     missesWithinTimeout = HostMonitor.missesWithin(step.leaseNanos());
     missLimit = missesWithinTimeout;
   }
@@ -145,7 +145,6 @@ public final class RestartGrace implements Part, FieldSource {
       }
       case Event.PlanChanged changed -> mayAwait &= changed.fromFile();
       case Event.ForeignClaim claim -> announcers.heard(claim);
-      case Event.PortClosed(MemberId member) -> absent.portClosed(member, nowNanos);
       case Event.SignOfLife(MemberId member) -> absent.signOfLife(member, out);
       case Event.ViewInstalled(View view) -> {
         absent.viewChanged(view, linkChecks::addressesOf, placement::heldBy, nowNanos, out);
@@ -360,6 +359,11 @@ public final class RestartGrace implements Part, FieldSource {
     return peers.of(node).restarting();
   }
 
+  /** Whether the node's host serves on while its speaker restarts, planned or not. */
+  public boolean isInGrace(String node) {
+    return absent.get(node) != null;
+  }
+
   /** Whether the node is within the grace of a planned restart. */
   public boolean isAwaited(String node) {
     AbsentNode known = absent.get(node);
@@ -392,7 +396,7 @@ public final class RestartGrace implements Part, FieldSource {
   }
 
   /** Returns a counter that grows whenever the proxy of an IP may change. */
-  long revision() {
+  public long revision() {
     return absent.revision() + peersRevision;
   }
 

@@ -53,7 +53,7 @@ final class Balancer {
 
   /** Returns those of {@code units} that move from their owners to {@code self}. */
   static List<Unit> rebalance(Distribution all, List<Unit> units, Rule rule, int self) {
-    var balancer = new Balancer(all.loads(), unit -> unit.candidates.eventual, rule);
+    var balancer = new Balancer(all.loads(), unit -> unit.candidates.takers, rule);
     // The newest IPs have come from a failed node or a new service, and have few connections.
     units.stream().sorted(NEWEST_FIRST).forEach(unit -> balancer.movable.get(unit.owner).add(unit));
     balancer.level();

@@ -28,6 +28,9 @@ final class Candidates {
   /** The nodes that rank first once every failback time has passed. */
   final int[] eventual;
 
+  /** Those of {@link #eventual} that can take the IP from a live owner. */
+  final int[] takers;
+
   private final int[] second;
 
   Candidates(IpRanking ranking, List<NodeFacts> members, Standings standings) {
@@ -48,6 +51,11 @@ final class Candidates {
     best = takeBest(now);
     second = takeBest(now);
     eventual = takeBest(later);
+    takers =
+        Arrays.stream(eventual)
+            .filter(
+                i -> standings.canFailBack(members.get(i).node(), ranking.ip(), ranking.service()))
+            .toArray();
   }
 
   private static int[] takeBest(List<Ranked> nodes) {

@@ -21,23 +21,33 @@ final class OutageCheck {
   private final Map<String, LinkEvidence> links;
   private int rounds;
   private long dueNanos;
+  private long answeredNanos = Instants.NEVER;
 
   /**
    * Starts a check, unless a link has no answering witness. A speaker that is alone may claim on
    * such a link, so waiting would delay a failover.
+   *
+   * @param startNanos when the first probe is due
    */
-  OutageCheck(SortedMap<String, LinkEvidence> links, long timeoutNanos, long nowNanos) {
+  OutageCheck(SortedMap<String, LinkEvidence> links, long timeoutNanos, long startNanos) {
     this.links = links;
     gapNanos = timeoutNanos / ROUNDS_PER_TIMEOUT;
     boolean witnessed =
         !links.isEmpty() && links.values().stream().allMatch(it -> it.reach() == Reach.WITNESS);
-    dueNanos = witnessed ? nowNanos : Instants.NEVER;
+    dueNanos = witnessed ? startNanos : Instants.NEVER;
   }
 
   /** The first reply of a witness ends the check. Returns whether this reply did. */
-  boolean answered(Event.ProbeAnswered reply) {
+  boolean answered(Event.ProbeAnswered reply, long nowNanos) {
     LinkEvidence link = links.get(reply.link());
-    return link != null && link.witnesses().contains(reply.target()) && end();
+    boolean ends = rounds > 0 && link != null && link.witnesses().contains(reply.target()) && end();
+    answeredNanos = ends ? nowNanos : answeredNanos;
+    return ends;
+  }
+
+  /** Whether a witness has ended the check before {@code nanos}. */
+  boolean wasAnsweredBefore(long nanos) {
+    return answeredNanos != Instants.NEVER && answeredNanos - nanos < 0;
   }
 
   /** Ends the check, and returns whether it was running. */

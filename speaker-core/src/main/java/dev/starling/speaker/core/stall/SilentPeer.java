@@ -31,6 +31,9 @@ final class SilentPeer {
 
   boolean revoked;
 
+  /** When it was last heard. */
+  long sinceNanos;
+
   /** When its grace expires. */
   long endNanos = Instants.NEVER;
 
@@ -58,14 +61,15 @@ final class SilentPeer {
       lastTimeoutNanos = Instants.NEVER;
     }
     boolean before = nearEviction;
-    nearEviction =
-        lastTimeoutNanos == Instants.NEVER
-            || monitors.entrySet().stream()
-                .anyMatch(
-                    on ->
-                        servedLinks.contains(on.getKey())
-                            && on.getValue().unanswered() > misses / 2);
+    nearEviction = lastTimeoutNanos == Instants.NEVER || hasFailingLink(misses);
     return nearEviction != before;
+  }
+
+  /** Whether a link has missed so many probes that other observers may find it silent already. */
+  boolean hasFailingLink(int misses) {
+    return monitors.entrySet().stream()
+        .anyMatch(
+            on -> servedLinks.contains(on.getKey()) && on.getValue().unanswered() > misses / 2);
   }
 
   boolean hasSilentLink(int misses, long listeningNanos) {

@@ -159,8 +159,9 @@ public final class StallGrace implements ElectionPart, FieldSource {
   public List<HeadStart.RemainingGrace> evictedEarly(View view, long nowNanos) {
     serving.values().removeIf(peer -> Instants.hasCome(peer.endNanos, nowNanos));
     List<HeadStart.RemainingGrace> remainingGraces = new ArrayList<>();
+    int misses = HostMonitor.missesWithin(timeoutNanos);
     for (SilentPeer peer : serving.values()) {
-      if (!view.members().contains(peer.member)) {
+      if (!view.members().contains(peer.member) && !peer.hasFailingLink(misses)) {
         Set<ServiceIp> ips = new HashSet<>(peer.knownOwners.keySet());
         ips.removeIf(
             ip -> !peer.node.equals(peer.knownOwners.get(ip)) || uniqueRoutes.contains(ip));
@@ -241,13 +242,17 @@ public final class StallGrace implements ElectionPart, FieldSource {
       peer = silent.computeIfAbsent(stall.member(), member -> watch(member, sinceNanos, nowNanos));
       peer.stalled = stall.phase() == Stall.Phase.STALLED;
       peer.unclaimed = peer.stalled ? restarts.unclaimedBy(peer.node, nowNanos) : Set.of();
+      peer.sinceNanos = sinceNanos;
       peer.endNanos = sinceNanos + policy.graceNanos();
       peer.lastTimeoutNanos = peer.endNanos - timeoutNanos;
     } else {
       peer = silent.remove(stall.member());
     }
     if (stall.phase() != Stall.Phase.REVOKED) {
-      serving.compute(stall.member(), (_, _) -> stall.phase() == Stall.Phase.STALLED ? peer : null);
+      boolean mayResume =
+          stall.phase() == Stall.Phase.STALLED
+              && !step.crashHints().hasCrashed(stall.member(), nowNanos);
+      serving.compute(stall.member(), (_, _) -> mayResume ? peer : null);
     }
     if (peer != null && peer.stalled && !peer.inOtherView) {
       var entry = new StallStatus.Entry(peer.node, stall.phase(), sinceNanos, stall.silentNanos());
@@ -275,7 +280,7 @@ public final class StallGrace implements ElectionPart, FieldSource {
   }
 
   private void answered(Event.ProbeAnswered reply, long nowNanos, StepEffects out) {
-    if (outage != null && outage.answered(reply) && !silent.isEmpty()) {
+    if (outage != null && outage.answered(reply, listening.at(nowNanos)) && !silent.isEmpty()) {
       out.frame(new Effect.JudgeStall(silent.firstKey(), Stall.Finding.WITNESS_CHECK_ENDED));
     }
     for (SilentPeer peer : silent.values()) {
@@ -341,8 +346,13 @@ public final class StallGrace implements ElectionPart, FieldSource {
       outage = null;
       return;
     }
-    if (outage == null) {
-      outage = new OutageCheck(linkChecks.evidence(), timeoutNanos, listening.at(nowNanos));
+    // A short silence may be jitter, so an earlier reply cannot rule out that an outage follows.
+    long shortestNanos =
+        silent.values().stream().mapToLong(it -> nowNanos - it.sinceNanos).min().orElseThrow();
+    long startNanos = listening.at(nowNanos) - shortestNanos + timeoutNanos / 4;
+    if (outage == null || outage.wasAnsweredBefore(startNanos)) {
+      startNanos = Instants.later(startNanos, listening.at(nowNanos));
+      outage = new OutageCheck(linkChecks.evidence(), timeoutNanos, startNanos);
     }
     // A lost carrier is evident without a probe.
     if (linkChecks.evidence().isEmpty() && outage.end()) {

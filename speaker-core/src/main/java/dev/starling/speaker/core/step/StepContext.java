@@ -19,6 +19,7 @@ public final class StepContext {
   private final String node;
   private final long leaseNanos;
   private final ListeningClock listening = new ListeningClock();
+  private final CrashHints crashHints = new CrashHints();
   private @Nullable Plan plan;
   private @Nullable ViewChange viewChange;
   private boolean viewIsNew;
@@ -33,7 +34,8 @@ public final class StepContext {
   }
 
   /** Begins a step. If the event is a new view, the caller then calls {@link #viewChanged}. */
-  public void record(Event event) {
+  public void record(Event event, long nowNanos) {
+    crashHints.record(event, nowNanos);
     hasRegainedLease = false;
     switch (event) {
       case Event.Configured configured -> replacePlan(configured.plan());
@@ -75,6 +77,10 @@ public final class StepContext {
 
   public ListeningClock listening() {
     return listening;
+  }
+
+  public CrashHints crashHints() {
+    return crashHints;
   }
 
   /** Returns null before the first plan. */

@@ -53,7 +53,9 @@ public enum Capability {
   HEALTH_CHALLENGES(16, "health-challenges"),
 
   /** The speaker elects by the shares of {@code spread: even}. */
-  EVEN_SPREAD(14, "even-spread");
+  EVEN_SPREAD(14, "even-spread"),
+  /** The speaker serves balanced IPs beside their owner, and divides the flows of its own. */
+  BALANCE(21, "balance");
 
   private static final int BITS = 40;
   private static final long PREFIX = 0x53;

@@ -52,6 +52,9 @@ public final class FieldCodec {
   /** The field with the token of a member's path probes, and the IPs that it drains. */
   public static final int PATHS = 16;
 
+  /** The field with the balanced IPs for which a member takes new flows. */
+  public static final int OFFERS = 17;
+
   private FieldCodec() {}
 
   /** Returns the bytes that were written to the buffer. */

@@ -2,6 +2,7 @@ package dev.starling.speaker.status.cluster;
 
 import dev.starling.speaker.core.SpeakerStatus;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
+import dev.starling.speaker.status.node.BalancedIp;
 import dev.starling.speaker.status.node.ConnectionsStatus;
 import dev.starling.speaker.status.node.GroupStatus;
 import java.time.Instant;
@@ -32,6 +33,7 @@ public final class ClusterAssembler {
       ElectionSnapshot election,
       GroupStatus membership,
       List<ConnectionsStatus.Drain> drains,
+      List<BalancedIp> balance,
       Map<String, PeerReport> reports,
       RouteTable routes,
       List<Failover> failovers,
@@ -50,6 +52,7 @@ public final class ClusterAssembler {
         nodes(election, membership, reports),
         last,
         drainedBy,
+        new ShareTable(election.status().node(), balance, reports, last),
         failovers);
   }
 

@@ -23,6 +23,7 @@ public record ClusterState(
     List<Node> nodes,
     IpTable ips,
     Map<String, List<String>> drainedBy,
+    ShareTable shares,
     List<Failover> failovers) {
   /**
    * One node.

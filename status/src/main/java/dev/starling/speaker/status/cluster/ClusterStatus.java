@@ -30,7 +30,12 @@ public record ClusterStatus(
 
   public record Ips(int total, int announced, int unannounced) {}
 
-  /** An expected node or a member. {@code reports} says whether its release sends reports. */
+  /**
+   * An expected node or a member.
+   *
+   * @param balancedIps of how many IPs it has a share; null if no IP is balanced
+   * @param reports whether its release sends reports
+   */
   public record Node(
       String name,
       boolean self,
@@ -42,6 +47,7 @@ public record ClusterStatus(
       @Nullable Long lastHeardMillis,
       String key,
       int owned,
+      @Json.OmitNull @Nullable Integer balancedIps,
       @Json.OmitNull NodeReport.@Nullable Draining connections,
       @Json.OmitNull @Nullable Coverage drainCoverage,
       List<String> usableLinks,
@@ -95,6 +101,7 @@ public record ClusterStatus(
         heard == MembershipStatus.NEVER ? null : heard,
         node.key(),
         state.ips().ownedBy(node.name()),
+        state.shares().servedBy(node.name()),
         state.draining(node),
         node.reported().drainCoverage(),
         member == null ? List.of() : List.copyOf(member.usableLinks()),

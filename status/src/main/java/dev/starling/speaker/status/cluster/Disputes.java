@@ -14,6 +14,9 @@ final class Disputes {
   /** The reporter knows that the peer lacks something. Any other fault may be at either end. */
   private static final Set<String> ONE_SIDED =
       Set.of(
+          "balance_older_speaker",
+          "balance_node_idle",
+          "balance_no_return_route",
           "connections_peer_unable",
           "connections_drain_differs",
           "host_probe_waiting",

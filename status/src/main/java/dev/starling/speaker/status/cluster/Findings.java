@@ -36,13 +36,22 @@ final class Findings {
           Map.entry("settings_differ", List.of("settings_refused")),
           Map.entry("routes_differ", List.of("settings_refused", "settings_differ")),
           Map.entry("placement_differs", List.of("settings_refused", "settings_differ")),
-          Map.entry("connections_drain_differs", List.of("settings_refused", "settings_differ")),
+          Map.entry("balance_node_idle", List.of("settings_refused", "settings_differ")),
+          Map.entry(
+              "connections_drain_differs",
+              List.of(
+                  "settings_refused",
+                  "settings_differ",
+                  "balance_older_speaker",
+                  "balance_node_idle")),
           Map.entry(
               "connections_path_failed",
               List.of("connections_output_filtered", "connections_rules_refused")),
           Map.entry(
               "connections_peer_unable",
               List.of(
+                  "balance_older_speaker",
+                  "balance_node_idle",
                   "connections_no_net_admin",
                   "connections_no_nf_tables",
                   "connections_no_conntrack",

@@ -1,6 +1,7 @@
 package dev.starling.speaker.status.cluster;
 
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.BalancedIp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lost the first of {@code lostCount}
  * @param moves the first of {@code moveCount}
+ * @param shareCount the balanced IPs whose shares would change; null if there is none
+ * @param shares the first of those
  */
 public record Forecast(
     String node,
@@ -24,6 +27,8 @@ public record Forecast(
     int unannouncedCount,
     List<Change> lost,
     List<Change> moves,
+    @Json.OmitNull @Nullable Integer shareCount,
+    @Json.OmitEmpty List<ShareChange> shares,
     List<Owner> owners,
     List<String> notes) {
 
@@ -34,6 +39,10 @@ public record Forecast(
       @Nullable String from,
       @Json.OmitEmpty String to,
       @Json.OmitEmpty String reason) {}
+
+  /** The groups of a balanced IP, in the same order before and after. */
+  public record ShareChange(
+      String ip, List<BalancedIp.Group> before, List<BalancedIp.Group> after) {}
 
   /** How many IPs a node owns. */
   public record Owner(String node, int before, int after) {}

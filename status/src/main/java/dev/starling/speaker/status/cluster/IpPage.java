@@ -38,7 +38,8 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
       int excludedCount,
       List<String> routedBy,
       int routedByCount,
-      @Json.OmitEmpty List<String> drainedBy) {}
+      @Json.OmitEmpty List<String> drainedBy,
+      @Json.OmitNull ShareTable.@Nullable Entry balance) {}
 
   public record Exclusion(String node, String reason) {}
 
@@ -104,7 +105,8 @@ public record IpPage(int total, int matching, int offset, int limit, List<Ip> ip
         routedBy.size(),
         state.drainedBy().getOrDefault(row.ip().text(), List.of()).stream()
             .limit(NODES_MAX)
-            .toList());
+            .toList(),
+        state.shares().of(row));
   }
 
   private static @Nullable String silence(IpTable.Row row, SpeakerStatus.@Nullable IpStatus ip) {

@@ -4,6 +4,7 @@ import dev.starling.membership.Problem;
 import dev.starling.speaker.core.connections.ConnectionStatus.Coverage;
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.AssignmentStatus;
+import dev.starling.speaker.status.node.Division;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * speakers read those with {@code OmitNull}; they are null in {@code /api/cluster}.
  *
  * @param refused by IP: why the node does not answer for an IP that it has won
+ * @param balance how the node divides the balanced IPs that it owns or routes, as far as they fit
  * @param apiServer what is wrong with the connection to the API server; empty if nothing is
  * @param pools empty unless the node's allocator leads
  */
@@ -26,6 +28,7 @@ public record NodeReport(
     long owned,
     @Json.OmitNull @Nullable Draining connections,
     @Json.OmitNull @Nullable Coverage drainCoverage,
+    @Json.OmitNull @Nullable List<Divided> balance,
     @Json.OmitNull @Nullable Map<String, String> refused,
     String apiServer,
     List<NotAnnounced> notAnnounced,
@@ -49,6 +52,9 @@ public record NodeReport(
    * How many IPs a node drains, and their {@code open} connections; null unless all are counted.
    */
   public record Draining(int ips, @Nullable Long open) {}
+
+  /** The IPs that have one division. */
+  public record Divided(List<String> ips, @Json.Inline Division division) {}
 
   /** The Kubernetes objects that are left out for one reason. */
   public record NotAnnounced(String reason, long count, String first) {
@@ -104,6 +110,7 @@ public record NodeReport(
         strained,
         scheduling,
         owned,
+        null,
         null,
         null,
         null,

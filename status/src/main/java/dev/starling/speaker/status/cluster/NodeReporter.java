@@ -65,6 +65,7 @@ public final class NodeReporter {
         election.outcome().owners().values().stream().filter(status.node()::equals).count(),
         draining(status.connections().own()),
         status.connections().coverage(),
+        DivisionReport.of(status, election),
         refused(election),
         kubernetes == null ? "" : cut(kubernetes.trouble()),
         kubernetes == null ? List.of() : notAnnounced(kubernetes.notAnnounced()),

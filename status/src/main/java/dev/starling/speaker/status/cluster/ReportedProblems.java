@@ -86,7 +86,10 @@ final class ReportedProblems {
     Problem problem = complaint.problem();
     String peer = problem.peer();
     boolean bySelf = complaint.reporter().equals(self);
-    if (!names.contains(peer) || peer.equals(complaint.reporter())) {
+    // Every member reports a missing share in the same words, also the node that lacks it.
+    boolean aboutItself =
+        peer.equals(complaint.reporter()) && !problem.cause().startsWith("balance_");
+    if (!names.contains(peer) || aboutItself) {
       own.add(complaint);
       cutOff |= bySelf && CUTS_OFF.contains(problem.cause());
     } else if (!absent.contains(peer)) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 
 /** Answers {@code /api/simulate}: what becomes of each IP if some nodes die or are drained. */
@@ -25,6 +26,7 @@ public final class Simulation {
   private final boolean drain;
   private final int limit;
   private final WhatIf whatIf;
+  private final ShareForecast shares;
   private final List<Forecast.Change> moves = new ArrayList<>();
   private final List<Forecast.Change> lost = new ArrayList<>();
   private final Map<String, Integer> after = new HashMap<>();
@@ -39,6 +41,7 @@ public final class Simulation {
     this.drain = drain;
     this.limit = limit;
     whatIf = new WhatIf(state.election(), down, drain);
+    shares = new ShareForecast(down, limit);
   }
 
   /** Lists at most {@code limit} lost IPs, and as many moves. */
@@ -58,6 +61,10 @@ public final class Simulation {
         wanted != null && owner == null ? whatIf.silence(wanted).name() : routesLost(row);
     if (owner != null) {
       after.merge(owner, 1, Integer::sum);
+    }
+    ShareTable.Entry balanced = reason.isEmpty() ? state.shares().of(row) : null;
+    if (balanced != null) {
+      shares.follow(balanced.shares(), owner, !Objects.equals(owner, row.owner()));
     }
     if (!reason.isEmpty()) {
       if (lostCount++ < limit) {
@@ -104,6 +111,8 @@ public final class Simulation {
         ips.problems(),
         lost,
         moves,
+        shares.count(),
+        shares.changes(),
         state.nodes().stream()
             .map(
                 node ->
@@ -114,7 +123,7 @@ public final class Simulation {
   }
 
   private List<String> notes() {
-    List<String> notes = new ArrayList<>();
+    List<String> notes = new ArrayList<>(shares.notes(drain));
     for (String node : down) {
       if (state.nodes().stream()
           .anyMatch(it -> it.name().equals(node) && it.state().equals("DOWN"))) {

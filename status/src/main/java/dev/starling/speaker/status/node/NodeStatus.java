@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param warnings like problems, but they raise no alert
  * @param ips in order; in a speaker the list ranks an IP each time that it is read
+ * @param balance the balanced IPs in order, also those that are only routed
  * @param bgp null without BGP and static BFD
  * @param assignment null without {@code kubernetes.assign}
  * @param failovers newest last
@@ -41,6 +42,7 @@ public record NodeStatus(
     List<Ip> ips,
     @Json.OmitEmpty List<ServiceRoute> serviceRoutes,
     @Json.OmitEmpty ConnectionsStatus connections,
+    @Json.OmitEmpty List<BalancedIp> balance,
     @Json.OmitNull @Nullable RoutingStatus bgp,
     @Json.OmitNull @Nullable AssignmentStatus assignment,
     @Json.Inline ApplicationStatus applications,

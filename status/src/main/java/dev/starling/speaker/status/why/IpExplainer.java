@@ -31,6 +31,7 @@ final class IpExplainer {
   private final List<String> routing = new ArrayList<>();
   private final boolean unconfirmed;
   private final @Nullable Reason sharedFailure;
+  private final @Nullable ShareExplainer shares;
   private boolean announced;
   private boolean answeredElsewhere;
 
@@ -56,10 +57,14 @@ final class IpExplainer {
     answering.forEach(this::answers);
     conflict();
     routes();
+    shares = ShareExplainer.of(ip, self, owner.isEmpty() ? routing : List.of(owner), facts);
     if (view.elected()) {
       owner(mute);
       candidates();
       disagreement();
+    }
+    if (shares != null && announced) {
+      shares(shares);
     }
     sharedCheck();
     drains();
@@ -219,7 +224,9 @@ final class IpExplainer {
           node(node, null, code, reason.clause());
           groups.computeIfAbsent(reason, _ -> new ArrayList<>()).add(node);
         });
-    groups.forEach((reason, names) -> group(names, "is passed over", "are passed over", reason));
+    // A node that is passed over may still have a share.
+    String passed = shares == null ? " passed over" : " passed over as the owner";
+    groups.forEach((reason, names) -> group(names, "is" + passed, "are" + passed, reason));
     delays.remove(owner);
     delays.forEach(
         (node, delay) -> {
@@ -235,6 +242,24 @@ final class IpExplainer {
     } else if (!failedCheck(owner).isEmpty()) {
       details.add(owner + " owns it as a last resort" + Prose.aside(failedCheck(owner)) + ".");
       remedy(owner, ElectionReasons.exclusion("UNHEALTHY"));
+    }
+  }
+
+  private void shares(ShareExplainer known) {
+    known.explain(details, this::remedy);
+    known
+        .division()
+        .nodes()
+        .forEach(it -> nodes.putIfAbsent(it, new Explanation.Node(it, null, "", "")));
+    for (Explanation.Node each : List.copyOf(nodes.values())) {
+      String part = known.partOf(each.node());
+      if (!part.isEmpty()) {
+        node(
+            each.node(),
+            each.rank(),
+            each.reason(),
+            each.text().isEmpty() ? part : each.text() + "; " + part);
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package dev.starling.speaker.status.why;
 
 import dev.starling.speaker.status.json.Json;
 import dev.starling.speaker.status.node.ConnectionsStatus;
+import dev.starling.speaker.status.node.Division;
 import dev.starling.speaker.status.node.NodeStatus;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param drains the answer to a peer has only the node's own
  * @param damping the failback delays that apply to the IP; likewise
  * @param conflict the MAC address of another machine that uses the IP; only the owner knows it
+ * @param balance null unless the IP is balanced; a peer sends it only if it is in force there
  */
 public record IpFacts(
     String ip,
@@ -24,7 +26,8 @@ public record IpFacts(
     @Nullable String check,
     @Json.OmitEmpty List<ConnectionsStatus.Drain> drains,
     @Json.OmitEmpty List<NodeStatus.Damping> damping,
-    @Json.OmitNull @Nullable String conflict) {
+    @Json.OmitNull @Nullable String conflict,
+    @Json.OmitNull @Nullable Division balance) {
 
   /**
    * The election as the node sees it. {@code candidates} and {@code excluded} are null in the

@@ -16,6 +16,7 @@ import dev.starling.speaker.core.bgp.plan.RoutedService;
 import dev.starling.speaker.core.explain.ElectionSnapshot;
 import dev.starling.speaker.core.restart.Grace;
 import dev.starling.speaker.status.json.Json;
+import dev.starling.speaker.status.node.BalancedIp;
 import dev.starling.speaker.status.node.ConnectionsStatus;
 import dev.starling.speaker.status.node.GroupStatus;
 import java.io.IOException;
@@ -39,6 +40,7 @@ public final class LargeCluster {
   public RouteTable routes = new RouteTable(List.of());
   List<Grace> graces = List.of();
   List<ConnectionsStatus.Drain> drains = List.of();
+  public List<BalancedIp> balance = List.of();
   private final Speaker core;
   private long now = 1;
 
@@ -122,6 +124,7 @@ public final class LargeCluster {
             real.status(), real.outcome(), real.facts(), real.expected(), real.reporters(), graces),
         membership,
         drains,
+        balance,
         reports,
         routes,
         List.of(),
@@ -142,6 +145,10 @@ public final class LargeCluster {
   }
 
   public Forecast simulate(String... down) {
-    return Simulation.of(state(), new TreeSet<>(List.of(down)), false, Simulation.LIMIT_DEFAULT);
+    return simulate(false, down);
+  }
+
+  Forecast simulate(boolean drain, String... down) {
+    return Simulation.of(state(), new TreeSet<>(List.of(down)), drain, Simulation.LIMIT_DEFAULT);
   }
 }

@@ -51,6 +51,25 @@ class OneFindingTest {
     assertThat(cluster.cluster().nodes().get(1).reported().problems()).hasSize(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"balance_node_idle", "balance_no_return_route", "balance_older_speaker"})
+  void aMissingShareIsOneFindingAlsoIfTheNodeReportsItItself(String cause) {
+    reports("n1", cause + " n2");
+    assertThat(findings()).containsExactly(cause + "[n2]");
+
+    reports("n2", cause + " n2");
+    reports("n3", cause + " n2");
+    assertThat(findings()).containsExactly(cause + "[n2]");
+  }
+
+  @Test
+  void aNodeWithoutBalanceAlsoLacksItsDrain() {
+    reports(
+        "n1", "balance_node_idle n2", "connections_peer_unable n2", "connections_drain_differs n2");
+
+    assertThat(findings()).containsExactly("balance_node_idle[n2]");
+  }
+
   @Test
   void theLossOfAQuorumIsNoSecondFinding() {
     cluster = new LargeCluster(1, 2, 0);

@@ -1,9 +1,11 @@
-package dev.starling.chaos.history.stage;
+package dev.starling.chaos.observe;
 
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
@@ -11,11 +13,14 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** An application on a TCP port: it sends a line with its host's name, and then echoes. */
-final class Server {
+@Internal
+public final class TcpEchoServer {
   private static final int BUFFER_BYTES = 64;
+  private static final int NAME_LIMIT = 16;
 
   private final Namespace namespace;
   private final String host;
@@ -23,13 +28,13 @@ final class Server {
   private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
   private @Nullable ServerSocketChannel listener;
 
-  Server(Namespace namespace, String host, int port) {
+  public TcpEchoServer(Namespace namespace, String host, int port) {
     this.namespace = namespace;
     this.host = host;
     this.port = port;
   }
 
-  synchronized void start() {
+  public synchronized void start() {
     ServerSocketChannel channel =
         namespace.call(() -> ServerSocketChannel.open().bind(new InetSocketAddress(port)));
     listener = channel;
@@ -37,7 +42,7 @@ final class Server {
   }
 
   /** Closes the port and resets its connections, as the end of a process does. Idempotent. */
-  synchronized void stop() {
+  public synchronized void stop() {
     try {
       if (listener != null) {
         listener.close();
@@ -52,6 +57,31 @@ final class Server {
         // The client has closed it meanwhile.
       }
     }
+  }
+
+  /** For a client: reads the host's name from a new connection. */
+  public static String readName(Socket socket) throws IOException {
+    StringBuilder name = new StringBuilder();
+    for (char next = read(socket);
+        next != '\n' && name.length() < NAME_LIMIT;
+        next = read(socket)) {
+      name.append(next);
+    }
+    return name.toString();
+  }
+
+  /** For a client: sends a byte, and waits for its echo. */
+  public static void exchange(Socket socket) throws IOException {
+    socket.getOutputStream().write('x');
+    read(socket);
+  }
+
+  private static char read(Socket socket) throws IOException {
+    int next = socket.getInputStream().read();
+    if (next < 0) {
+      throw new EOFException();
+    }
+    return (char) next;
   }
 
   private void accept(ServerSocketChannel channel) {

@@ -1,0 +1,164 @@
+package dev.starling.chaos.links;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.Needs;
+import dev.starling.chaos.Steadiness;
+import dev.starling.chaos.links.NamedServers.Served;
+import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What clients see of {@code balance} on hosts with real speakers. */
+class BalanceIT extends ConnectionsCase {
+  /** The lab's own probes use other ports, and so still find the owner. */
+  private static final String WEB = "balance: {ports: [80, " + NamedServers.PORT + "]}";
+
+  private final NamedServers servers = new NamedServers();
+
+  @Override
+  protected LabSetup setup() {
+    return LabSetup.of(NODES, Needs.lab())
+        .withObserver()
+        .with(
+            all ->
+                all.withoutServices()
+                    .withService("web", Plan.of(NODES).serviceIps(), WEB)
+                    .with("restartGrace", "15s"));
+  }
+
+  @BeforeAll
+  void removeTheManualSetUp() {
+    for (String node : nodes) {
+      Namespace host = lab.network().node(node);
+      host.ip("address flush dev lo scope global\n");
+      servers.start(node, host, NamedServers.PORT, List.of());
+    }
+    // The speakers have restored the addresses once they report no permanent one.
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> nodes.stream().allMatch(node -> problem(node, "address_permanent").isEmpty()));
+  }
+
+  @BeforeEach
+  void allServe() {
+    awaitServers(nodes);
+  }
+
+  @AfterAll
+  void stopNamedServers() throws IOException {
+    servers.close();
+  }
+
+  private List<Served> connect(int count) {
+    return servers.connect(
+        lab.network().client(), lab.plan().serviceIps(), NamedServers.PORT, count);
+  }
+
+  private void awaitServers(List<String> expected) {
+    Awaitility.await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              for (String ip : lab.plan().serviceIps()) {
+                List<Served> some =
+                    servers.connect(lab.network().client(), List.of(ip), NamedServers.PORT, 30);
+                NamedServers.close(some);
+                assertThat(NamedServers.count(some)).containsOnlyKeys(expected);
+              }
+            });
+  }
+
+  private static void assertAlive(List<Served> connections) {
+    assertThat(NamedServers.count(connections.stream().filter(it -> !it.echoes(1)).toList()))
+        .as("broken")
+        .isEmpty();
+  }
+
+  @Test
+  void connectionsAndDownloadsSurviveDrainsAStopAndARestartOfEverySpeaker()
+      throws ExecutionException, IOException, InterruptedException, TimeoutException {
+    Nginx nginx = new Nginx(lab);
+    List<Served> open = new ArrayList<>(connect(150));
+    assertThat(NamedServers.count(open).values()).allMatch(count -> count > 20);
+    String third = others(owner, heir).getFirst();
+    try (var ipv4 = nginx.download(lab.plan().ipv4());
+        var ipv6 = nginx.download(lab.plan().ipv6())) {
+      drain(owner, true);
+      awaitServers(others(owner));
+      open.addAll(connect(60));
+      assertAlive(open);
+
+      stop(third);
+      open.addAll(connect(20));
+      drain(owner, false);
+      awaitServers(others(third));
+      open.addAll(connect(60));
+      assertAlive(open);
+      startIfEnded(third);
+      awaitServers(nodes);
+
+      nodes.forEach(this::kill);
+      assertAlive(open);
+      nodes.forEach(this::startIfEnded);
+      Patience.await(
+          "the new speakers",
+          LIMIT,
+          () -> {
+            assertAlive(open);
+            return nodes.stream().allMatch(node -> speaker(node).hasWarmedUp());
+          },
+          () -> Steadiness.describe(lab));
+      Steadiness.await(lab);
+      assertAlive(open);
+      ipv4.assertCompletes();
+      ipv6.assertCompletes();
+    }
+    NamedServers.close(open);
+  }
+
+  @Test
+  void aPowerCutOfTheOwnerBreaksOnlyItsOwnConnections() throws IOException {
+    List<Served> open = connect(150);
+    List<Served> others = open.stream().filter(it -> !it.node().equals(owner)).toList();
+
+    long cut = lab.network().onSwitch(Network.cut(owner));
+    kill(owner);
+    assertAlive(others);
+    System.out.println(
+        "figures: "
+            + others.size()
+            + " connections have answered after "
+            + Millis.between(cut, System.nanoTime())
+            + " ms");
+    awaitServers(others(owner));
+    NamedServers.close(open);
+  }
+
+  @Test
+  void aNodeThatForwardedPacketsDoNotReachLosesItsShare() {
+    String filtered = others(owner).getFirst();
+    Namespace host = lab.network().node(filtered);
+    Command.run(host.command(List.of("nft", StrictDrain.OUTPUT_FILTER)));
+    try {
+      awaitProblem(owner, "connections_path_failed");
+      awaitServers(others(filtered));
+    } finally {
+      Command.run(host.command(List.of("nft", "delete table inet egress")));
+    }
+  }
+}

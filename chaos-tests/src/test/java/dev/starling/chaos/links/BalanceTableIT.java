@@ -1,0 +1,257 @@
+package dev.starling.chaos.links;
+
+import static dev.starling.chaos.links.KernelHost.IPS;
+import static dev.starling.chaos.links.KernelHost.IPV4;
+import static dev.starling.chaos.links.KernelHost.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.chaos.links.NamedServers.Served;
+import dev.starling.chaos.measure.Millis;
+import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Network;
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.balance.Balance;
+import dev.starling.speaker.core.balance.BucketTable;
+import dev.starling.speaker.core.balance.BucketTable.Server;
+import dev.starling.speaker.core.balance.BucketTable.Target;
+import dev.starling.speaker.core.connections.KernelRequest;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the kernel does with bucket tables. The test plays the core, and n1 is the owner. */
+class BalanceTableIT extends KernelCase {
+  private static final List<String> TEXTS = IPS.stream().map(ServiceIp::text).sorted().toList();
+  private static final int TTL_MAX = 16;
+
+  private final NamedServers servers = new NamedServers();
+  private List<KernelHost> hosts = List.of();
+  private int buckets = BucketTable.BUCKETS_MAX;
+
+  @BeforeEach
+  void formARing() {
+    opened.add(servers);
+    hosts = lab.plan().nodes().stream().map(this::start).toList();
+    for (int i = 0; i < hosts.size(); i++) {
+      KernelHost host = hosts.get(i);
+      servers.start(host.node, host.namespace, NamedServers.PORT, TEXTS);
+      host.forward(host.hops(3, hosts.get((i + 1) % 3), null));
+    }
+    routeTo(hosts.getFirst());
+  }
+
+  private BucketTable table(KernelHost self, ServiceIp ip, boolean byClient, int... weights) {
+    List<Server> all = new ArrayList<>();
+    for (int i = 0; i < weights.length; i++) {
+      KernelHost host = hosts.get(i);
+      if (weights[i] > 0) {
+        all.add(
+            new Server(
+                host.node, weights[i], host.equals(self) ? null : host.address(ip.isIpv6())));
+      }
+    }
+    return new BucketTable(Network.CARD, byClient, buckets, all);
+  }
+
+  private void divide(KernelHost host, boolean byClient, int... weights) {
+    Map<BucketTable, Set<Target>> tables = new HashMap<>();
+    IPS.forEach(ip -> tables.put(table(host, ip, byClient, weights), Set.of(new Target(ip, null))));
+    write(host, tables);
+  }
+
+  private static void write(KernelHost host, Map<BucketTable, Set<Target>> tables) {
+    List<String> before = hookSets(host);
+    host.worker.ask(new KernelRequest.Divide(tables, TTL_MAX, 600));
+    long families =
+        tables.values().stream().map(it -> it.iterator().next().ip().isIpv6()).distinct().count();
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(hookSets(host))
+                    .as("%s", host.worker.problems())
+                    .hasSize((int) families)
+                    .noneMatch(before::contains));
+  }
+
+  private static List<String> hookSets(KernelHost host) {
+    String sets = host.run("nft", "--terse", "list sets");
+    return Pattern.compile("set ips-\\w+ ")
+        .matcher(sets)
+        .results()
+        .map(MatchResult::group)
+        .toList();
+  }
+
+  private List<Served> connect(int count) {
+    return servers.connect(client, TEXTS, NamedServers.PORT, count);
+  }
+
+  @Test
+  void flowsFollowTheWeightsAndSurviveEveryChangeOfThem() throws IOException {
+    divide(hosts.getFirst(), false, 1, 2, 1);
+    List<Served> open = connect(400);
+    assertThat(NamedServers.count(open)).containsOnlyKeys("n1", "n2", "n3");
+    assertThat(NamedServers.count(open).get("n2")).isBetween(140L, 260L);
+
+    Map<DatagramSocket, String> flows = new HashMap<>();
+    for (int i = 0; i < 60; i++) {
+      DatagramSocket flow = servers.flow(client, TEXTS.get(i % 2));
+      flows.put(flow, NamedServers.ask(flow, 64));
+    }
+    assertThat(Set.copyOf(flows.values())).hasSize(3);
+
+    // Another owner has the same buckets, also for fragments.
+    divide(hosts.get(2), false, 1, 2, 1);
+    routeTo(hosts.get(2));
+    for (var flow : flows.entrySet()) {
+      assertThat(NamedServers.ask(flow.getKey(), 5_000)).isEqualTo(flow.getValue());
+    }
+
+    // The tables of n1 and n3 now contradict each other.
+    divide(hosts.getFirst(), false, 0, 0, 1);
+    divide(hosts.get(2), false, 1, 0, 0);
+    assertThat(open).allMatch(it -> it.echoes(1));
+    assertThat(NamedServers.count(connect(20))).containsOnlyKeys("n1");
+
+    divide(hosts.get(2), true, 1, 1, 1);
+    assertThat(
+            NamedServers.count(servers.connect(client, TEXTS.subList(0, 1), NamedServers.PORT, 20)))
+        .hasSize(1);
+    assertThat(open).allMatch(it -> it.echoes(1));
+    assertThat(hosts.get(2).ruleset().lines().filter(it -> it.contains("chain buckets-")))
+        .hasSize(2);
+  }
+
+  @Test
+  void icmpErrorsAndRepliesToOutgoingConnectionsReachTheirHost() throws IOException {
+    divide(hosts.getFirst(), false, 0, 1, 0);
+    KernelHost far = hosts.get(2);
+    for (ServiceIp ip : IPS) {
+      try (ServerSocket listener = client.call(() -> new ServerSocket(PORT));
+          Socket out = far.namespace.call(() -> SocketChannel.open().socket());
+          DatagramSocket udp = far.namespace.call(() -> new DatagramSocket(0, ip.address()))) {
+        InetAddress peer =
+            servers
+                .connect(client, List.of(ip.text()), NamedServers.PORT, 1)
+                .getFirst()
+                .socket()
+                .getLocalAddress();
+        out.bind(new InetSocketAddress(ip.address(), 0));
+        out.connect(new InetSocketAddress(peer, listener.getLocalPort()), LIMIT_MILLIS);
+
+        udp.connect(new InetSocketAddress(peer, PORT));
+        udp.setSoTimeout(LIMIT_MILLIS);
+        udp.send(new DatagramPacket(new byte[1], 1));
+        assertThatThrownBy(() -> udp.receive(new DatagramPacket(new byte[1], 1)))
+            .isInstanceOf(PortUnreachableException.class);
+      }
+    }
+  }
+
+  @Test
+  void eachPortHasItsOwnNodesAndTheTableSurvivesAFirewallsReload() throws InterruptedException {
+    KernelHost owner = hosts.getFirst();
+    // The listing of the ruleset must fit a pipe.
+    buckets = 16;
+    for (KernelHost host : hosts) {
+      IntStream.of(1, 2)
+          .forEach(i -> servers.start(host.node, host.namespace, NamedServers.PORT + i, List.of()));
+    }
+    Map<BucketTable, Set<Target>> tables = new HashMap<>();
+    for (ServiceIp ip : IPS) {
+      tables.put(
+          table(owner, ip, false, 0, 1, 0),
+          Set.of(new Target(ip, new Balance.Port(false, NamedServers.PORT))));
+      tables.put(
+          table(owner, ip, true, 0, 0, 1),
+          Set.of(new Target(ip, new Balance.Port(false, NamedServers.PORT + 1))));
+    }
+    tables.put(
+        table(owner, IPV4, false, 1, 1, 1), Set.of(new Target(ServiceIp.of("192.0.2.99"), null)));
+    write(owner, tables);
+    Supplier<List<Set<String>>> byPort =
+        () ->
+            IntStream.range(0, 3)
+                .mapToObj(
+                    i ->
+                        NamedServers.count(servers.connect(client, TEXTS, NamedServers.PORT + i, 8))
+                            .keySet())
+                .toList();
+    List<Set<String>> expected = List.of(Set.of("n2"), Set.of("n3"), Set.of("n1"));
+    assertThat(byPort.get()).isEqualTo(expected);
+
+    String saved = assertLoadsAtBoot(owner);
+    for (String reload : List.of("flush ruleset\n", "flush ruleset\n" + saved)) {
+      Command.run(owner.namespace.command(List.of("nft", "-f", "-")), reload);
+      soon().untilAsserted(() -> assertThat(byPort.get()).isEqualTo(expected));
+    }
+    assertThat(owner.worker.problems()).isEmpty();
+
+    owner.worker.removeTableAtClose();
+    owner.worker.close();
+    soon().untilAsserted(() -> assertThat(owner.ruleset()).isEmpty());
+  }
+
+  @Test
+  void aSpeakerThatStartsWithoutTheSettingRemovesTheTable() throws InterruptedException {
+    KernelHost old = hosts.getFirst();
+    divide(old, false, 0, 1, 0);
+    old.worker.close();
+
+    var next = new KernelHost(old.node, old.namespace, false);
+    opened.add(next.worker::close);
+    next.worker.begin();
+    next.plan(Set.of());
+
+    soon().until(() -> hookSets(next).isEmpty());
+    assertThat(NamedServers.count(connect(4))).containsOnlyKeys("n1");
+  }
+
+  @Test
+  void aThousandIpsWithTablesOfTheirOwnDelayNoRing() {
+    KernelHost owner = hosts.getFirst();
+    Map<BucketTable, Set<Target>> tables = new HashMap<>();
+    buckets = BucketTable.bucketsFor(1_000);
+    for (int i = 0; i < 1_000; i++) {
+      ServiceIp ip = i == 0 ? IPV4 : ServiceIp.of("198.18." + i / 250 + "." + i % 250);
+      tables.put(
+          table(owner, IPV4, false, 1, 1 + i % 40, 1 + i / 40),
+          Set.of(
+              new Target(ip, new Balance.Port(false, NamedServers.PORT)),
+              new Target(ip, new Balance.Port(true, 53))));
+    }
+    long began = System.nanoTime();
+    owner.worker.ask(new KernelRequest.Divide(tables, TTL_MAX, 600));
+    owner.forward(owner.hops(3, hosts.get(1), null));
+    double ring = Millis.between(began, System.nanoTime());
+    List<String> ip = List.of(IPV4.text());
+    soon()
+        .until(
+            () -> NamedServers.count(servers.connect(client, ip, NamedServers.PORT, 4)).size() > 1);
+    System.out.println(
+        "figures: ring after "
+            + ring
+            + " ms, 1,000 tables after "
+            + Millis.between(began, System.nanoTime())
+            + " ms");
+    assertThat(owner.worker.problems()).isEmpty();
+  }
+}

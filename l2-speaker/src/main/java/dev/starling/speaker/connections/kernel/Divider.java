@@ -1,0 +1,175 @@
+package dev.starling.speaker.connections.kernel;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.Problem;
+import dev.starling.netfilter.BalanceTable;
+import dev.starling.netfilter.Buckets;
+import dev.starling.speaker.core.balance.Balance;
+import dev.starling.speaker.core.balance.BucketHashing;
+import dev.starling.speaker.core.balance.BucketTable;
+import dev.starling.speaker.core.balance.BucketTable.Target;
+import dev.starling.speaker.core.connections.KernelReport;
+import dev.starling.speaker.core.connections.KernelRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread that keeps the bucket tables as the core wants them. */
+final class Divider {
+  private static final Logger LOG = LoggerFactory.getLogger(Divider.class);
+  private static final long RETRY_NANOS = 1_000_000_000L;
+
+  /** Another program's change of the table can fail one write. */
+  private static final int FAILURES_MAX = 2;
+
+  private record Wish(KernelRequest.Divide request, long madeNanos) {}
+
+  private record Hashed(BucketTable table, BucketHashing hashing) implements Buckets {
+    @Override
+    public String link() {
+      return table.link();
+    }
+
+    @Override
+    public boolean byClient() {
+      return table.byClient();
+    }
+
+    @Override
+    public List<@Nullable ServiceIp> gateways() {
+      List<@Nullable ServiceIp> gateways = new ArrayList<>();
+      hashing.serversOf(table).forEach(server -> gateways.add(server.address()));
+      return gateways;
+    }
+  }
+
+  final Routine routine = new Routine();
+
+  private final BucketHashing hashing = new BucketHashing();
+  private final BalanceTable table;
+  private final BooleanSupplier hasPort;
+  private final Consumer<KernelReport> reports;
+  private volatile @Nullable Wish wish;
+  private volatile boolean removal;
+  private volatile List<Problem> problems = List.of();
+  private @Nullable Wish written;
+  private int failures;
+
+  Divider(String cluster, BooleanSupplier hasPort, Consumer<KernelReport> reports) {
+    table = new BalanceTable(cluster);
+    this.hasPort = hasPort;
+    this.reports = reports;
+  }
+
+  void start() {
+    routine.start(
+        "balance",
+        this::turn,
+        () -> {
+          wish = removal ? new Wish(new KernelRequest.Divide(Map.of(), 0, 0), 0) : wish;
+          var _ = turn();
+          table.close();
+        });
+  }
+
+  void divide(KernelRequest.Divide request) {
+    wish = new Wish(request, System.nanoTime());
+    routine.wake();
+  }
+
+  /** Has the thread remove the table when it ends. */
+  void removeAtEnd() {
+    removal = true;
+  }
+
+  List<Problem> problems() {
+    return problems;
+  }
+
+  private long turn() {
+    Wish next = wish;
+    if (next == null || !hasPort.getAsBoolean()) {
+      return Routine.UNTIL_WOKEN;
+    }
+    try {
+      if (!next.equals(written) || !table.isIntact()) {
+        written = null;
+        write(next);
+        written = next;
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot write the table {}: {}", table.name(), e.getMessage());
+      // A host without nf_tables has no table to remove.
+      if (!next.request.tables().isEmpty()) {
+        return refused(e);
+      }
+    }
+    failures = 0;
+    if (!problems.isEmpty()) {
+      problems = List.of();
+      reports.accept(new KernelReport.Divided(true));
+    }
+    return Routine.UNTIL_WOKEN;
+  }
+
+  private void write(Wish next) throws IOException {
+    Map<Buckets, Set<Buckets.Flows>> all = new HashMap<>();
+    next.request
+        .tables()
+        .forEach(
+            (buckets, targets) ->
+                all.put(
+                    new Hashed(buckets, hashing),
+                    targets.stream().map(Divider::flowsOf).collect(Collectors.toSet())));
+    Duration lifetime = Duration.ofSeconds(next.request.lifetimeSeconds());
+    table.write(
+        all, next.request.ttlMax(), lifetime.minusNanos(System.nanoTime() - next.madeNanos));
+  }
+
+  private static Buckets.Flows flowsOf(Target target) {
+    Balance.Port port = target.port();
+    return new Buckets.Flows(
+        target.ip(), port != null && port.udp(), port == null ? 0 : port.number());
+  }
+
+  private long refused(IOException cause) {
+    if (++failures < FAILURES_MAX) {
+      return 0;
+    }
+    if (problems.isEmpty()) {
+      reports.accept(new KernelReport.Divided(false));
+    }
+    problems =
+        List.of(
+            new Problem(
+                "balance_rules_refused",
+                "",
+                "this node serves its balanced IPs alone: the kernel refuses the table "
+                    + table.name()
+                    + ": "
+                    + cause.getMessage(),
+                "run 'modprobe nft_hash' on the host, and see whether another program changes that"
+                    + " table: 'nft list ruleset'"));
+    removeStale();
+    return RETRY_NANOS;
+  }
+
+  /* The last tables may lead to a node that has failed since. */
+  private void removeStale() {
+    try {
+      table.write(Map.of(), 0, Duration.ZERO);
+    } catch (IOException e) {
+      LOG.debug("cannot remove the table {}: {}", table.name(), e.getMessage());
+    }
+  }
+}

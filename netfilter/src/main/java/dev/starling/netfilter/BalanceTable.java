@@ -1,0 +1,223 @@
+package dev.starling.netfilter;
+
+import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.election.ServiceIp;
+import dev.starling.netfilter.Buckets.Flows;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table that passes each flow of a balanced IP to its bucket's neighbour, once for each family.
+ * For one thread.
+ *
+ * <p>Each {@link Buckets} has a chain, which later writes reuse. A write points the hook at new
+ * maps from IPs to those chains. The table is apart from the {@link ForwardingTable}, so that a
+ * long write delays no claim, and so that an older release can still rewrite that one. It must load
+ * again from the output of {@code nft list ruleset}.
+ */
+public final class BalanceTable implements AutoCloseable {
+  static final String PREFIX = "starling_balance-";
+
+  private static final String HOOK_CHAIN = "divide";
+
+  /** After reassembly, so fragments follow their flow; before conntrack, which need not see it. */
+  private static final int PRIORITY = -310;
+
+  /** The names of one family's objects in the kernel. */
+  private static final class Written {
+    final Map<Buckets, String> chains = new HashMap<>();
+    String ips = "";
+    int ttlMax;
+  }
+
+  private final NetlinkChannel netlink = NetlinkChannel.netfilter();
+  private final Map<Family, Written> written = new EnumMap<>(Family.class);
+  private final TableListing listing;
+  private final String name;
+
+  /** The host's monotonic clock keeps the names apart from those of an earlier process. */
+  private long serial = System.nanoTime();
+
+  public BalanceTable(String cluster) {
+    name = TableListing.nameOf(PREFIX, cluster);
+    listing = new TableListing(netlink, name);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Whether no other program has flushed the table, or replaced it by a saved copy. */
+  public boolean isIntact() throws IOException {
+    for (Family family : written.keySet()) {
+      if (!isIntact(family)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean isIntact(Family family) throws IOException {
+    Written last = written.get(family);
+    return last != null
+        && listing.hasSet(family, last.ips)
+        && listing.rules(family, HOOK_CHAIN) > 0;
+  }
+
+  /**
+   * Replaces all rules, and removes the table of a family without any.
+   *
+   * @param ttlMax a packet is passed on only if it would arrive with a higher TTL, and then arrives
+   *     with the next one. No host passes it on again
+   */
+  public void write(Map<Buckets, Set<Flows>> all, int ttlMax, Duration lifetime)
+      throws IOException {
+    for (Family family : Family.values()) {
+      Map<Buckets, Set<Flows>> own = new HashMap<>(all);
+      own.values().removeIf(flows -> Family.of(flows.iterator().next().ip()) != family);
+      if (own.isEmpty() || lifetime.toMillis() <= 0) {
+        written.remove(family);
+        listing.remove(family);
+      } else {
+        write(family, own, ttlMax, lifetime);
+      }
+    }
+    written.forEach(this::deleteUnused);
+  }
+
+  private void write(Family family, Map<Buckets, Set<Flows>> all, int ttlMax, Duration lifetime)
+      throws IOException {
+    boolean intact = isIntact(family);
+    // After a failure, nothing is known of the table.
+    Written last = written.remove(family);
+    var next = new Written();
+    next.ttlMax = ttlMax;
+    next.ips = "ips-" + Long.toHexString(++serial);
+    var batch = new Batch(netlink, name);
+    batch.add(Batch.NEW_TABLE, family);
+    Map<String, Map<Flows, String>> byLink = new TreeMap<>();
+    Set<ServiceIp> ips = new HashSet<>();
+    for (var each : all.entrySet()) {
+      Buckets buckets = each.getKey();
+      String kept =
+          intact && last != null && last.ttlMax == ttlMax ? last.chains.get(buckets) : null;
+      String chain = kept == null ? addChain(batch, family, buckets, ttlMax) : kept;
+      next.chains.put(buckets, chain);
+      for (Flows flows : each.getValue()) {
+        byLink.computeIfAbsent(buckets.link(), _ -> new HashMap<>()).put(flows, chain);
+        ips.add(flows.ip());
+      }
+    }
+    Sets.addIps(batch, family, next.ips, ips, lifetime);
+    addHook(batch, family, next, byLink);
+    batch.commit();
+    written.put(family, next);
+  }
+
+  private String addChain(Batch batch, Family family, Buckets buckets, int ttlMax)
+      throws IOException {
+    String chain = "buckets-" + Long.toHexString(++serial);
+    batch.add(Batch.NEW_CHAIN, family).text(Batch.CHAIN_NAME, chain);
+    List<@Nullable ServiceIp> gateways = buckets.gateways();
+    if (gateways.stream().allMatch(Objects::isNull)) {
+      // A chain is found by its rules, and nft cannot load an empty map.
+      new Rule(batch, family, chain).count().proceed();
+    } else {
+      int map = Maps.addBuckets(batch, family, gateways);
+      new Rule(batch, family, chain)
+          .setTtl(ttlMax + 2)
+          .dupByHash(buckets.byClient(), gateways.size(), map)
+          .drop();
+    }
+    batch.commitIfLarge();
+    return chain;
+  }
+
+  private static void addHook(
+      Batch batch, Family family, Written next, Map<String, Map<Flows, String>> byLink)
+      throws IOException {
+    List<Runnable> rules = new ArrayList<>();
+    for (var link : byLink.entrySet()) {
+      Supplier<Rule> rule =
+          () ->
+              new Rule(batch, family, HOOK_CHAIN)
+                  .arrivesOn(link.getKey())
+                  .destinationIn(next.ips)
+                  .ttlAbove(next.ttlMax + 1);
+      for (boolean byPort : List.of(true, false)) {
+        Map<Flows, String> chains = new HashMap<>(link.getValue());
+        chains.keySet().removeIf(flows -> (flows.port() != 0) != byPort);
+        String map = next.ips + "-" + rules.size();
+        if (chains.isEmpty()) {
+          continue;
+        }
+        Maps.addChains(batch, family, map, byPort, chains);
+        if (byPort) {
+          rules.add(() -> rule.get().goToByPort(map));
+        } else {
+          rules.add(() -> rule.get().transport(false).goToByDestination(map));
+          rules.add(() -> rule.get().transport(true).goToByDestination(map));
+        }
+      }
+    }
+    // No commit may come between emptying the hook and filling it.
+    batch.emptyHook(family, HOOK_CHAIN, Batch.PREROUTING, PRIORITY);
+    rules.forEach(Runnable::run);
+  }
+
+  /* What stays harms no packet, and the next write tries again. */
+  @SuppressWarnings("EmptyCatch")
+  private void deleteUnused(Family family, Written used) {
+    try {
+      var batch = new Batch(netlink, name);
+      for (String set : listing.sets(family)) {
+        if (!set.startsWith(used.ips) && !Maps.isAnonymous(set)) {
+          // Before Linux 6.4, the elements of a deleted map keep their chains for a while.
+          batch.delete(Batch.DELETE_ELEMENTS, family).text(Batch.SET_NAME, set);
+          batch.delete(Batch.DELETE_SET, family).text(Batch.SET_NAME, set);
+        }
+      }
+      Set<String> unused = new HashSet<>(listing.chainsOfRules(family));
+      unused.remove(HOOK_CHAIN);
+      used.chains.values().forEach(unused::remove);
+      for (String chain : unused) {
+        batch.delete(Batch.DELETE_CHAIN, family).text(Batch.CHAIN_NAME, chain);
+        batch.commitIfLarge();
+      }
+      batch.commit();
+    } catch (IOException _) {
+      // Another program has changed the table.
+    }
+  }
+
+  /** Deletes a cluster's table, without loading nf_tables on a host that cannot have one. */
+  public static void removeOf(String cluster) throws IOException {
+    if (ConntrackSettings.isLoaded()) {
+      try (var table = new BalanceTable(cluster)) {
+        table.write(Map.of(), 0, Duration.ZERO);
+      }
+    }
+  }
+
+  /** Deletes the tables of all clusters, but no other with such a name, and returns their names. */
+  public static Set<String> removeAll() throws IOException {
+    return TableListing.removeAll(PREFIX, HOOK_CHAIN, 1);
+  }
+
+  /** Leaves the table to the next speaker. */
+  @Override
+  public void close() {
+    netlink.close();
+  }
+}

@@ -1,0 +1,106 @@
+package dev.starling.netfilter;
+
+import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.arpndp.netlink.Request;
+import dev.starling.election.ServiceIp;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** Reads what one table of nf_tables contains, and deletes it. */
+record TableListing(NetlinkChannel netlink, String name) {
+  private static final int ELEMENT_EXPIRATION = 5;
+  private static final int NAME_CHARS_MAX = 249;
+  private static final Pattern UNREADABLE = Pattern.compile("[^\\w./-]");
+
+  /** nft prints a table's name without quotes, and cannot read other characters back. */
+  static String nameOf(String prefix, String cluster) {
+    return shortened(
+        prefix
+            + UNREADABLE
+                .matcher(cluster)
+                .replaceAll(it -> "_" + Integer.toHexString(cluster.codePointAt(it.start()))));
+  }
+
+  static String shortened(String name) {
+    return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
+  }
+
+  /** Returns the number of a chain's rules. */
+  int rules(Family family, String chain) throws IOException {
+    return names(dump(Batch.GET_RULE, family).text(Batch.RULE_CHAIN, chain), Batch.RULE_CHAIN)
+        .size();
+  }
+
+  /** Returns the chain of each rule. A dump of the chains would include all of kube-proxy's. */
+  List<String> chainsOfRules(Family family) throws IOException {
+    return names(dump(Batch.GET_RULE, family), Batch.RULE_CHAIN).stream().sorted().toList();
+  }
+
+  Set<String> sets(Family family) throws IOException {
+    return Set.copyOf(names(dump(Batch.GET_SET, family), Batch.SET_NAME));
+  }
+
+  boolean hasSet(Family family, String set) throws IOException {
+    Request query = new Request().message(Batch.GET_SET, 0, family.number);
+    return netlink.ifPresent(query.text(Batch.TABLE, name).text(Batch.SET_NAME, set), _ -> true);
+  }
+
+  /** Whether a set has the IP, and keeps it for longer than {@code least}. */
+  boolean hasIp(String set, ServiceIp ip, Duration least) throws IOException {
+    Request query = new Request().message(Batch.GET_ELEMENTS, 0, Family.of(ip).number);
+    query.text(Batch.TABLE, name).text(Batch.SET_NAME, set).nest(Sets.ELEMENTS);
+    query.nest(Batch.LIST_ELEMENT).nest(Sets.ELEMENT_KEY).address(Batch.DATA_VALUE, ip.address());
+    int[] millis = {0};
+    netlink.ifPresent(
+        query.end().end().end(),
+        reply -> {
+          int element = reply.find(reply.find(Sets.ELEMENTS), Batch.LIST_ELEMENT);
+          millis[0] = reply.number(reply.find(element, ELEMENT_EXPIRATION));
+          return true;
+        });
+    return millis[0] > least.toMillis();
+  }
+
+  /** Deletes the table of a family, if it is there. */
+  void remove(Family family) throws IOException {
+    Request query = new Request().message(Batch.GET_TABLE, 0, family.number);
+    if (netlink.ifPresent(query.text(Batch.TABLE, name), _ -> true)) {
+      var batch = new Batch(netlink, name);
+      batch.delete(Batch.DELETE_TABLE, family);
+      batch.commit();
+    }
+  }
+
+  /** Deletes each table with this prefix whose {@code hook} has so many rules or more. */
+  static Set<String> removeAll(String prefix, String hook, int rules) throws IOException {
+    Set<String> removed = new TreeSet<>();
+    try (var netlink = NetlinkChannel.netfilter()) {
+      for (Family family : Family.values()) {
+        Request all = new Request().message(Batch.GET_TABLE, Request.DUMP, family.number);
+        for (String found : new TableListing(netlink, "").names(all, Batch.TABLE)) {
+          var table = new TableListing(netlink, found);
+          if (found.startsWith(prefix) && table.rules(family, hook) >= rules) {
+            table.remove(family);
+            removed.add(found);
+          }
+        }
+      }
+    }
+    return removed;
+  }
+
+  private Request dump(int type, Family family) {
+    return new Request().message(type, Request.DUMP, family.number).text(Batch.TABLE, name);
+  }
+
+  private List<String> names(Request query, int attribute) throws IOException {
+    List<String> names = new ArrayList<>();
+    netlink.ifPresent(query, each -> names.add(each.text(each.find(attribute))));
+    return names;
+  }
+}

@@ -1,0 +1,13 @@
+package dev.starling.speaker.config;
+
+import dev.starling.speaker.core.balance.Balance;
+import org.jetbrains.annotations.ApiStatus.Internal;
+
+/**
+ * The setting {@code balance} of a service that has it on.
+ *
+ * @param impliesAddress whether the service has {@code address: owner} only because of it
+ * @param impliesDrain whether the service has its drain time only because of it
+ */
+@Internal
+public record BalanceSettings(Balance.Group group, boolean impliesAddress, boolean impliesDrain) {}

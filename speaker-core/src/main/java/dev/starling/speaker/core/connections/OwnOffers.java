@@ -1,0 +1,129 @@
+package dev.starling.speaker.core.connections;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.balance.Balance;
+import dev.starling.speaker.core.time.Instants;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which balanced IPs this node serves. It first joins the IP's ring, and then <i>offers</i>
+ * to take new flows.
+ */
+final class OwnOffers {
+  /** By then the host has the address, and every holder has this node in its ring. */
+  private static final long JOIN_NANOS = 500_000_000L;
+
+  /** A check that fails on all nodes has done so within this time. */
+  private static final long SICK_NANOS = 10_000_000_000L;
+
+  private final String node;
+  private final PeerHolders peers;
+  private final PeerOffers others;
+
+  /** When the offer of each served IP begins. */
+  private Map<ServiceIp, Long> fromNanos = Map.of();
+
+  private Set<ServiceIp> offered = Set.of();
+  private final Map<ServiceIp, Long> sickNanos = new HashMap<>();
+  private long joinNanos = Instants.NEVER;
+  private long withdrawals;
+
+  OwnOffers(String node, PeerHolders peers, PeerOffers others) {
+    this.node = node;
+    this.peers = peers;
+    this.others = others;
+  }
+
+  /**
+   * Chooses among the {@code ips}.
+   *
+   * @param holds tests whether this node is in an IP's ring already
+   * @param resumes tests whether the host has served an IP through the start of this speaker
+   */
+  void choose(
+      List<KeptIp> ips,
+      Fitness fitness,
+      Predicate<KeptIp> holds,
+      Predicate<KeptIp> resumes,
+      long nowNanos) {
+    Map<ServiceIp, Long> next = new HashMap<>();
+    Set<ServiceIp> before = offered;
+    offered = new HashSet<>();
+    joinNanos = Instants.NEVER;
+    for (KeptIp ip : ips) {
+      if (isChosen(ip, fitness, holds.test(ip) || resumes.test(ip))) {
+        long from = fromNanos.getOrDefault(ip.ip(), nowNanos + (resumes.test(ip) ? 0 : JOIN_NANOS));
+        next.put(ip.ip(), from);
+        if (Instants.hasCome(from, nowNanos)) {
+          offered.add(ip.ip());
+        } else {
+          joinNanos = Instants.earlier(joinNanos, from);
+        }
+      }
+    }
+    fromNanos = next;
+    withdrawals += offered.containsAll(before) ? 0 : 1;
+  }
+
+  private boolean isChosen(KeptIp ip, Fitness fitness, boolean holds) {
+    Balance balance = ip.balance();
+    if (!balance.includes(node) || fitness.obstacle(node, ip) != null) {
+      return false;
+    }
+    Set<String> subset = fitness.subset(ip, balance);
+    return subset == null || (subset.contains(node) && (holds || hasRoom(ip, subset)));
+  }
+
+  /* Draining nodes fill the ring too. One place stays free for a new owner. */
+  private boolean hasRoom(KeptIp ip, Set<String> subset) {
+    Set<String> ring = new HashSet<>(subset.stream().takeWhile(it -> !it.equals(node)).toList());
+    peers.live().forEach((peer, theirs) -> ring.add(theirs.holds(ip.key()) ? peer : node));
+    ring.add(node);
+    return ring.size() < Hop.WIDE_SIZE_MAX;
+  }
+
+  /** Returns the IPs whose rings this node is in, in order to serve them. */
+  Set<ServiceIp> served() {
+    return fromNanos.keySet();
+  }
+
+  Set<ServiceIp> offered() {
+    return offered;
+  }
+
+  /** Returns a counter that grows whenever this node stops taking some flows. */
+  long withdrawals() {
+    return withdrawals;
+  }
+
+  /**
+   * Follows the IPs whose checks fail here. Their connections end only if another node has been
+   * healthy for a while, so that a failure of all nodes breaks none.
+   */
+  void followSick(List<KeptIp> sick, long nowNanos) {
+    Set<ServiceIp> replaced =
+        sick.stream().filter(others::any).map(KeptIp::ip).collect(Collectors.toSet());
+    sickNanos.keySet().retainAll(replaced);
+    replaced.forEach(ip -> sickNanos.putIfAbsent(ip, nowNanos + SICK_NANOS));
+    sickNanos.replaceAll((_, end) -> Instants.hasCome(end, nowNanos) ? Instants.NEVER : end);
+  }
+
+  /**
+   * Whether the clients of a sick node are better off with another node. Its own programs reach
+   * that one only when the address has left, so an {@code idle} node does not wait.
+   */
+  boolean isReplaced(KeptIp ip, boolean idle) {
+    Long endNanos = sickNanos.get(ip.ip());
+    return endNanos != null && (idle || endNanos == Instants.NEVER);
+  }
+
+  long deadlineNanos() {
+    return sickNanos.values().stream().reduce(joinNanos, Instants::earlier);
+  }
+}
