@@ -129,8 +129,7 @@ class KubeadmIT {
           criSocket: unix://%s
           imagePullPolicy: Never
           # These test the machine that the lab runs on.
-          ignorePreflightErrors: [SystemVerification, NumCPU, Mem, Swap,
-            FileContent--proc-sys-net-ipv4-ip_forward]
+          ignorePreflightErrors: [SystemVerification, NumCPU, Mem, Swap]
         timeouts: {controlPlaneComponentHealthCheck: 2m}
         patches: {directory: %s}
         """

@@ -253,12 +253,6 @@ final class HelmInstallIT {
         List.of(Images.busybox(tools, clone, WEB_IMAGE, List.of("/bin/sh", "-c", WEB)));
     cluster = KubeCluster.start(KubeClusterSetup.of(NODES, tools, images));
 
-    // As kubeadm requires. The CNI plugin would enable it only on the node that has the Pod.
-    for (int node = 1; node <= NODES; node++) {
-      List<String> sysctl = List.of("sh", "-c", "'echo 1 >/proc/sys/net/ipv4/ip_forward'");
-      run(String.join(" ", cluster.network().node("n" + node).command(sysctl)));
-    }
-
     Namespace plane = requireNonNull(cluster.plane().setup().namespace());
     program("helm", plane, helm.program().toString());
     program("kubectl", plane, tools.path("kubectl"));
