@@ -54,22 +54,11 @@ public final class BalanceFacts {
   /** Returns the Service with its number of ready Pods of one family on each node. */
   public static KubeService withPods(
       KubeService service, boolean ipv6, SortedMap<String, Integer> pods) {
-    SortedMap<String, String> annotations = new TreeMap<>(service.annotations());
-    annotations.put(
+    return service.withAnnotation(
         podsKey(ipv6),
         pods.entrySet().stream()
             .map(it -> it.getKey() + "=" + it.getValue())
             .collect(Collectors.joining(" ")));
-    return new KubeService(
-        service.name(),
-        service.uid(),
-        service.created(),
-        service.type(),
-        service.loadBalancerClass(),
-        service.externalTrafficPolicy(),
-        service.labels(),
-        annotations,
-        service.ingress());
   }
 
   /** Returns the ready Pods by node; null if each node with a ready endpoint has one. */

@@ -3,6 +3,7 @@ package dev.starling.speaker.kube.model;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,13 @@ public record KubeService(
     String text = annotations.getOrDefault(HEALTH_CHECK_PORT, "");
     int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
     return port <= 65_535 ? port : 0;
+  }
+
+  KubeService withAnnotation(String key, String value) {
+    SortedMap<String, String> all = new TreeMap<>(annotations);
+    all.put(key, value);
+    return new KubeService(
+        name, uid, created, type, loadBalancerClass, externalTrafficPolicy, labels, all, ingress);
   }
 
   boolean isLoadBalancer() {

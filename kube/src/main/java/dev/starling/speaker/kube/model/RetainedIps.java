@@ -91,7 +91,7 @@ public final class RetainedIps {
       long since = Objects.requireNonNullElse(known.outsideSinceNanos, nowNanos);
       next.put(service.uid(), new Known(ips, known.origin, since));
       if (exists && origin.equals(known.origin) && nowNanos - since < LIMIT.toNanos()) {
-        marked.put(service.name(), mark(service, origin.pool));
+        marked.put(service.name(), service.withAnnotation(MARK, origin.pool));
       }
     }
     byUid = next;
@@ -108,21 +108,6 @@ public final class RetainedIps {
                 .map(it -> new AddressPool(it.name(), none, none, it.addresses()))
                 .toList(),
         new Faults());
-  }
-
-  private static KubeService mark(KubeService service, String pool) {
-    SortedMap<String, String> annotations = new TreeMap<>(service.annotations());
-    annotations.put(MARK, pool);
-    return new KubeService(
-        service.name(),
-        service.uid(),
-        service.created(),
-        service.type(),
-        service.loadBalancerClass(),
-        service.externalTrafficPolicy(),
-        service.labels(),
-        annotations,
-        service.ingress());
   }
 
   private static Snapshot replace(Snapshot snapshot, Map<ObjectName, KubeService> marked) {
