@@ -55,7 +55,7 @@ final class BalanceSummary {
         warnings.add(
             path
                 + "without checks, a node gets new flows even while its application is down; add a"
-                + " check such as {tcp: 80}");
+                + " check such as {tcp: \"bind:80\"}");
       }
       if (service.address() == AddressMode.NONE) {
         warnings.add(

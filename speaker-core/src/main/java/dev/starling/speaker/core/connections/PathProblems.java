@@ -57,6 +57,6 @@ public final class PathProblems {
         peer,
         "connections break when an IP moves to or from %s, which lacks connections.drain for %s%s"
             .formatted(peer, services.first(), more),
-        "give the service the same connections.drain on all nodes");
+        "give the service the same connections.drain and balance on all nodes");
   }
 }
