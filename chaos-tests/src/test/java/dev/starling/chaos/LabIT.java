@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.starling.chaos.attack.Stranger;
 import dev.starling.chaos.measure.Failover;
 import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.measure.Report;
+import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.WireFrame;
 import dev.starling.chaos.page.OpenPages;
@@ -16,10 +18,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
 import java.net.URLConnection;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -158,6 +162,23 @@ class LabIT {
     assertThat(lab.capture().since(start))
         .extracting(WireFrame::mac)
         .allMatch(Plan.macOf(lab.plan().firstOwner())::equals);
+  }
+
+  /** Linux releases the files of a killed process from the highest descriptor down. */
+  @Test
+  void theClusterPortHasTheHighestDescriptor() throws IOException {
+    Steadiness.await(lab);
+    for (String node : lab.plan().nodes()) {
+      long pid = lab.speaker(node).processId();
+      int highest;
+      try (Stream<Path> open = Files.list(Path.of("/proc/" + pid + "/fd"))) {
+        highest = open.mapToInt(it -> Integer.parseInt("" + it.getFileName())).max().orElseThrow();
+      }
+      List<String> sockets = List.of("ss", "-Hanup", "sport = :" + Stranger.PORT);
+
+      assertThat(Command.run(lab.network().node(node).command(sockets)))
+          .contains("pid=%s,fd=%s)".formatted(pid, highest));
+    }
   }
 
   @Test

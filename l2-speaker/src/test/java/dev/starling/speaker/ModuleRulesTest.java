@@ -328,7 +328,7 @@ final class ModuleRulesTest {
           .and()
           .haveNameNotMatching("dev\\.starling\\.arpndp\\.(net)?link\\.(Netlink|Echo|Raw)Socket.*")
           .and()
-          .haveNameNotMatching("dev\\.starling\\.speaker\\.jvm\\.KernelAlarm.*")
+          .haveNameNotMatching("dev\\.starling\\.speaker\\.jvm\\.(KernelAlarm|PortDescriptor).*")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.pcap4j..", "com.sun.jna..");

@@ -40,6 +40,7 @@ import dev.starling.speaker.file.FileSource;
 import dev.starling.speaker.http.HostGuard;
 import dev.starling.speaker.http.HttpEndpoint;
 import dev.starling.speaker.jvm.HeapKeeper;
+import dev.starling.speaker.jvm.PortDescriptor;
 import dev.starling.speaker.jvm.WarmUps;
 import dev.starling.speaker.kube.frrk8s.rules.Target;
 import dev.starling.speaker.loop.EffectExecutor;
@@ -106,6 +107,7 @@ final class RunningSpeaker {
   private final FatalErrorHandler fatalErrors;
   private final EventQueue queue;
   private final Membership membership;
+  private final PortDescriptor portDescriptor;
   private final EchoProbers echo;
   private final FramePermit permit;
   private final PortTable ports;
@@ -160,6 +162,7 @@ final class RunningSpeaker {
     deadNodes = new DeadNodeWiring(config, peers);
     membership =
         MembershipWiring.create(config, keys, echo, deadNodes.listenTo(membershipEvents()));
+    portDescriptor = new PortDescriptor(config.bind(), config.port());
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
     fatalErrors.silencedBy(ports::silence);
@@ -214,6 +217,7 @@ final class RunningSpeaker {
     var _ = joined.thenRun(addresses::begin);
     var _ = joined.thenRun(applications::begin);
     var _ = joined.thenRun(kernel::begin);
+    var _ = joined.thenRun(portDescriptor::begin);
     loop.start();
     watchdog.start(timer);
   }
@@ -524,6 +528,7 @@ final class RunningSpeaker {
       bgp.beginStop(RECONNECT_LIMIT.minusNanos(System.nanoTime() - beganNanos));
     }
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
+    portDescriptor.close();
     Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
     if (!leaving.join(LEAVE_LIMIT)) {
       LOG.warn("the group did not let this speaker leave in time; it will be found missing");

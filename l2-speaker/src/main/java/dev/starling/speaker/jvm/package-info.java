@@ -1,4 +1,4 @@
-/** Tunes the JVM for a fast failover and a small footprint: warm-up and heap trimming. */
+/** Tunes the process for a fast failover and a small footprint: warm-up, timers and heap. */
 @Internal
 @NullMarked
 package dev.starling.speaker.jvm;
