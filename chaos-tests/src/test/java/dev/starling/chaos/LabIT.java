@@ -184,11 +184,15 @@ class LabIT {
   @Test
   void tenOpenPagesAreAnsweredThroughAFailover() {
     try (OpenPages pages = lab.openPages(10)) {
+      // A speaker loads the pages' code at the first request. Five at once fill both cores for a
+      // second, which speakers on hosts of their own would not take from one another.
+      await().atMost(Duration.ofSeconds(20)).until(() -> pages.counts().answers() >= 80);
+      long answersBefore = pages.counts().answers();
       List<Failover> both = new Experiment(lab, Fault.KILL).run();
 
       assertThat(both)
           .allSatisfy(run -> assertThat(run.millis().firstFrame()).isLessThan(80 * SLACK));
-      assertThat(pages.counts().answers()).isGreaterThan(40);
+      assertThat(pages.counts().answers()).isGreaterThan(answersBefore + 40);
       assertThat(pages.counts().errors()).isZero();
     }
   }
