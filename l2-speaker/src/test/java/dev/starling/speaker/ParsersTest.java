@@ -197,6 +197,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "kube.client.KubeconfigFile", "fabric8 and the JDK parse the file"),
           Map.entry(SPEAKER + "kube.client.ServerName", "the JDK parses a configured name"),
           Map.entry(SPEAKER + "kube.termination.TerminationQuery", "hands over to JsonTree"),
+          Map.entry(SPEAKER + "jvm.PortDescriptor", "reads the kernel's fixed socket address"),
           Map.entry(SPEAKER + "kube.model.BalanceFacts", "splits the words that it has joined"),
           Map.entry(SPEAKER + "kube.model.KubeService", "at most five digits, by a pattern"),
           Map.entry(SPEAKER + "source.kubernetes.ProxyChecks", "makes a URI of a node's address"),

@@ -528,11 +528,7 @@ final class RunningSpeaker {
       bgp.beginStop(RECONNECT_LIMIT.minusNanos(System.nanoTime() - beganNanos));
     }
     Thread taking = Thread.ofPlatform().daemon().name("kube-end").start(plans::close);
-    portDescriptor.close();
-    Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
-    if (!leaving.join(LEAVE_LIMIT)) {
-      LOG.warn("the group did not let this speaker leave in time; it will be found missing");
-    }
+    leaveGroup();
     if (plans.mustRemoveRules()) {
       kernel.removeTableAtClose();
     }
@@ -564,5 +560,13 @@ final class RunningSpeaker {
     LOG.info(
         "ended{}",
         keeping ? " for a restart, and kept its IPs" : drained ? "" : ", not drained in time");
+  }
+
+  private void leaveGroup() throws InterruptedException {
+    portDescriptor.close();
+    Thread leaving = Thread.ofPlatform().daemon().name("leave").start(membership::close);
+    if (!leaving.join(LEAVE_LIMIT)) {
+      LOG.warn("the group did not let this speaker leave in time; it will be found missing");
+    }
   }
 }
