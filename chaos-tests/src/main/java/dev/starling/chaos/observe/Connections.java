@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -26,15 +25,6 @@ public final class Connections implements AutoCloseable {
 
   private static final long INTERVAL_NANOS = INTERVAL_MILLIS * 1_000_000L;
   private static final int NAME_BYTES = 64;
-
-  /**
-   * Source ports are taken in turn, below the kernel's own range. A node remembers an unanswered
-   * connection's server for two minutes, so a reused port would repeat an old failure.
-   */
-  private static final int FIRST_PORT = 12_000;
-
-  private static final int PORTS = 20_000;
-  private static final AtomicInteger USED_PORTS = new AtomicInteger();
 
   private final InetSocketAddress address;
   private final ProbeLog log = new ProbeLog();
@@ -83,9 +73,7 @@ public final class Connections implements AutoCloseable {
   private void ask(SocketChannel channel, long number) {
     try (channel) {
       Socket socket = channel.socket();
-      int port = FIRST_PORT + Math.floorMod(USED_PORTS.getAndIncrement(), PORTS);
-      socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(port));
+      SourcePorts.bind(socket);
       socket.connect(address, LIMIT_MILLIS);
       socket.setSoTimeout(LIMIT_MILLIS);
       byte[] name = socket.getInputStream().readNBytes(NAME_BYTES);

@@ -4,6 +4,7 @@ import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
+import dev.starling.chaos.observe.SourcePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -106,6 +107,7 @@ final class SteadyClient implements AutoCloseable {
   private static @Nullable String failureOf(Socket socket, String ip) {
     String step = "connecting";
     try (socket) {
+      SourcePorts.bind(socket);
       socket.connect(
           new InetSocketAddress(InetAddress.ofLiteral(ip), Echo.STREAM_PORT), CONNECT_MILLIS);
       socket.setSoTimeout(REPLY_MILLIS);
