@@ -30,13 +30,16 @@ class ApplicationIT extends ServedCase {
   private static final Duration LIMIT = Duration.ofSeconds(15);
   private static final String CHECK = "checks: [{tcp: " + Application.PORT + "}]";
 
+  /** It logs the transition last, so a test that reads the line can rely on the other steps. */
   private static final String COMMAND =
       """
       #!/bin/sh
       cd "$(dirname "$0")"
+      if [ -e hang ]; then seconds=60; else seconds=0; fi
+      policy=$(chrt -p $$ | grep policy)
+      echo "$(grep CapAmb /proc/$$/status) $policy socket=$NOTIFY_SOCKET." >>"$STARLING_NODE.env"
       echo "$STARLING_STATE $STARLING_REASON $STARLING_PEER $STARLING_IPS" >>"$STARLING_NODE"
-      echo "$(grep CapAmb /proc/$$/status) $(chrt -p $$) socket=$NOTIFY_SOCKET." >inherited
-      if [ -e hang ]; then sleep 60; fi
+      sleep $seconds
       """;
 
   @TempDir static Path folder;
@@ -167,9 +170,6 @@ class ApplicationIT extends ServedCase {
             .formatted(CHECK, command, command));
     awaitCommand(owner, "MASTER start ");
     awaitCommand(heir, "BACKUP start " + owner);
-    await("inherited", () -> read(folder.resolve("inherited")), "socket=.");
-    assertThat(read(folder.resolve("inherited")))
-        .contains("CapAmb:\t0000000000000000", "SCHED_OTHER");
 
     Path hang = Files.createFile(folder.resolve("hang"));
     Watch dead = Watch.since(lab, lab.application(owner).kill());
@@ -177,7 +177,6 @@ class ApplicationIT extends ServedCase {
     dead.takenOverWithin(owner, MOVE_MILLIS);
     awaitCommand(owner, "FAULT unhealthy " + heir);
     awaitCommand(heir, "MASTER moved " + owner);
-    Patience.pause(200);
     Files.delete(hang);
     lab.application(owner).restart();
     awaitServedBy(owner);
@@ -193,6 +192,15 @@ class ApplicationIT extends ServedCase {
     speaker(owner).awaitEnd(EXIT_LIMIT);
     assertThat(lastCommand(owner)).startsWith("STOP stop");
     awaitServedBy(heir);
+    nodes.forEach(ApplicationIT::assertNoCommandInheritedPrivileges);
+  }
+
+  private static void assertNoCommandInheritedPrivileges(String node) {
+    assertThat(read(folder.resolve(node + ".env")).lines())
+        .isNotEmpty()
+        .allSatisfy(
+            line ->
+                assertThat(line).contains("CapAmb:\t0000000000000000", "SCHED_OTHER", "socket=."));
   }
 
   /** The owner of a pair lets go for a moment when its peer fails, and again at the merge. */
