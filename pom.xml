@@ -28,6 +28,7 @@
     <module>settings</module>
     <module>status</module>
     <module>cli</module>
+    <module>histories</module>
     <module>l2-speaker</module>
     <module>chaos-tests</module>
   </modules>
@@ -138,6 +139,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>histories</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>histories</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>l2-speaker</artifactId>
     </dependency>
     <dependency>

@@ -1,9 +1,9 @@
 package dev.starling.chaos.history.script;
 
-import dev.starling.chaos.netns.Plan;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The hosts and settings of a history.
@@ -54,7 +54,7 @@ public record Setup(
 
   /** The names of the hosts. */
   public List<String> hosts() {
-    return Plan.of(hostCount).nodes();
+    return IntStream.rangeClosed(1, hostCount).mapToObj(i -> "n" + i).toList();
   }
 
   /** Whether the option is on. */

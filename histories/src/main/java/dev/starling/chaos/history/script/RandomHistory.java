@@ -1,7 +1,6 @@
 package dev.starling.chaos.history.script;
 
 import dev.starling.chaos.history.script.Setup.Option;
-import dev.starling.chaos.netns.Plan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -53,7 +52,7 @@ public final class RandomHistory {
       // A pair has no majority after a failure.
       options.remove(Option.DB_UNIQUE);
     }
-    List<String> order = new ArrayList<>(Plan.of(hostCount).nodes());
+    List<String> order = new ArrayList<>(Setup.of(hostCount).hosts());
     Collections.shuffle(order, random);
     return new Setup(
         hostCount,
