@@ -17,8 +17,8 @@ import dev.starling.chaos.nodes.StatusPage;
 import dev.starling.chaos.observe.Application;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Capture;
-import dev.starling.chaos.observe.OpenConnections;
 import dev.starling.chaos.observe.Prober;
+import dev.starling.chaos.observe.StreamClient;
 import dev.starling.chaos.page.OpenPages;
 import java.time.Duration;
 import java.util.Comparator;
@@ -258,8 +258,9 @@ public final class Lab implements AutoCloseable {
   }
 
   /** Opens TCP connections from the client to {@code ip}, which the first owner must serve. */
-  public OpenConnections openConnections(String ip, int count) {
-    return new OpenConnections(network.client(), network.node(plan.firstOwner()), ip, count);
+  public StreamClient openConnections(String ip, int count) {
+    return StreamClient.oneWay(
+        network.client(), List.of(network.node(plan.firstOwner())), ip, count, count);
   }
 
   /** Leaves the network and the speakers in place when this lab is closed. */

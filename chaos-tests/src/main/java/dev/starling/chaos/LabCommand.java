@@ -7,8 +7,8 @@ import dev.starling.chaos.netns.BusyLoops;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
-import dev.starling.chaos.observe.OpenConnections;
 import dev.starling.chaos.observe.Prober;
+import dev.starling.chaos.observe.StreamClient;
 import dev.starling.chaos.page.OpenPages;
 import dev.starling.chaos.page.PageForwarder;
 import dev.starling.chaos.show.Panel;
@@ -279,8 +279,8 @@ public final class LabCommand implements Callable<Integer> {
       show(screen, new Experiment(lab, fault).run());
       return;
     }
-    try (OpenConnections ipv4 = lab.openConnections(lab.plan().ipv4(), LateOwner.CONNECTIONS);
-        OpenConnections ipv6 = lab.openConnections(lab.plan().ipv6(), LateOwner.CONNECTIONS)) {
+    try (StreamClient ipv4 = lab.openConnections(lab.plan().ipv4(), LateOwner.CONNECTIONS);
+        StreamClient ipv6 = lab.openConnections(lab.plan().ipv6(), LateOwner.CONNECTIONS)) {
       Timeline timeline = show(screen, new Experiment(lab, fault).run());
       screen.say(timeline.resetRow(ipv4.broken(), ipv6.broken(), LateOwner.CONNECTIONS));
     }

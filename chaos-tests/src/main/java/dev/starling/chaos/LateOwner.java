@@ -5,7 +5,7 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.Speaker;
-import dev.starling.chaos.observe.OpenConnections;
+import dev.starling.chaos.observe.StreamClient;
 import dev.starling.chaos.observe.WireFrame;
 import dev.starling.chaos.show.Screen;
 import java.util.concurrent.ThreadLocalRandom;
@@ -69,8 +69,8 @@ final class LateOwner {
   }
 
   private void observe(Runnable lateness) {
-    try (OpenConnections ipv4 = lab.openConnections(lab.plan().ipv4(), CONNECTIONS);
-        OpenConnections ipv6 = lab.openConnections(lab.plan().ipv6(), CONNECTIONS)) {
+    try (StreamClient ipv4 = lab.openConnections(lab.plan().ipv4(), CONNECTIONS);
+        StreamClient ipv6 = lab.openConnections(lab.plan().ipv6(), CONNECTIONS)) {
       lateness.run();
       Steadiness.await(lab);
       opened += 2 * CONNECTIONS;

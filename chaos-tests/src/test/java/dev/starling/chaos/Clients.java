@@ -2,7 +2,7 @@ package dev.starling.chaos;
 
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
-import dev.starling.chaos.observe.OpenConnections;
+import dev.starling.chaos.observe.StreamClient;
 import java.time.Duration;
 import java.util.List;
 
@@ -11,10 +11,10 @@ public final class Clients implements AutoCloseable {
   /** Connections to each IP. */
   public static final int EACH = 24;
 
-  private final List<OpenConnections> all;
+  private final List<StreamClient> all;
 
   private Clients(Namespace client, List<Namespace> servers, List<String> ips, int busy) {
-    all = ips.stream().map(ip -> new OpenConnections(client, servers, ip, EACH, busy)).toList();
+    all = ips.stream().map(ip -> StreamClient.oneWay(client, servers, ip, EACH, busy)).toList();
   }
 
   /** Opens connections of which half keep sending. Fails unless {@code servers} get them all. */
@@ -29,12 +29,12 @@ public final class Clients implements AutoCloseable {
 
   /** Lets each busy connection send a few times. */
   public static void letSend() {
-    Patience.pause(3L * OpenConnections.INTERVAL_MILLIS);
+    Patience.pause(3L * StreamClient.ONE_WAY.intervalMillis());
   }
 
   /** Ends the traffic with a byte on every connection, and counts the failures of each IP. */
   public List<Integer> broken() {
-    return all.stream().map(OpenConnections::broken).toList();
+    return all.stream().map(StreamClient::broken).toList();
   }
 
   /** Waits until every client has got a reset. */
@@ -47,11 +47,11 @@ public final class Clients implements AutoCloseable {
   }
 
   private List<Integer> woken() {
-    return all.stream().map(OpenConnections::woken).toList();
+    return all.stream().map(StreamClient::woken).toList();
   }
 
   @Override
   public void close() {
-    all.forEach(OpenConnections::close);
+    all.forEach(StreamClient::close);
   }
 }

@@ -14,7 +14,7 @@ import dev.starling.chaos.nodes.Pages;
 import dev.starling.chaos.nodes.Speaker;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.nodes.SpeakerSettings;
-import dev.starling.chaos.observe.TcpEchoServer;
+import dev.starling.chaos.observe.TcpServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class BalanceLab implements AutoCloseable {
   private final Remains remains;
   private final Network network;
   private final Map<String, Speaker> speakers = new TreeMap<>();
-  private final List<TcpEchoServer> servers = new ArrayList<>();
+  private final List<TcpServer> servers = new ArrayList<>();
 
   /** Returns once every host has a share. {@code change} gets the settings of all hosts. */
   BalanceLab(Path home, UnaryOperator<SpeakerSettings> change) {
@@ -98,16 +98,14 @@ final class BalanceLab implements AutoCloseable {
   public void close() {
     try (remains) {
       speakers.values().forEach(Speaker::retire);
-      servers.forEach(TcpEchoServer::stop);
+      servers.forEach(TcpServer::close);
     }
   }
 
   private void start(String node, Path launcher, SpeakerFiles files) {
     // The speakers must add the service IPs themselves, as on real hosts.
     network.node(node).ip("addr flush dev lo scope global\n");
-    var server = new TcpEchoServer(network.node(node), node, PORT);
-    servers.add(server);
-    server.start();
+    servers.add(TcpServer.echoing(network.node(node), node, PORT));
     speakers.put(node, new Speaker(node, network.node(node), launcher, files));
   }
 

@@ -2,12 +2,14 @@ package dev.starling.chaos.balance;
 
 import static dev.starling.chaos.balance.BalanceLab.PLAN;
 
-import dev.starling.chaos.balance.Conversations.Fate;
 import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.observe.StreamClient;
+import dev.starling.chaos.observe.StreamClient.Fate;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Shows each node's share of the connections, before and after a power cut of the owner. */
 final class PowerCut {
@@ -47,17 +49,16 @@ final class PowerCut {
     String owner = PLAN.firstOwner();
     SortedMap<String, Integer> before;
     List<Fate> fates;
-    try (Conversations open = connect()) {
-      before = open.counts();
+    try (StreamClient open = connect()) {
+      before = counts(open);
       out.printf(
           "%nThe client opens %s connections to %s.%n",
           CONNECTIONS, String.join(" and ", PLAN.serviceIps()));
       show(before, owner);
-      open.start();
-      Patience.pause(2 * Conversations.INTERVAL.toMillis());
+      Patience.pause(2L * StreamClient.ECHOED.intervalMillis());
       out.printf(
           "%nEach connection exchanges a byte every %s ms. The owner, %s, loses its power.%n",
-          Conversations.INTERVAL.toMillis(), owner);
+          StreamClient.ECHOED.intervalMillis(), owner);
       lab.cutPower(owner);
       Patience.pause(WATCH_MILLIS);
       fates = open.finish();
@@ -70,16 +71,22 @@ final class PowerCut {
         survivors.stream().mapToLong(Fate::pauseMillis).max().orElse(0));
     lab.awaitShares(
         PLAN.nextOwner(), PLAN.nodes().stream().filter(it -> !it.equals(owner)).toList());
-    try (Conversations open = connect()) {
+    try (StreamClient open = connect()) {
       out.printf("%nThe client opens %s new connections.%n", CONNECTIONS);
-      show(open.counts(), PLAN.nextOwner());
-      return new Outcome(before, survivors, open.counts());
+      show(counts(open), PLAN.nextOwner());
+      return new Outcome(before, survivors, counts(open));
     }
   }
 
-  private Conversations connect() {
-    return new Conversations(
-        lab.network().client(), PLAN.serviceIps(), BalanceLab.PORT, CONNECTIONS);
+  private StreamClient connect() {
+    return StreamClient.echoed(
+        lab.network().client(), PLAN.serviceIps(), BalanceLab.PORT, CONNECTIONS / 2);
+  }
+
+  private static SortedMap<String, Integer> counts(StreamClient open) {
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    open.fates().forEach(each -> counts.merge(each.node(), 1, Integer::sum));
+    return counts;
   }
 
   private void showFates(String nodes, List<Fate> fates) {

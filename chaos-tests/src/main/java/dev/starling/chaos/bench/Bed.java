@@ -6,9 +6,10 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Application;
+import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Capture;
-import dev.starling.chaos.observe.Inquirer;
 import dev.starling.chaos.observe.Prober;
+import dev.starling.chaos.observe.Question;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ public final class Bed implements AutoCloseable {
   private final SortedMap<String, Application> applications = new ConcurrentSkipListMap<>();
   private final List<Runnable> observers = new CopyOnWriteArrayList<>();
   private final Capture capture;
-  private volatile Inquirer inquirer;
+  private volatile Asker asker;
   private volatile Prober prober;
 
   /**
@@ -96,27 +97,27 @@ public final class Bed implements AutoCloseable {
     }
     this.capture = new Capture(network.client(), List.of(plan.ipv4()));
     this.prober = new Prober(network.client(), List.of(plan.ipv4()));
-    this.inquirer = new Inquirer(network.client(), plan.ipv4());
+    this.asker = Asker.fromOneAddress(network.client(), plan.ipv4(), Sightings.QUESTION_INTERVAL);
     observers.add(prober::close);
-    observers.add(inquirer::close);
+    observers.add(asker::close);
   }
 
-  /** The client and the inquirer say nothing from now on. */
+  /** The client and the asker say nothing from now on. */
   public void hush() {
     observers.forEach(Runnable::run);
     observers.clear();
   }
 
-  /** The client probes again, with an empty log; the inquirer stays quiet. */
+  /** The client probes again, with an empty log; the asker stays quiet. */
   public void probe() {
     prober = new Prober(network.client(), List.of(plan.ipv4()));
     observers.add(prober::close);
   }
 
-  /** The inquirer asks again, with an empty log. */
+  /** The asker asks again, with an empty log. */
   void inquire() {
-    inquirer = new Inquirer(network.client(), plan.ipv4());
-    observers.add(inquirer::close);
+    asker = Asker.fromOneAddress(network.client(), plan.ipv4(), Sightings.QUESTION_INTERVAL);
+    observers.add(asker::close);
   }
 
   /** Whether the product leaves the IP with a host whose daemon has crashed. */
@@ -152,7 +153,10 @@ public final class Bed implements AutoCloseable {
     SortedMap<String, String> nodeOf = new TreeMap<>();
     plan.nodes().forEach(node -> nodeOf.put(Plan.macOf(node), node));
     return new Sightings(
-        nodeOf, capture.since(nanos), prober.log(plan.ipv4()).since(nanos), inquirer.since(nanos));
+        nodeOf,
+        capture.since(nanos),
+        prober.log(plan.ipv4()).since(nanos),
+        asker.since(nanos).stream().map(Question::nanos).toList());
   }
 
   /** Copies what the product has printed into {@code target}, a file for each node. */

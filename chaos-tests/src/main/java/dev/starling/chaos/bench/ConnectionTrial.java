@@ -2,7 +2,7 @@ package dev.starling.chaos.bench;
 
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
-import dev.starling.chaos.observe.OpenConnections;
+import dev.starling.chaos.observe.StreamClient;
 import java.time.Duration;
 import java.util.List;
 
@@ -20,7 +20,7 @@ enum ConnectionTrial {
   private static final Duration NOTICE = Duration.ofSeconds(3);
 
   /** Each connection sends ten times while another node has the IP. */
-  private static final int AWAY_MILLIS = 10 * OpenConnections.INTERVAL_MILLIS;
+  private static final int AWAY_MILLIS = 10 * StreamClient.ONE_WAY.intervalMillis();
 
   /** Starling's successor knows the connections that are older than 5 s. */
   private static final int AGE_MILLIS = 6_000;
@@ -47,7 +47,7 @@ enum ConnectionTrial {
   private static int move(Bed bed) {
     String owner = bed.plan().firstOwner();
     String heir = bed.plan().nextOwner();
-    try (OpenConnections before = open(bed, owner, CONNECTIONS)) {
+    try (StreamClient before = open(bed, owner, CONNECTIONS)) {
       List<Long> processIds = bed.installation().processIds(owner);
       long since = bed.installation().signalMain(owner, Posix.SIGTERM);
       Patience.await(
@@ -57,7 +57,7 @@ enum ConnectionTrial {
           () -> "none");
       bed.installation().awaitEnd(owner, processIds);
       Patience.pause(AWAY_MILLIS);
-      try (OpenConnections between = open(bed, heir, CONNECTIONS)) {
+      try (StreamClient between = open(bed, heir, CONNECTIONS)) {
         bed.installation().start(owner);
         Steady.await(bed);
         Patience.pause(AWAY_MILLIS);
@@ -68,7 +68,7 @@ enum ConnectionTrial {
 
   private static int silence(Bed bed) {
     String owner = bed.plan().firstOwner();
-    try (OpenConnections open = open(bed, owner, CONNECTIONS)) {
+    try (StreamClient open = open(bed, owner, CONNECTIONS)) {
       // The drain of the trial before must not help.
       Patience.pause(AGE_MILLIS);
       bed.network().silence(owner, () -> Patience.pause(SILENCE_MILLIS));
@@ -79,7 +79,7 @@ enum ConnectionTrial {
 
   private static int powerCut(Bed bed) {
     String owner = bed.plan().firstOwner();
-    try (OpenConnections waiting = open(bed, owner, 0);
+    try (StreamClient waiting = open(bed, owner, 0);
         Blow blow = new Blow(bed, BenchFault.POWEROFF, owner)) {
       Patience.pause(AGE_MILLIS);
       long since = blow.strike();
@@ -88,8 +88,8 @@ enum ConnectionTrial {
     }
   }
 
-  private static OpenConnections open(Bed bed, String node, int busy) {
-    return new OpenConnections(
+  private static StreamClient open(Bed bed, String node, int busy) {
+    return StreamClient.oneWay(
         bed.network().client(),
         List.of(bed.network().node(node)),
         bed.plan().ipv4(),

@@ -1,7 +1,7 @@
 package dev.starling.chaos.bench;
 
 import dev.starling.chaos.netns.Patience;
-import dev.starling.chaos.observe.OpenConnections;
+import dev.starling.chaos.observe.StreamClient;
 import java.util.List;
 
 /**
@@ -18,7 +18,7 @@ public record Resets(String product, int connections, int reset) {
   /** Restarts the product on each node of a steady bed, and waits until it is steady again. */
   static Resets byRollout(Bed bed, String product) {
     Installation installation = bed.installation();
-    try (OpenConnections open = open(bed)) {
+    try (StreamClient open = open(bed)) {
       for (String node : bed.plan().nodes()) {
         List<Long> processIds = installation.processIds(node);
         installation.site(node).endForRestart(processIds.getFirst());
@@ -32,7 +32,7 @@ public record Resets(String product, int connections, int reset) {
 
   /** Stops the owner's processes for a second, and waits until the bed is steady again. */
   static Resets byStall(Bed bed, String product) {
-    try (OpenConnections open = open(bed);
+    try (StreamClient open = open(bed);
         Blow blow = new Blow(bed, BenchFault.FREEZE, bed.plan().firstOwner())) {
       blow.strike();
       Patience.pause(STALL_MILLIS);
@@ -42,11 +42,12 @@ public record Resets(String product, int connections, int reset) {
     }
   }
 
-  private static OpenConnections open(Bed bed) {
-    return new OpenConnections(
+  private static StreamClient open(Bed bed) {
+    return StreamClient.oneWay(
         bed.network().client(),
-        bed.network().node(bed.plan().firstOwner()),
+        List.of(bed.network().node(bed.plan().firstOwner())),
         bed.plan().ipv4(),
+        CONNECTIONS,
         CONNECTIONS);
   }
 }

@@ -1,9 +1,9 @@
 package dev.starling.chaos.bench;
 
 import dev.starling.chaos.measure.Millis;
-import dev.starling.chaos.observe.Inquirer;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.WireFrame;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -19,13 +19,14 @@ import java.util.stream.Stream;
  * @param nodeOf the node of each hardware address
  * @param frames the claims on the client's cable, oldest first
  * @param probes the client's probes, oldest first
- * @param asked when the inquirer asked, oldest first
+ * @param asked when the asker asked, oldest first
  */
 public record Sightings(
     SortedMap<String, String> nodeOf,
     List<WireFrame> frames,
     List<Probe> probes,
     List<Long> asked) {
+  static final Duration QUESTION_INTERVAL = Duration.ofMillis(20);
 
   /** A frame's time is converted from the kernel's wall clock, and may precede its question. */
   private static final long CLOCK_ERROR_NANOS = 2_000_000L;
@@ -99,8 +100,8 @@ public record Sightings(
   }
 
   /**
-   * For how long two nodes or more answered: the number of the inquirer's questions that had
-   * replies from two, times the time between two questions.
+   * For how long two nodes or more answered: the number of the asker's questions that had replies
+   * from two, times the time between two questions.
    */
   public long severalAnswerMillis(long fromNanos, long toNanos) {
     long several = 0;
@@ -111,7 +112,7 @@ public record Sightings(
         several++;
       }
     }
-    return several * Inquirer.INTERVAL_MILLIS;
+    return several * QUESTION_INTERVAL.toMillis();
   }
 
   /** The nodes that replied to ARP from one moment until before another. */

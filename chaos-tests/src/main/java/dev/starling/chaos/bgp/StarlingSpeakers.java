@@ -9,6 +9,7 @@ import dev.starling.chaos.nodes.Speaker;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.nodes.StatusPage;
+import dev.starling.chaos.observe.TcpServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,11 +26,14 @@ import java.util.stream.Collectors;
  * except while one drains. The file {@code password} beside it holds {@link #PASSWORD}.
  */
 public final class StarlingSpeakers implements Speakers {
+  /** Closes while the application serves on, so only the withdrawal can lose a datagram. */
+  private static final int HEALTH_PORT = 7781;
+
   /** The TCP MD5 password. */
   public static final String PASSWORD = "lab-only";
 
   /** The check that {@link #setHealthy} decides, in flow form without its braces. */
-  public static final String CHECK = "tcp: " + HealthPort.PORT;
+  public static final String CHECK = "tcp: " + HEALTH_PORT;
 
   /** A peer that stays starved of CPU for this long is taken as it is. */
   private static final Duration CALM_LIMIT = Duration.ofSeconds(30);
@@ -50,7 +54,7 @@ public final class StarlingSpeakers implements Speakers {
   private final String head;
   private final Map<String, Speaker> speakers = new ConcurrentHashMap<>();
   private final Map<String, StatusPage> pages = new ConcurrentHashMap<>();
-  private final Map<String, HealthPort> healthy = new ConcurrentHashMap<>();
+  private final Map<String, TcpServer> healthy = new ConcurrentHashMap<>();
   private String settings = "";
 
   /** Prepares the nodes' folders. No speaker runs yet. */
@@ -126,9 +130,10 @@ public final class StarlingSpeakers implements Speakers {
   public long setHealthy(String node, boolean passes) {
     long nanos = System.nanoTime();
     if (passes) {
-      healthy.computeIfAbsent(node, _ -> new HealthPort(lab.network().node(node)));
+      healthy.computeIfAbsent(
+          node, _ -> TcpServer.naming(lab.network().node(node), node, HEALTH_PORT));
     } else {
-      Optional.ofNullable(healthy.remove(node)).ifPresent(HealthPort::close);
+      Optional.ofNullable(healthy.remove(node)).ifPresent(TcpServer::close);
     }
     return nanos;
   }
@@ -187,6 +192,6 @@ public final class StarlingSpeakers implements Speakers {
   private void close() {
     speakers.values().forEach(Speaker::retire);
     pages.values().forEach(StatusPage::close);
-    healthy.values().forEach(HealthPort::close);
+    healthy.values().forEach(TcpServer::close);
   }
 }

@@ -1,12 +1,6 @@
 package dev.starling.chaos.observe;
 
-import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Namespace;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -17,17 +11,13 @@ public final class Application implements AutoCloseable {
   /** The TCP port, on all addresses. */
   public static final int PORT = 7780;
 
-  private final Namespace namespace;
-  private final String node;
   private final List<EchoServer> echoes;
-  private volatile ServerSocketChannel listener;
+  private final TcpServer listener;
 
   /** Starts the application. The namespace must have each of {@code ips} now. */
   public Application(Namespace namespace, String node, List<String> ips) {
-    this.namespace = namespace;
-    this.node = node;
     echoes = ips.stream().map(ip -> new EchoServer(namespace, node, ip)).toList();
-    listener = listen();
+    listener = TcpServer.naming(namespace, node, PORT);
   }
 
   /**
@@ -37,11 +27,7 @@ public final class Application implements AutoCloseable {
   public long kill() {
     long nanos = System.nanoTime();
     echoes.forEach(echo -> echo.mute(true));
-    try {
-      listener.close();
-    } catch (IOException e) {
-      throw new LabException("cannot close the application's port", e);
-    }
+    listener.close();
     return nanos;
   }
 
@@ -49,9 +35,7 @@ public final class Application implements AutoCloseable {
   public long restart() {
     long nanos = System.nanoTime();
     echoes.forEach(echo -> echo.mute(false));
-    if (!listener.isOpen()) {
-      listener = listen();
-    }
+    listener.restart();
     return nanos;
   }
 
@@ -59,22 +43,5 @@ public final class Application implements AutoCloseable {
   public void close() {
     kill();
     echoes.forEach(EchoServer::close);
-  }
-
-  private ServerSocketChannel listen() {
-    ServerSocketChannel channel =
-        namespace.call(() -> ServerSocketChannel.open().bind(new InetSocketAddress(PORT)));
-    Thread.ofPlatform().name(namespace.name() + "-app").daemon().start(() -> serve(channel));
-    return channel;
-  }
-
-  private void serve(ServerSocketChannel channel) {
-    while (channel.isOpen()) {
-      try (SocketChannel client = channel.accept()) {
-        client.write(StandardCharsets.UTF_8.encode(node));
-      } catch (IOException _) {
-        // The application was killed, or a health check has closed its connection.
-      }
-    }
   }
 }

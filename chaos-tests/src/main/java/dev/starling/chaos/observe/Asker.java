@@ -1,13 +1,12 @@
 package dev.starling.chaos.observe;
 
 import dev.starling.chaos.netns.Namespace;
-import dev.starling.chaos.netns.Posix;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 
 /**
  * Asks everybody, every 10 ms, who has each service IP, and notes which nodes reply to the same
@@ -22,13 +21,9 @@ public final class Asker implements AutoCloseable {
 
   private record Asked(long nanos, String ip, List<Question.Answer> answers) {}
 
-  private final long intervalNanos;
-  private final String mac;
-  private final List<String> ips;
   private final Asked[] asked = new Asked[QuestionFrames.NUMBERS];
   private final RawPort port;
-  private final Thread sender;
-  private volatile boolean open = true;
+  private final Ticker sender;
   private int next;
 
   /**
@@ -40,11 +35,32 @@ public final class Asker implements AutoCloseable {
 
   /** The same with another time between two questions for one IP. */
   public Asker(Namespace namespace, String mac, List<String> ips, Duration interval) {
-    this.intervalNanos = interval.toNanos();
-    this.mac = mac;
-    this.ips = List.copyOf(ips);
-    this.port = new RawPort(namespace, FILTER, this::take);
-    this.sender = Thread.ofPlatform().name("questions").daemon().start(this::askOn);
+    this(namespace, ips, interval, FILTER, (ip, number) -> QuestionFrames.ask(ip, mac, number));
+  }
+
+  private Asker(
+      Namespace namespace,
+      List<String> ips,
+      Duration interval,
+      String filter,
+      BiFunction<String, Integer, byte[]> question) {
+    port = new RawPort(namespace, filter, this::take);
+    // A question that the card did not take is one without replies.
+    sender =
+        new Ticker(
+            namespace,
+            "questions",
+            interval,
+            _ -> ips.forEach(ip -> port.send(question.apply(ip, note(ip)))));
+  }
+
+  /**
+   * Asks from the observer's address alone, and leaves the replies to a {@link Capture}. A kernel
+   * that answers adds each sender to its neighbour table, and stops when that is full.
+   */
+  public static Asker fromOneAddress(Namespace namespace, String ipv4, Duration interval) {
+    byte[] question = QuestionFrames.askAsObserver(ipv4);
+    return new Asker(namespace, List.of(ipv4), interval, "less 1", (_, _) -> question);
   }
 
   /** All remembered questions asked at or after {@code nanos}, oldest first. */
@@ -65,30 +81,8 @@ public final class Asker implements AutoCloseable {
   /** Stops asking. */
   @Override
   public void close() {
-    open = false;
-    LockSupport.unpark(sender);
-    try {
-      sender.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    sender.close();
     port.close();
-  }
-
-  private void askOn() {
-    Posix.hurry();
-    long due = System.nanoTime();
-    while (open) {
-      for (String ip : ips) {
-        int number = note(ip);
-        // A question that the card did not take is one without replies.
-        port.send(QuestionFrames.ask(ip, mac, number));
-      }
-      due = Math.max(due + intervalNanos, System.nanoTime());
-      while (open && System.nanoTime() - due < 0) {
-        LockSupport.parkNanos(due - System.nanoTime());
-      }
-    }
   }
 
   private int note(String ip) {

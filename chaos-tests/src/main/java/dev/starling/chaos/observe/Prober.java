@@ -10,11 +10,10 @@ import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The client: sends a numbered datagram to each service IP every 5 ms from ordinary sockets, so
@@ -24,12 +23,13 @@ public final class Prober implements AutoCloseable {
   /** The time between two probes of one service IP. */
   public static final int INTERVAL_MILLIS = 5;
 
-  private static final long INTERVAL_NANOS = INTERVAL_MILLIS * 1_000_000L;
+  private static final Duration INTERVAL = Duration.ofMillis(INTERVAL_MILLIS);
   private static final int NUMBER_BYTES = 8;
 
   private record Target(InetSocketAddress address, DatagramChannel channel, ProbeLog log) {}
 
   private final SortedMap<String, Target> targets = new TreeMap<>();
+  private final Ticker sender;
   private volatile boolean open = true;
 
   /** Starts probing {@code serviceIps} from {@code namespace}. */
@@ -43,8 +43,8 @@ public final class Prober implements AutoCloseable {
       targets.put(ip, target);
       Thread.ofPlatform().name("probe-replies").daemon().start(() -> receive(target));
     }
-    List<Target> all = new ArrayList<>(targets.values());
-    Thread.ofPlatform().name("probes").daemon().start(() -> send(all));
+    ByteBuffer buffer = ByteBuffer.allocateDirect(NUMBER_BYTES);
+    sender = new Ticker(namespace, "probes", INTERVAL, _ -> send(buffer));
   }
 
   /** The probes of a service IP. */
@@ -60,6 +60,7 @@ public final class Prober implements AutoCloseable {
   @Override
   public void close() {
     open = false;
+    sender.close();
     try {
       for (Target target : targets.values()) {
         target.channel().close();
@@ -69,24 +70,14 @@ public final class Prober implements AutoCloseable {
     }
   }
 
-  private void send(List<Target> all) {
-    Posix.hurry();
-    ByteBuffer buffer = ByteBuffer.allocateDirect(NUMBER_BYTES);
-    long due = System.nanoTime();
-    while (open) {
-      for (Target target : all) {
-        buffer.clear();
-        buffer.putLong(target.log().sent(System.nanoTime())).flip();
-        try {
-          target.channel().send(buffer, target.address());
-        } catch (IOException e) {
-          // No way to the address at the moment: a lost probe like any other.
-        }
-      }
-      // A late round is not made up for: a burst would count one stall of this thread many times.
-      due = Math.max(due + INTERVAL_NANOS, System.nanoTime());
-      while (open && System.nanoTime() - due < 0) {
-        LockSupport.parkNanos(due - System.nanoTime());
+  private void send(ByteBuffer buffer) {
+    for (Target target : targets.values()) {
+      buffer.clear();
+      buffer.putLong(target.log().sent(System.nanoTime())).flip();
+      try {
+        target.channel().send(buffer, target.address());
+      } catch (IOException e) {
+        // No way to the address at the moment: a lost probe like any other.
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.starling.chaos.observe;
 
+import dev.starling.chaos.netns.Plan;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -41,7 +42,17 @@ final class QuestionFrames {
   static byte[] ask(String ip, String mac, int number) {
     byte[] target = InetAddress.ofLiteral(ip).getAddress();
     byte[] sender = MAC.parseHex(mac);
-    return target.length == 4 ? arp(target, sender, number) : solicit(target, sender, number);
+    return target.length == 4
+        ? arp(target, sender, from(SOURCE_IPV4, number))
+        : solicit(target, sender, number);
+  }
+
+  /** The question for {@code ipv4} from the observer's own addresses, without a number. */
+  static byte[] askAsObserver(String ipv4) {
+    return arp(
+        InetAddress.ofLiteral(ipv4).getAddress(),
+        MAC.parseHex(Plan.macOf(Plan.OBSERVER)),
+        InetAddress.ofLiteral(Plan.ipv4Of(Plan.OBSERVER)).getAddress());
   }
 
   /** The number of the question in {@code frame}; empty if it is none of ours. */
@@ -90,14 +101,14 @@ final class QuestionFrames {
         : OptionalInt.empty();
   }
 
-  private static byte[] arp(byte[] target, byte[] mac, int number) {
+  private static byte[] arp(byte[] target, byte[] mac, byte[] source) {
     return ByteBuffer.allocate(ARP_BYTES)
         .put(BROADCAST)
         .put(mac)
         .putShort((short) 0x0806)
         .put(HEX.parseHex("0001080006040001"))
         .put(mac)
-        .put(from(SOURCE_IPV4, number))
+        .put(source)
         .put(new byte[6])
         .put(target)
         .array();

@@ -2,11 +2,12 @@ package dev.starling.chaos.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.balance.Conversations.Fate;
+import dev.starling.chaos.observe.StreamClient.Fate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,9 +31,9 @@ class BalanceCommandsTest {
 
   @Test
   void theLabPassesOnlyIfOtherNodesHadConnectionsAndKeptAll() {
-    var kept = new Fate("n2", /* broken= */ false, 200);
+    var kept = new Fate("n2", 0, OptionalLong.empty(), 200);
     assertThat(passes(kept)).isTrue();
-    assertThat(passes(kept, new Fate("n3", /* broken= */ true, 0))).isFalse();
+    assertThat(passes(kept, new Fate("n3", 0, OptionalLong.of(1), 0))).isFalse();
     assertThat(passes()).isFalse();
   }
 

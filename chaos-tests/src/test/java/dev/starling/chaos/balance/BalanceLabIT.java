@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.RaisedPriority;
-import dev.starling.chaos.balance.Conversations.Fate;
+import dev.starling.chaos.observe.StreamClient.Fate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

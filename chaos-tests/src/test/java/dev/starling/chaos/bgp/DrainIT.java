@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Steps;
-import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
-import dev.starling.chaos.observe.Connections;
 import dev.starling.chaos.observe.Probe;
+import dev.starling.chaos.observe.RequestClient;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,13 +34,11 @@ class DrainIT extends BgpCase {
         peers: [{address: 10.77.0.254, as: 65000}]
       """;
 
-  private final List<TcpNameServer> applications = new ArrayList<>();
+  private final List<TcpServer> applications = new ArrayList<>();
 
   @AfterAll
   void closeApplications() throws IOException {
-    for (TcpNameServer application : applications) {
-      application.close();
-    }
+    applications.forEach(TcpServer::close);
   }
 
   @BeforeAll
@@ -48,7 +46,7 @@ class DrainIT extends BgpCase {
     build(2, Router::bird, ROUTED);
     lab.router().configure(lab.sessions(neighbor -> neighbor));
     for (String node : lab.nodes()) {
-      applications.add(new TcpNameServer(lab.network().node(node), node));
+      applications.add(TcpServer.naming(lab.network().node(node), node));
     }
     start(SETTINGS);
     lab.awaitRoutes(ROUTED, lab.nodes());
@@ -57,23 +55,23 @@ class DrainIT extends BgpCase {
   @Test
   @Order(1)
   void aDrainReturnsAfterTheMoveAndClientsAreServedThroughout() throws IOException {
-    try (var near = new Connections(lab.network().client(), NEAR);
-        var far = new Connections(lab.network().node("user"), BgpLab.IPV4)) {
+    try (var near = new RequestClient(lab.network().client(), NEAR);
+        var far = new RequestClient(lab.network().node("user"), BgpLab.IPV4)) {
       long begin = System.nanoTime();
-      await("an answer of n1", () -> servers(near.log().since(begin)).contains("n1"));
+      await("an answer of n1", () -> servers(near.since(begin)).contains("n1"));
       long since = System.nanoTime();
       assertThat(run(0, "n1", "drain"))
           .contains("n1 is drained: ")
           .containsPattern("10.77.0.128 +near +n1 +n2\n")
           .containsPattern("198.51.100.100 +far +n1,n2 +n2\n");
       long returned = System.nanoTime();
-      Patience.pause(2 * Connections.LIMIT_MILLIS);
-      for (Connections client : List.of(near, far)) {
+      Patience.pause(2L * RequestClient.NAME.replyMillis());
+      for (RequestClient client : List.of(near, far)) {
         List<Probe> during =
-            client.log().since(since).stream().filter(each -> each.sentNanos() < returned).toList();
+            client.since(since).stream().filter(each -> each.sentNanos() < returned).toList();
         // A connection that is open at the moment of the move is lost.
         assertThat(servers(during)).hasSizeGreaterThan(Math.max(20, during.size() - 2));
-        assertThat(servers(client.log().since(returned))).containsOnly("n2");
+        assertThat(servers(client.since(returned))).containsOnly("n2");
       }
     }
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.RaisedPriority;
-import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
@@ -16,6 +15,7 @@ import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.nodes.SpeakerLog;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.observe.EchoServer;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -52,7 +52,7 @@ abstract class GuestCase {
   Network network;
   private Remains remains;
   private SpeakerFiles files;
-  private TcpNameServer server;
+  private TcpServer server;
   private Speaker peer;
   private String speakerId = "";
 
@@ -76,7 +76,7 @@ abstract class GuestCase {
     network.node(PEER).ip("address add fd78::1:2/64 dev eth1 nodad\n");
     network.attachBehind("tagged", Plan.CLIENT).ip("address add fd78::1:250/64 dev eth0 nodad\n");
     files = new SpeakerFiles(remains.folder(), Plan.of(2), settings("owner"));
-    server = new TcpNameServer(network.node(PEER), PEER);
+    server = TcpServer.naming(network.node(PEER), PEER);
     peer = new Speaker(PEER, network.node(PEER), Needs.home().resolve("bin/starling"), files);
     guest = new Guest(network, remains.folder(), hasStockKernel());
     guest.sh("echo 1 >/proc/sys/net/ipv4/tcp_l3mdev_accept");
@@ -87,7 +87,7 @@ abstract class GuestCase {
   @AfterAll
   final void close() throws IOException {
     try (Remains _ = remains;
-        TcpNameServer _ = server) {
+        TcpServer _ = server) {
       if (guest != null) {
         Path kept = Files.createDirectories(Path.of("target", "chaos", getClass().getSimpleName()));
         Files.writeString(kept.resolve("console"), guest.read("console"));

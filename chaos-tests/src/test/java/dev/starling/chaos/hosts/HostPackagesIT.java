@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steps;
-import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Remains;
-import dev.starling.chaos.observe.Connections;
+import dev.starling.chaos.observe.RequestClient;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ class HostPackagesIT {
     network = Network.build(prefix, plan);
     List<SystemdHost> hosts = new ArrayList<>();
     for (String node : List.of(plan.firstOwner(), plan.nextOwner())) {
-      resources.add(new TcpNameServer(network.node(node), node));
+      resources.add(TcpServer.naming(network.node(node), node));
       Path files = remains.folder().resolve(node);
       hosts.add(new SystemdHost(home, network.node(node), files, packages, folder));
     }
@@ -306,7 +306,7 @@ class HostPackagesIT {
     long since = System.nanoTime();
     deb.await("systemctl is-active app");
     String application = deb.run("systemctl show -P InvocationID app");
-    try (Connections client = new Connections(network.client(), plan.ipv4())) {
+    try (RequestClient client = new RequestClient(network.client(), plan.ipv4())) {
       deb.run("sed -i /^typo/d /etc/starling/starling.yaml; dpkg --install /tmp/next.deb");
       assertThat(deb.unit("MainPID")).isNotEqualTo(pid);
       deb.run("systemctl restart starling");
@@ -393,7 +393,7 @@ class HostPackagesIT {
 
   private void awaitServedBy(String node) {
     long since = System.nanoTime();
-    try (Connections client = new Connections(network.client(), plan.ipv4())) {
+    try (RequestClient client = new RequestClient(network.client(), plan.ipv4())) {
       Patience.await(
           "a TCP request that " + node + " serves",
           Duration.ofSeconds(20),
@@ -406,8 +406,8 @@ class HostPackagesIT {
     return deb.journal() + "\n\n" + archive.journal();
   }
 
-  private static boolean isServedBy(Connections client, long since, String node) {
-    return client.log().since(since).stream()
+  private static boolean isServedBy(RequestClient client, long since, String node) {
+    return client.since(since).stream()
         .flatMap(probe -> probe.answer().stream())
         .anyMatch(answer -> answer.node().equals(node));
   }

@@ -6,7 +6,6 @@ import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.RaisedPriority;
-import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
@@ -16,6 +15,7 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import dev.starling.chaos.observe.EchoServer;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -62,7 +62,7 @@ class GatewayPairIT {
       """
           .formatted(PLAN.ipv6());
 
-  private final List<TcpNameServer> servers = new ArrayList<>();
+  private final List<TcpServer> servers = new ArrayList<>();
   private Lab lab;
   private Namespace provider;
 
@@ -79,10 +79,10 @@ class GatewayPairIT {
     // The provider has no route to the inner network, so it serves only masqueraded requests.
     provider = lab.network().attachBehind("provider", 200);
     provider.ip("address add " + REMOTE + "/32 dev lo\naddress add fd78::200/64 dev eth0 nodad\n");
-    servers.add(new TcpNameServer(provider, "provider"));
+    servers.add(TcpServer.naming(provider, "provider"));
     lab.network().client().ip("route add " + REMOTE + " via " + INNER + "\n");
     for (String node : PLAN.nodes()) {
-      servers.add(new TcpNameServer(lab.network().node(node), node));
+      servers.add(TcpServer.naming(lab.network().node(node), node));
       shell(
           node,
           """
@@ -101,9 +101,7 @@ class GatewayPairIT {
 
   @AfterAll
   void close() throws IOException {
-    for (TcpNameServer server : servers) {
-      server.close();
-    }
+    servers.forEach(TcpServer::close);
     if (lab != null) {
       lab.close();
     }

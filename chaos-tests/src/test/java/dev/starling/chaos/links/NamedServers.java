@@ -3,14 +3,13 @@ package dev.starling.chaos.links;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.netns.Namespace;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -48,20 +47,7 @@ final class NamedServers implements AutoCloseable {
 
   /** A UDP server must be bound to each IP, or it replies from another address. */
   void start(String node, Namespace host, int port, List<String> udpIps) {
-    ServerSocket listener = host.call(() -> new ServerSocket(port, 512));
-    sockets.add(listener);
-    background(
-        () -> {
-          Socket socket = listener.accept();
-          sockets.add(socket);
-          socket.getOutputStream().write(greeting(node, socket.getInetAddress(), 64));
-          background(
-              () -> {
-                socket.getInputStream().transferTo(socket.getOutputStream());
-                socket.close();
-                throw new EOFException();
-              });
-        });
+    sockets.add(TcpServer.echoing(host, node, port)::close);
     for (String ip : udpIps) {
       DatagramSocket socket = host.call(() -> new DatagramSocket(new InetSocketAddress(ip, port)));
       sockets.add(socket);
@@ -112,10 +98,9 @@ final class NamedServers implements AutoCloseable {
             sockets.add(socket);
             socket.setSoTimeout(LIMIT_MILLIS);
             socket.connect(new InetSocketAddress(ips.get(i % ips.size()), port), LIMIT_MILLIS);
-            String greeting =
-                new String(socket.getInputStream().readNBytes(64), StandardCharsets.US_ASCII);
-            assertThat(greeting).contains(" " + socket.getLocalAddress().getHostAddress() + " ");
-            all.add(new Served(socket, greeting.substring(0, greeting.indexOf(' '))));
+            List<String> greeting = TcpServer.exchange(socket);
+            assertThat(greeting.getLast()).isEqualTo(socket.getLocalAddress().getHostAddress());
+            all.add(new Served(socket, greeting.getFirst()));
           }
           return all;
         });

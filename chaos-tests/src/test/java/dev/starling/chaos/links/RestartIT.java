@@ -9,16 +9,16 @@ import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.kube.lab.Echo;
-import dev.starling.chaos.kube.lab.EchoStreams;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Question;
+import dev.starling.chaos.observe.StreamClient;
+import dev.starling.chaos.observe.TcpServer;
 import dev.starling.chaos.upgrade.Baseline;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class RestartIT extends ServedCase {
 
   @TempDir static Path folder;
 
-  private final List<ServerSocket> servers = new ArrayList<>();
+  private final List<TcpServer> servers = new ArrayList<>();
 
   @Override
   protected LabSetup setup() {
@@ -66,18 +66,15 @@ class RestartIT extends ServedCase {
   void leaveTheAddressesToTheSpeakers() {
     for (String node : nodes) {
       lab.network().node(node).ip("address flush dev lo scope global\n");
-      servers.add(lab.network().node(node).call(() -> new ServerSocket(Echo.STREAM_PORT, 256)));
-      Echo.serveStreams(servers.getLast());
+      servers.add(TcpServer.echoing(lab.network().node(node), node, Echo.STREAM_PORT));
     }
     awaitServedBy(owner);
     Steadiness.await(lab);
   }
 
   @AfterAll
-  void closeServers() throws IOException {
-    for (ServerSocket server : servers) {
-      server.close();
-    }
+  void closeServers() {
+    servers.forEach(TcpServer::close);
   }
 
   @Test
@@ -85,7 +82,8 @@ class RestartIT extends ServedCase {
     List<String> before = releases();
     Watch watch = Watch.start(lab);
     try (var streams =
-        new EchoStreams(lab.network().client(), lab.plan().serviceIps(), CONNECTIONS)) {
+        StreamClient.echoed(
+            lab.network().client(), lab.plan().serviceIps(), Echo.STREAM_PORT, CONNECTIONS)) {
       for (int signal : List.of(Posix.SIGUSR1, Posix.SIGKILL)) {
         long ended = end(signal);
         lab.network().client().ip("neigh flush dev " + Network.CARD + "\n");
@@ -95,7 +93,7 @@ class RestartIT extends ServedCase {
         startIfEnded(owner);
         Steadiness.await(lab);
       }
-      assertThat(streams.finish()).as("broken connections").isZero();
+      assertThat(streams.broken()).as("broken connections").isZero();
     }
     assertThat(watch.claims()).allMatch(frame -> frame.mac().equals(Plan.macOf(owner)));
     assertThat(releases()).isEqualTo(before);
@@ -108,11 +106,12 @@ class RestartIT extends ServedCase {
     var host = lab.network().node(owner);
     Command.run(host.command(List.of("nft", DROP_ICMP_ERRORS)));
     try (var streams =
-        new EchoStreams(lab.network().client(), lab.plan().serviceIps(), CONNECTIONS)) {
+        StreamClient.echoed(
+            lab.network().client(), lab.plan().serviceIps(), Echo.STREAM_PORT, CONNECTIONS)) {
       end(Posix.SIGKILL);
       startIfEnded(owner);
       Steadiness.await(lab);
-      assertThat(streams.finish()).as("broken connections").isZero();
+      assertThat(streams.broken()).as("broken connections").isZero();
     } finally {
       Command.run(host.command(List.of("nft", "delete table ip quiet")));
       setStallGrace((long) Bounds.STALL_GRACE_MILLIS);

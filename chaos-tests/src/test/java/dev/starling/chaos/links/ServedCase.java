@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.ChaosCase;
 import dev.starling.chaos.Steadiness;
-import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.measure.Distribution;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
-import dev.starling.chaos.observe.Connections;
+import dev.starling.chaos.observe.RequestClient;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -33,18 +33,16 @@ abstract class ServedCase extends ChaosCase {
 
   private static final Duration LIMIT = Duration.ofSeconds(15);
 
-  private final List<TcpNameServer> servers = new ArrayList<>();
+  private final List<TcpServer> servers = new ArrayList<>();
 
   @BeforeAll
   final void startServers() {
-    nodes.forEach(node -> servers.add(new TcpNameServer(lab.network().node(node), node)));
+    nodes.forEach(node -> servers.add(TcpServer.naming(lab.network().node(node), node)));
   }
 
   @AfterAll
   final void stopServers() throws IOException {
-    for (TcpNameServer server : servers) {
-      server.close();
-    }
+    servers.forEach(TcpServer::close);
   }
 
   /** Waits until {@code node} serves a new TCP connection to each service IP. */
@@ -55,12 +53,12 @@ abstract class ServedCase extends ChaosCase {
   final void awaitServedBy(String node, List<String> ips) {
     for (String ip : ips) {
       long since = System.nanoTime();
-      try (Connections client = new Connections(lab.network().client(), ip)) {
+      try (RequestClient client = new RequestClient(lab.network().client(), ip)) {
         Patience.await(
             "a TCP request to " + ip + " that " + node + " serves",
             LIMIT,
             () ->
-                client.log().since(since).stream()
+                client.since(since).stream()
                     .flatMap(probe -> probe.answer().stream())
                     .anyMatch(answer -> answer.node().equals(node)),
             () -> Steadiness.describe(lab));

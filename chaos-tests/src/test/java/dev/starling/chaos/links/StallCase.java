@@ -13,9 +13,9 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.LogEvent;
-import dev.starling.chaos.observe.Connections;
-import dev.starling.chaos.observe.OpenConnections;
 import dev.starling.chaos.observe.Probe;
+import dev.starling.chaos.observe.RequestClient;
+import dev.starling.chaos.observe.StreamClient;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -128,8 +128,8 @@ abstract class StallCase extends ServedCase {
     List<String> commands = nodes.stream().map(StallCase::commands).toList();
     List<List<String>> changes = nodes.stream().map(this::addressChanges).toList();
     Watch watch = Watch.start(lab);
-    try (OpenConnections ipv4 = lab.openConnections(lab.plan().ipv4(), CONNECTIONS);
-        OpenConnections ipv6 = lab.openConnections(lab.plan().ipv6(), CONNECTIONS)) {
+    try (StreamClient ipv4 = lab.openConnections(lab.plan().ipv4(), CONNECTIONS);
+        StreamClient ipv6 = lab.openConnections(lab.plan().ipv6(), CONNECTIONS)) {
       fault.run();
       Steadiness.await(lab);
       assertThat(ipv4.broken() + ipv6.broken()).as("broken connections").isZero();
@@ -150,11 +150,11 @@ abstract class StallCase extends ServedCase {
       lab.network().client().ip("neigh flush dev " + Network.CARD + "\n");
     }
     long since = System.nanoTime();
-    try (Connections ipv4 = new Connections(lab.network().client(), lab.plan().ipv4());
-        Connections ipv6 = new Connections(lab.network().client(), lab.plan().ipv6())) {
+    try (RequestClient ipv4 = new RequestClient(lab.network().client(), lab.plan().ipv4());
+        RequestClient ipv6 = new RequestClient(lab.network().client(), lab.plan().ipv6())) {
       Patience.pause(millis / 2);
-      for (Connections client : List.of(ipv4, ipv6)) {
-        assertThat(client.log().since(since).stream().flatMap(probe -> probe.answer().stream()))
+      for (RequestClient client : List.of(ipv4, ipv6)) {
+        assertThat(client.since(since).stream().flatMap(probe -> probe.answer().stream()))
             .as("who serves new connections while %s stand still", stalled)
             .extracting(Probe.Answer::node)
             .containsOnly(owner);

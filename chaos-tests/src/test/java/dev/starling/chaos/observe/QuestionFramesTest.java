@@ -24,6 +24,14 @@ class QuestionFramesTest {
                 + "0a4d0080");
   }
 
+  @Test
+  void theObserverAsksFromItsOwnAddress() {
+    assertThat(HEX.formatHex(QuestionFrames.askAsObserver("10.77.0.128")))
+        .isEqualTo(
+            HEX.formatHex(QuestionFrames.ask("10.77.0.128", MAC, 0))
+                .replace("0a4f0000", "0a4d00fb"));
+  }
+
   /** The checksum was computed by hand over the pseudo header and the message. */
   @Test
   void asksForAnIpv6AddressAsRfc4861Has() {

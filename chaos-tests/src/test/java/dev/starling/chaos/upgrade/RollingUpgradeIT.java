@@ -9,14 +9,14 @@ import dev.starling.chaos.ChaosCase;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
-import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
-import dev.starling.chaos.observe.Connections;
 import dev.starling.chaos.observe.Probe;
+import dev.starling.chaos.observe.RequestClient;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class RollingUpgradeIT extends ChaosCase {
 
   private static final Duration TCP_LIMIT = Duration.ofSeconds(5);
 
-  private final List<TcpNameServer> servers = new ArrayList<>();
+  private final List<TcpServer> servers = new ArrayList<>();
   private final List<Outage> outages = new ArrayList<>();
   private final long createdNanos = System.nanoTime();
   private long stepNanos;
@@ -70,14 +70,12 @@ class RollingUpgradeIT extends ChaosCase {
 
   @AfterAll
   void stopServers() throws IOException {
-    for (TcpNameServer server : servers) {
-      server.close();
-    }
+    servers.forEach(TcpServer::close);
   }
 
   @Test
   void speakersCanBeUpgradedAndRolledBackOneByOne() throws IOException {
-    nodes.forEach(node -> servers.add(new TcpNameServer(lab.network().node(node), node)));
+    nodes.forEach(node -> servers.add(TcpServer.naming(lab.network().node(node), node)));
     Build baseline = baseline().build();
     for (String node : nodes) {
       assertRuns(node, baseline);
@@ -197,11 +195,11 @@ class RollingUpgradeIT extends ChaosCase {
   private void assertServesTcp(String node) {
     for (String ip : lab.plan().serviceIps()) {
       long since = System.nanoTime();
-      try (Connections client = new Connections(lab.network().client(), ip)) {
+      try (RequestClient client = new RequestClient(lab.network().client(), ip)) {
         Patience.await(
             "a TCP request to " + ip + " that " + node + " serves",
             TCP_LIMIT,
-            () -> client.log().since(since).stream().anyMatch(each -> isAnsweredBy(node, each)),
+            () -> client.since(since).stream().anyMatch(each -> isAnsweredBy(node, each)),
             () -> Steadiness.describe(lab));
       }
     }

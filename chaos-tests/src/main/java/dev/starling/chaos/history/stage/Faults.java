@@ -6,7 +6,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerFiles;
-import dev.starling.chaos.observe.TcpEchoServer;
+import dev.starling.chaos.observe.TcpServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -96,8 +96,8 @@ public final class Faults {
     hold(() -> host.endSpeaker(signal), time, host::startSpeaker);
   }
 
-  private static void stopServer(TcpEchoServer server, Duration time) {
-    hold(server::stop, time, server::start);
+  private static void stopServer(TcpServer server, Duration time) {
+    hold(server::close, time, server::restart);
   }
 
   private void edit(Duration time) {

@@ -11,7 +11,7 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.nodes.Pages;
 import dev.starling.chaos.nodes.Speaker;
 import dev.starling.chaos.nodes.SpeakerFiles;
-import dev.starling.chaos.observe.TcpEchoServer;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class Host implements AutoCloseable {
   private final Path launcher;
   private final Path state;
   private final Path control;
-  private final Map<Service, TcpEchoServer> servers = new EnumMap<>(Service.class);
+  private final Map<Service, TcpServer> servers = new EnumMap<>(Service.class);
   private final Speaker speaker;
 
   /** Starts the applications and the speaker. */
@@ -47,9 +47,8 @@ final class Host implements AutoCloseable {
     this.state = privateFolder(files.scratch(name).resolveSibling("state"));
     this.control = privateFolder(files.scratch(name).resolveSibling("control"));
     for (Service service : Service.values()) {
-      servers.put(service, new TcpEchoServer(namespace, name, service.port()));
+      servers.put(service, TcpServer.echoing(namespace, name, service.port()));
     }
-    startServers();
     Map<String, String> environment =
         Map.of(
             "STARLING_RESTART_GRACE", "30s",
@@ -62,12 +61,12 @@ final class Host implements AutoCloseable {
     return speaker;
   }
 
-  TcpEchoServer server(Service service) {
+  TcpServer server(Service service) {
     return Objects.requireNonNull(servers.get(service));
   }
 
   void startServers() {
-    servers.values().forEach(TcpEchoServer::start);
+    servers.values().forEach(TcpServer::restart);
   }
 
   /** Sends the signal, and waits for the speaker's end. */
@@ -89,7 +88,7 @@ final class Host implements AutoCloseable {
 
   /** Ends the applications, and removes what a speaker leaves that does not outlast a reboot. */
   void forgetAsInAReboot() {
-    servers.values().forEach(TcpEchoServer::stop);
+    servers.values().forEach(TcpServer::close);
     nft("flush ruleset\n");
     namespace.ip("addr flush dev lo scope global\nneigh flush all\n");
     try (Stream<Path> sockets = Files.list(control)) {
@@ -151,7 +150,7 @@ final class Host implements AutoCloseable {
   @Override
   public void close() {
     speaker.retire();
-    servers.values().forEach(TcpEchoServer::stop);
+    servers.values().forEach(TcpServer::close);
   }
 
   private void operate(String command, String timeout) {

@@ -10,7 +10,7 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.observe.Asker;
 import dev.starling.chaos.observe.Question;
-import dev.starling.chaos.observe.TcpEchoServer;
+import dev.starling.chaos.observe.TcpServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,7 +36,7 @@ public final class Stage implements AutoCloseable {
   private final Network network;
   private final CommandLog commands;
   private final SpeakerFiles files;
-  private final TcpEchoServer shared;
+  private final TcpServer shared;
   private final Asker asker;
   private final Clients clients;
   private final Map<String, Host> hosts = new TreeMap<>();
@@ -61,9 +61,8 @@ public final class Stage implements AutoCloseable {
     closers.push(network::remove);
     try {
       network.attach(ROUTER, ROUTER_NUMBER);
-      this.shared = new TcpEchoServer(network.client(), "shared", HostSettings.SHARED_PORT);
-      shared.start();
-      closers.push(shared::stop);
+      this.shared = TcpServer.echoing(network.client(), "shared", HostSettings.SHARED_PORT);
+      closers.push(shared::close);
       this.asker =
           new Asker(
               network.attach("observer", Plan.OBSERVER),
@@ -150,7 +149,7 @@ public final class Stage implements AutoCloseable {
     return commands;
   }
 
-  TcpEchoServer shared() {
+  TcpServer shared() {
     return shared;
   }
 

@@ -7,8 +7,8 @@ import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
-import dev.starling.chaos.observe.Connections;
 import dev.starling.chaos.observe.Probe;
+import dev.starling.chaos.observe.RequestClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ final class DeadNodeLab {
 
   private static final Duration OWNER_LIMIT = Duration.ofSeconds(30);
   private static final long QUIET_NANOS = 3_000_000_000L;
-  private static final long ANSWER_NANOS = 2 * Connections.LIMIT_MILLIS * 1_000_000L;
+  private static final long ANSWER_NANOS = 2L * RequestClient.NAME.replyMillis() * 1_000_000L;
   private static final long ARMED_MILLIS = 300;
   private static final long POLL_MILLIS = 100;
 
@@ -146,7 +146,7 @@ final class DeadNodeLab {
 
   private List<Probe> finished(long since) {
     long until = System.nanoTime() - ANSWER_NANOS;
-    return lab.connections().log().since(since).stream()
+    return lab.connections().since(since).stream()
         .filter(each -> each.sentNanos() - until < 0)
         .toList();
   }
@@ -227,7 +227,7 @@ final class DeadNodeLab {
             cut.failed(),
             cut.lastFailed(),
             cut.nodeStillReady() ? "still takes" : "no longer takes"));
-    int perSecond = 1_000 / Connections.INTERVAL_MILLIS;
+    int perSecond = 1_000 / RequestClient.NAME.intervalMillis();
     say.accept("  failed in each second, of " + perSecond + ": " + cut.failedBySecond());
     return cut.victim();
   }

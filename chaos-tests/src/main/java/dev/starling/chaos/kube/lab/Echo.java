@@ -36,7 +36,7 @@ public final class Echo {
   public static void main(String[] arguments) throws IOException {
     byte[] name = arguments[0].getBytes(StandardCharsets.UTF_8);
     DatagramChannel datagrams = DatagramChannel.open().bind(new InetSocketAddress(PORT));
-    serveStreams(new ServerSocket(STREAM_PORT, 256));
+    serve(new ServerSocket(STREAM_PORT, 256), "");
     serve(new ServerSocket(GREETING_PORT, 256), arguments[0] + " " + System.getenv("HOSTNAME"));
     ServerSocket connections = new ServerSocket(PORT);
     Thread.ofPlatform().start(() -> tell(connections, name));
@@ -52,11 +52,6 @@ public final class Echo {
         // No way back to the client at the moment: its next datagram tells.
       }
     }
-  }
-
-  /** Echoes each connection of {@code server} in the background, until it is closed. */
-  public static void serveStreams(ServerSocket server) {
-    serve(server, "");
   }
 
   private static void serve(ServerSocket server, String greeting) {

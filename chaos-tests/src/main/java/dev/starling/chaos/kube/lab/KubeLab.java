@@ -11,9 +11,9 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.NodeStatus;
 import dev.starling.chaos.nodes.StatusPage;
 import dev.starling.chaos.observe.Capture;
-import dev.starling.chaos.observe.Connections;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.Prober;
+import dev.starling.chaos.observe.RequestClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ public final class KubeLab implements AutoCloseable {
   private final String balancedIp;
   private final Capture capture;
   private volatile Prober prober;
-  private final Connections connections;
+  private final RequestClient connections;
   private final Installation installation;
 
   private KubeLab(KubeLabSetup setup, KubeCluster cluster) {
@@ -65,7 +65,7 @@ public final class KubeLab implements AutoCloseable {
     observers.add(capture::close);
     this.prober = new Prober(cluster.network().client(), plan().serviceIps());
     observers.add(this::closeProber);
-    this.connections = new Connections(cluster.network().client(), balancedIp);
+    this.connections = new RequestClient(cluster.network().client(), balancedIp);
     observers.add(connections::close);
     SortedMap<String, StatusPage> all = new TreeMap<>();
     for (String node : plan().nodes()) {
@@ -211,7 +211,7 @@ public final class KubeLab implements AutoCloseable {
   }
 
   /** The client that connects to the balanced IP. */
-  public Connections connections() {
+  public RequestClient connections() {
     return connections;
   }
 

@@ -4,6 +4,7 @@ import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.Capture;
+import dev.starling.chaos.observe.RequestClient;
 import dev.starling.chaos.observe.WireFrame;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ final class PlannedRecorder implements AutoCloseable {
   private final Map<String, String> owners = new HashMap<>();
   private final List<PlannedPhase.Step> steps = new ArrayList<>();
   private final Capture capture;
-  private final SteadyClient client;
+  private final RequestClient client;
   private long sinceNanos = System.nanoTime();
   private Instant since = Instant.now();
 
@@ -29,7 +30,12 @@ final class PlannedRecorder implements AutoCloseable {
     this.policies = policies;
     cluster.plan().nodes().forEach(node -> nodes.put(Plan.macOf(node), node));
     capture = new Capture(cluster.network().client(), policies.keySet());
-    client = new SteadyClient(cluster.network().client(), List.copyOf(policies.keySet()));
+    client =
+        new RequestClient(
+            cluster.network().client(),
+            List.copyOf(policies.keySet()),
+            Echo.STREAM_PORT,
+            RequestClient.SLOW);
   }
 
   void step(String text) {
@@ -42,9 +48,9 @@ final class PlannedRecorder implements AutoCloseable {
     Instant beganAt = since;
     sinceNanos = System.nanoTime();
     since = Instant.now();
-    List<SteadyClient.Request> requests = client.take();
+    List<RequestClient.Request> requests = client.take();
     List<PlannedPhase.Failure> failures = new ArrayList<>();
-    for (SteadyClient.Request each : requests) {
+    for (RequestClient.Request each : requests) {
       if (each.failure() != null) {
         double millis = Millis.between(began, each.nanos());
         failures.add(

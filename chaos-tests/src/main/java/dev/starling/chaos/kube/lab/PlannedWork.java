@@ -8,6 +8,8 @@ import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.nodes.NodeStatus;
 import dev.starling.chaos.nodes.StatusPage;
+import dev.starling.chaos.observe.RequestClient;
+import dev.starling.chaos.observe.StreamClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,7 +153,8 @@ final class PlannedWork implements AutoCloseable {
   Upgrade upgradeSpeakers(Runnable meanwhile) {
     List<String> before = release.pods();
     List<String> ips = List.copyOf(policies.keySet());
-    try (var streams = new EchoStreams(cluster.network().client(), ips, STREAMS_PER_IP)) {
+    try (var streams =
+        StreamClient.echoed(cluster.network().client(), ips, Echo.STREAM_PORT, STREAMS_PER_IP)) {
       recorder().step("helm upgrade");
       release.upgrade();
       meanwhile.run();
@@ -159,7 +162,7 @@ final class PlannedWork implements AutoCloseable {
       recorder().step("the rollout has ended");
       PlannedPhase phase = end("Upgrade of the speakers");
       int replaced = (int) release.pods().stream().filter(pod -> !before.contains(pod)).count();
-      return new Upgrade(phase, replaced, streams.size(), streams.finish());
+      return new Upgrade(phase, replaced, streams.fates().size(), streams.broken());
     }
   }
 
@@ -168,7 +171,7 @@ final class PlannedWork implements AutoCloseable {
     say.accept("The chart is installed with " + String.join(" and ", install()) + ".");
     say.accept(
         "The client opens a connection to each of %s every %s ms."
-            .formatted(policies.keySet(), SteadyClient.INTERVAL_MILLIS));
+            .formatted(policies.keySet(), RequestClient.SLOW.intervalMillis()));
     List<PlannedPhase> phases = new ArrayList<>();
     Consumer<PlannedPhase> tell =
         phase -> {

@@ -81,7 +81,7 @@ public final class PowerCut {
 
   private long lastFailure(long since) {
     long settled = System.nanoTime() - 2 * LATE_REPLY_MILLIS * 1_000_000L;
-    return lab.connections().log().since(since).stream()
+    return lab.connections().since(since).stream()
         .filter(each -> each.answer().isEmpty() && each.sentNanos() - settled < 0)
         .mapToLong(Probe::sentNanos)
         .reduce(since, (a, b) -> b - a > 0 ? b : a);
@@ -127,7 +127,7 @@ public final class PowerCut {
 
   private KubeFigures.Balanced balanced(Moments moments) {
     List<Probe> all =
-        lab.connections().log().since(moments.fault()).stream()
+        lab.connections().since(moments.fault()).stream()
             .filter(each -> each.sentNanos() - moments.booted() < 0)
             .toList();
     Optional<Probe> first = all.stream().filter(each -> each.answer().isPresent()).findFirst();

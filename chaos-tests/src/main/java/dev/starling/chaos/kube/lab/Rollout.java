@@ -3,6 +3,7 @@ package dev.starling.chaos.kube.lab;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.measure.Observed;
 import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.observe.StreamClient;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,12 +31,13 @@ public final class Rollout {
   KubeFigures.Rollout run(Runnable meanwhile) {
     lab.awaitSteadyAnew();
     List<String> ips = List.of(lab.balancedIp(), lab.plan().ipv6());
-    try (var streams = new EchoStreams(lab.cluster().network().client(), ips, CONNECTIONS)) {
+    try (var streams =
+        StreamClient.echoed(lab.cluster().network().client(), ips, Echo.STREAM_PORT, CONNECTIONS)) {
       return run(meanwhile, streams);
     }
   }
 
-  private KubeFigures.Rollout run(Runnable meanwhile, EchoStreams streams) {
+  private KubeFigures.Rollout run(Runnable meanwhile, StreamClient streams) {
     List<String> before = lab.installation().pods();
     long since = lab.installation().restart();
     meanwhile.run();
@@ -47,7 +49,12 @@ public final class Rollout {
     replaced.removeAll(before);
     Patience.pause(LATE_REPLY_MILLIS);
     return new KubeFigures.Rollout(
-        owner, replaced.size(), millis, moves(since, steady), streams.size(), streams.finish());
+        owner,
+        replaced.size(),
+        millis,
+        moves(since, steady),
+        streams.fates().size(),
+        streams.broken());
   }
 
   private List<KubeFigures.Move> moves(long since, long steady) {

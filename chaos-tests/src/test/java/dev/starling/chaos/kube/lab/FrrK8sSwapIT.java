@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Processes;
-import dev.starling.chaos.TcpNameServer;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.bgp.router.BgpPath;
 import dev.starling.chaos.bgp.router.Client;
@@ -15,6 +14,7 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.EchoServer;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ class FrrK8sSwapIT extends SwapCase {
       machine.ip(
           "addr add %s/32 dev lo\nroute add 10.79.0.0/24 via %s\n"
               .formatted(BgpRack.IP, BgpRack.ROUTER));
-      opened.add(new TcpNameServer(machine, node));
+      opened.add(TcpServer.naming(machine, node));
     }
     FrrK8s.startPods(plane, cluster, lab);
     webhook = FrrK8s.startWebhook(plane, control);

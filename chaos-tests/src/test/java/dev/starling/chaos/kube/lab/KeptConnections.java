@@ -7,6 +7,7 @@ import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.observe.StreamClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -40,17 +41,17 @@ record KeptConnections(KubeLab lab) {
 
   void surviveADrainAndTheFailback() {
     String owner = lab.plan().firstOwner();
-    try (EchoStreams onFirst = open(allIps())) {
+    try (StreamClient onFirst = open(allIps())) {
       lab.kubectl().run("annotate", "node", owner, "starling.dev/drain=true");
       awaitServedBy(lab.plan().nextOwner(), allIps());
-      try (EchoStreams onNext = open(allIps())) {
+      try (StreamClient onNext = open(allIps())) {
         // Each connection sends some bytes meanwhile.
         Patience.pause(1_000);
         lab.kubectl().run("annotate", "node", owner, "starling.dev/drain-");
         awaitServedBy(owner, allIps());
 
-        assertThat(onFirst.finish()).as("broken by the drain").isZero();
-        assertThat(onNext.finish()).as("broken by the failback").isZero();
+        assertThat(onFirst.broken()).as("broken by the drain").isZero();
+        assertThat(onNext.broken()).as("broken by the failback").isZero();
       }
     } finally {
       lab.kubectl().run("annotate", "node", owner, "starling.dev/drain-");
@@ -61,13 +62,13 @@ record KeptConnections(KubeLab lab) {
   void stayWithATerminatingPod() {
     List<String> local = lab.plan().serviceIps();
     String onOwner = "--field-selector=spec.nodeName=" + lab.plan().firstOwner();
-    try (EchoStreams streams = open(local)) {
+    try (StreamClient streams = open(local)) {
       lab.kubectl().run("delete", "pods", onOwner, "--grace-period=120", "--wait=false");
       awaitServedBy(lab.plan().nextOwner(), local);
       // Longer than a drain that finds no connection or no Pod.
       Patience.pause(7_000);
 
-      assertThat(streams.finish()).isZero();
+      assertThat(streams.broken()).isZero();
     }
     awaitServedBy(lab.plan().firstOwner(), local);
     lab.awaitSteadyAnew();
@@ -153,8 +154,8 @@ record KeptConnections(KubeLab lab) {
         lab::describe);
   }
 
-  private EchoStreams open(List<String> ips) {
-    return new EchoStreams(client(), ips, EACH);
+  private StreamClient open(List<String> ips) {
+    return StreamClient.echoed(client(), ips, Echo.STREAM_PORT, EACH);
   }
 
   private List<String> allIps() {

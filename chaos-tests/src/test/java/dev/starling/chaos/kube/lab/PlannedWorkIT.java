@@ -7,6 +7,7 @@ import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.SpeakerImage;
+import dev.starling.chaos.observe.RequestClient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -106,6 +107,6 @@ class PlannedWorkIT {
     assertThat(phase.failures()).as(phase.name()).isEmpty();
     // Four IPs are asked; a client that fell far behind that rate would prove little.
     assertThat(phase.requests())
-        .isGreaterThan((int) (2 * phase.millis() / SteadyClient.INTERVAL_MILLIS));
+        .isGreaterThan((int) (2 * phase.millis() / RequestClient.SLOW.intervalMillis()));
   }
 }
