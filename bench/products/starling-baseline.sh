@@ -1,14 +1,18 @@
 #!/usr/bin/env bash
-# The newest baseline release, run like starling-package, to compare a change with it. It is built
-# without a start-up cache, so its start and its memory are not comparable.
+# The newest baseline release, run like starling-package, to compare a change with it.
 set -euo pipefail
 # shellcheck source=bench/starling.sh
 . "$(dirname "$0")/../starling.sh"
 keep_ips_in_restarts
 
-commit=e5bce61e
+commit=89306565
 
-needs() { "$BENCH_HOME/bin/lib/baseline" "$commit" >/dev/null; }
+# This build has a start-up cache, so the baseline gets one too.
+needs() {
+  local folder
+  folder=$("$BENCH_HOME/bin/lib/baseline" "$commit")
+  [[ -s $folder/starling.aot ]] || "$BENCH_HOME/bin/lib/train-aot" "$folder"
+}
 program() { echo "${XDG_CACHE_HOME:-$HOME/.cache}/starling/baseline-$commit/bin/starling"; }
 version() { echo "Starling $commit"; }
 title() { version; }

@@ -8,10 +8,11 @@ import java.util.TreeSet;
 public enum Baseline {
   FIRST("ff1b15e"),
   SECOND("31c7adf5"),
-  THIRD("e5bce61e");
+  THIRD("e5bce61e"),
+  FOURTH("89306565");
 
   /** The baseline from which every CI run upgrades; tests of the others are tagged long. */
-  public static final Baseline NEWEST = THIRD;
+  public static final Baseline NEWEST = FOURTH;
 
   private final String commit;
 
@@ -43,6 +44,7 @@ public enum Baseline {
               "restart-grace",
               "quorum-lease");
       case THIRD -> with(SECOND, "stale-plans", "stall-grace", "check-weights", "even-spread");
+      case FOURTH -> with(THIRD, "firewall-grace", "health-challenges", "balance");
     };
   }
 

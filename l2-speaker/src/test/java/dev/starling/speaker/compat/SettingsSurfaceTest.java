@@ -72,7 +72,9 @@ class SettingsSurfaceTest {
             "host-31c7adf5",
             "kubernetes-31c7adf5",
             "host-e5bce61e",
-            "kubernetes-e5bce61e")) {
+            "kubernetes-e5bce61e",
+            "host-89306565",
+            "kubernetes-89306565")) {
       lines.addAll(read(name, Baseline.text("files/" + name + ".yaml")));
     }
     Baseline.assertKept("settings-files.txt", lines);
