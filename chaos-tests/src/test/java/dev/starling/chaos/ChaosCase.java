@@ -6,7 +6,10 @@ import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.Speaker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -15,19 +18,20 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Tests on one lab, which is steady before each of them and made well after it. Both service IPs
  * belong to {@link #owner} while all is well, and to {@link #heir} without it.
  */
-@ExtendWith({RaisedPriority.class, KeepLogs.class})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ChaosCase {
   /** How long a speaker that was told to end may take. */
   protected static final Duration EXIT_LIMIT = Duration.ofSeconds(8);
 
   private static final long RELOAD_MILLIS = 100;
+
+  /** Labs between two classes of a {@link SharedLab}. The last one ends with the JVM. */
+  private static final Map<String, Lab> SHARED = new HashMap<>();
 
   private final Set<String> drained = new TreeSet<>();
   private boolean steady;
@@ -48,20 +52,13 @@ public abstract class ChaosCase {
   protected String heir;
 
   /** What the lab is made of. */
-  protected abstract LabSetup setup();
-
-  Lab openLab() {
-    return new Lab(setup());
-  }
-
-  /** Runs after the last test. A lab that is not {@code steady} is of no use to another class. */
-  void releaseLab(boolean steady) {
-    lab.close();
+  protected LabSetup setup() {
+    return LabSetup.of(5, Needs.lab()).withObserver();
   }
 
   @BeforeAll
   final void startSpeakers() {
-    lab = openLab();
+    lab = Objects.requireNonNullElseGet(SHARED.remove(sharedName()), () -> new Lab(setup()));
     keys = new Keys(lab);
     if (!lab.hasSpeaker(lab.plan().firstOwner())) {
       lab.startSpeakersInWaves(lab.plan().nodes());
@@ -88,14 +85,21 @@ public abstract class ChaosCase {
 
   /** What must hold while whatever a test has left broken is mended. */
   protected void judgeReturn(Watch back) {
-    back.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    back.briefOverlap().clientEndsAt(owner);
   }
 
   @AfterAll
   final void close() {
-    if (lab != null) {
-      releaseLab(steady);
+    if (steady && !sharedName().isEmpty()) {
+      SHARED.put(sharedName(), lab);
+    } else if (lab != null) {
+      lab.close();
     }
+  }
+
+  private String sharedName() {
+    SharedLab shared = getClass().getAnnotation(SharedLab.class);
+    return shared == null ? "" : shared.value();
   }
 
   /** The speaker of a node. */

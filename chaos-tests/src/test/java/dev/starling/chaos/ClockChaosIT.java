@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The wall clock of a speaker is wrong by an hour, or is set while it runs. */
+@Tag("hosts")
 class ClockChaosIT extends ChaosCase {
   private static final int SECONDS_AN_HOUR = 3_600;
 
@@ -107,7 +108,7 @@ class ClockChaosIT extends ChaosCase {
     long cut = lab.network().onSwitch(Network.cut(owner));
     Watch watch = Watch.since(lab, cut);
     Steadiness.await(lab, Expected.of(others(owner)));
-    watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
     setClock(heir, 0);
   }
 

@@ -20,14 +20,13 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Small clusters, clusters that shrink to one, and cold starts: each test with a lab of its own.
  */
-@ExtendWith(RaisedPriority.class)
+@Tag("hosts")
 class ClusterSizeChaosIT {
   /** So many JVMs that start on two processors hear one another late. */
   private static final int CROWD = 9;
@@ -68,11 +67,11 @@ class ClusterSizeChaosIT {
     String other = lab.plan().nextOwner();
     Watch watch = Watch.since(lab, faultNanos);
     Steadiness.await(lab, Expected.of(List.of(other)));
-    watch.oneOwner().takenOverWithin(owner, Bounds.LAST_ONE_MILLIS).clientEndsAt(other);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(other);
 
     Watch healed = Watch.since(lab, lab.network().heal());
     Steadiness.await(lab);
-    healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    healed.briefOverlap().clientEndsAt(owner);
   }
 
   @Test
@@ -106,11 +105,11 @@ class ClusterSizeChaosIT {
       Watch split = Watch.since(lab, lab.network().rule(Network.island(there)));
       Steadiness.await(lab, Expected.of(here));
       Steadiness.await(lab, Expected.of(there).withoutClient());
-      split.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+      split.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
 
       Watch healed = Watch.since(lab, lab.network().heal());
       Steadiness.await(lab);
-      healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+      healed.briefOverlap().clientEndsAt(owner);
     }
   }
 
@@ -138,7 +137,7 @@ class ClusterSizeChaosIT {
       Steadiness.await(lab);
       keys.give(there, last);
       keys.awaitOne();
-      healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+      healed.briefOverlap().clientEndsAt(owner);
     }
   }
 
@@ -183,12 +182,13 @@ class ClusterSizeChaosIT {
       List<String> order = Plan.order(live, lab.plan().ipv4());
       Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(order.getFirst())));
       Steadiness.await(lab, Expected.of(order.subList(1, order.size())));
-      watch.oneOwner().takenOverWithin(order.getFirst(), Bounds.LAST_ONE_MILLIS);
+      watch.oneOwner().takenOverWithoutGrace(order.getFirst());
     }
   }
 
   @Test
   @Tag("long")
+  @Tag("alone")
   void aCrowdMayStartAtOnce() {
     try (Lab lab = new Lab(LabSetup.of(CROWD, Needs.lab()).withObserver())) {
       Watch watch = Watch.start(lab);
@@ -196,7 +196,7 @@ class ClusterSizeChaosIT {
       lab.awaitJoined();
       Steadiness.await(lab);
 
-      watch.overlapAtMost(Bounds.CROWDED_CLAIM_MILLIS).clientEndsAt(lab.plan().firstOwner());
+      watch.briefOverlap().clientEndsAt(lab.plan().firstOwner());
     }
   }
 
@@ -215,6 +215,7 @@ class ClusterSizeChaosIT {
   @ParameterizedTest
   @ValueSource(longs = {2, 8, 9, 10})
   @Tag("long")
+  @Tag("alone")
   void aCrowdMayStartInEveryOrder(long seed) {
     startInOrderOf(CROWD, seed);
   }
@@ -231,8 +232,7 @@ class ClusterSizeChaosIT {
       }
       Steadiness.await(lab);
 
-      watch
-          .overlapAtMost(nodes < CROWD ? 0 : Bounds.CROWDED_CLAIM_MILLIS)
+      (nodes < CROWD ? watch.oneOwner() : watch.briefOverlap())
           .clientEndsAt(lab.plan().firstOwner());
     }
   }

@@ -7,11 +7,11 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Nodes with a gateway on their first card, and a second card that has none to ask. */
-@ExtendWith(RaisedPriority.class)
+@Tag("links")
 class DeafCardIT {
   @Test
   void theCarrierOfOneCardDoesNotSpeakForAnotherThatHearsNothing() {
@@ -39,7 +39,7 @@ class DeafCardIT {
 
       lab.network().heal();
       Steadiness.await(lab);
-      watch.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+      watch.briefOverlap().clientEndsAt(owner);
     }
   }
 }

@@ -12,15 +12,16 @@ import dev.starling.chaos.soak.Strike;
 import dev.starling.chaos.soak.Trouble;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The key is replaced, at any pace and beside any failure. */
-@Order(SharedLabCase.AFTER_OTHERS + 2)
-class KeyChaosIT extends SharedLabCase {
+@SharedLab("five-hosts")
+@Tag("hosts")
+@Tag("security")
+class KeyChaosIT extends ChaosCase {
   /** How long a failure that moves no IP lasts once everybody who can has the new key. */
   private static final int FAILURE_MILLIS = 1_000;
 
@@ -40,7 +41,7 @@ class KeyChaosIT extends SharedLabCase {
 
     Watch after = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
     Steadiness.await(lab, Expected.of(others(owner)));
-    after.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS);
+    after.oneOwner().takenOverWithoutGrace(owner);
   }
 
   @Test
@@ -117,7 +118,7 @@ class KeyChaosIT extends SharedLabCase {
     }
     Steadiness.await(lab);
     keys.awaitOne();
-    watch.overlapAtMost(Bounds.CLAIM_MILLIS).clientEndsAt(owner);
+    watch.briefOverlap().clientEndsAt(owner);
   }
 
   @ParameterizedTest
@@ -173,9 +174,7 @@ class KeyChaosIT extends SharedLabCase {
     Steadiness.await(lab);
     keys.awaitOne();
 
-    watch
-        .overlapAtMost(failure == Trouble.LOSS ? Bounds.LOSS_MILLIS : failure.togetherMillis())
-        .clientEndsAt(owner);
+    (failure.togetherMillis() > 0 ? watch.briefOverlap() : watch.oneOwner()).clientEndsAt(owner);
   }
 
   private List<String> struckBy(Trouble failure) {

@@ -1,5 +1,7 @@
 package dev.starling.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
@@ -7,6 +9,7 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerFiles;
+import dev.starling.chaos.observe.WireFrame;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +17,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens to the card that a speaker both talks and answers on. */
-@Order(SharedLabCase.AFTER_OTHERS + 3)
-class LinkChaosIT extends SharedLabCase {
+@SharedLab("five-hosts")
+@Tag("hosts")
+@Tag("links")
+class LinkChaosIT extends ChaosCase {
   private static final String OTHER_MAC = "02:77:00:00:01:01";
 
   @AfterEach
@@ -36,12 +40,12 @@ class LinkChaosIT extends SharedLabCase {
     Watch watch = Watch.start(lab);
     lab.network().node(owner).ip("link set eth0 down\n");
     Steadiness.await(lab, Expected.of(others(owner)));
-    watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
 
     Watch back = Watch.start(lab);
     lab.network().address(owner, Plan.number(owner));
     Steadiness.await(lab);
-    back.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    back.briefOverlap().clientEndsAt(owner);
   }
 
   /** A kernel that has given up a neighbour keeps what is to be said to it until it asks again. */
@@ -54,7 +58,7 @@ class LinkChaosIT extends SharedLabCase {
 
     Watch back = Watch.since(lab, lab.network().onSwitch(Network.join(owner)));
     Steadiness.await(lab);
-    back.oneOwner().nothingLost().takenOverWithin(heir, Bounds.RETURN_MILLIS).clientEndsAt(owner);
+    back.oneOwner().nothingLost().takenOverWithoutGrace(heir).clientEndsAt(owner);
   }
 
   @Test
@@ -62,13 +66,13 @@ class LinkChaosIT extends SharedLabCase {
     Watch watch = Watch.start(lab);
     lab.network().node(owner).ip("link del eth0\n");
     Steadiness.await(lab, Expected.of(others(owner)));
-    watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
 
     Watch back = Watch.start(lab);
     lab.network().plug(owner, Plan.macOf(owner));
     lab.network().address(owner, Plan.number(owner));
     Steadiness.await(lab);
-    back.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    back.briefOverlap().clientEndsAt(owner);
   }
 
   @Test
@@ -85,11 +89,11 @@ class LinkChaosIT extends SharedLabCase {
     lab.network().plug(owner, Plan.macOf(owner));
     lab.network().address(owner, Plan.number(owner));
     Steadiness.await(lab);
-    watch.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    watch.briefOverlap().clientEndsAt(owner);
   }
 
   @Test
-  void aNewHardwareAddressIsAnnouncedAtOnce() {
+  void aNewHardwareAddressIsAnnounced() {
     changeHardwareAddress();
   }
 
@@ -107,7 +111,10 @@ class LinkChaosIT extends SharedLabCase {
     }
     Steadiness.await(lab);
     watch.noViewChange();
-    watch.lostAtMost(100);
+    assertThat(watch.claims())
+        .filteredOn(frame -> frame.gratuitous() && frame.mac().equals(OTHER_MAC))
+        .extracting(WireFrame::ip)
+        .containsAll(lab.plan().serviceIps());
   }
 
   @Test
@@ -127,7 +134,7 @@ class LinkChaosIT extends SharedLabCase {
       forgetAndAsk(owner);
       Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
       Steadiness.await(lab, Expected.of(others(owner)));
-      watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+      watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
       Patience.pause(2_000);
       forgetAndAsk(heir);
     } finally {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host whose name server does not answer, and one that has no address at all. */
-@Tag("parallel")
+@Tag("hosts")
 class NamelessHostIT {
   private static final String ADDRESS = "127.0.78.53";
 

@@ -10,15 +10,15 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens to the network between five nodes. */
-@Order(SharedLabCase.AFTER_OTHERS + 1)
-class NetworkChaosIT extends SharedLabCase {
+@SharedLab("five-hosts")
+@Tag("hosts")
+class NetworkChaosIT extends ChaosCase {
   private static final int PROBES_A_SECOND = 200;
   private static final int FLAP_MILLIS = 300;
   private static final int FLAPS_A_MINUTE = 60_000 / (2 * FLAP_MILLIS);
@@ -31,11 +31,11 @@ class NetworkChaosIT extends SharedLabCase {
     Watch split = Watch.since(lab, lab.network().rule(Network.island(small)));
     Steadiness.await(lab, Expected.of(large));
     Steadiness.await(lab, Expected.of(small).withoutClient());
-    split.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    split.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
 
     Watch healed = Watch.since(lab, lab.network().heal());
     Steadiness.await(lab);
-    healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    healed.briefOverlap().clientEndsAt(owner);
   }
 
   @Test
@@ -49,7 +49,7 @@ class NetworkChaosIT extends SharedLabCase {
 
     Watch healed = Watch.since(lab, lab.network().heal());
     Steadiness.await(lab);
-    healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    healed.briefOverlap().clientEndsAt(owner);
   }
 
   /** Kernels that have given each other up ask for each other once a second only. */
@@ -73,7 +73,7 @@ class NetworkChaosIT extends SharedLabCase {
 
     Watch healed = Watch.since(lab, lab.network().heal());
     Steadiness.await(lab);
-    healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    healed.briefOverlap().clientEndsAt(owner);
   }
 
   @Test
@@ -89,7 +89,7 @@ class NetworkChaosIT extends SharedLabCase {
     }
     Steadiness.await(lab);
 
-    watch.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    watch.briefOverlap().clientEndsAt(owner);
   }
 
   @Test
@@ -110,13 +110,13 @@ class NetworkChaosIT extends SharedLabCase {
     try {
       drain(owner, true);
       Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
-      watch.overlapAtMost(Bounds.HANDOVER_MILLIS).clientEndsAt(heir);
+      watch.briefOverlap().clientEndsAt(heir);
     } finally {
       drain(owner, false);
     }
     Steadiness.await(lab);
 
-    watch.noViewChange().nothingLost().overlapAtMost(Bounds.HANDOVER_MILLIS).clientEndsAt(owner);
+    watch.noViewChange().nothingLost().briefOverlap().clientEndsAt(owner);
   }
 
   @Test
@@ -139,7 +139,7 @@ class NetworkChaosIT extends SharedLabCase {
     try {
       Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
       Steadiness.await(lab, Expected.of(others(owner)));
-      watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+      watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
     } finally {
       lab.network().duplicateNoMore();
     }
@@ -186,7 +186,7 @@ class NetworkChaosIT extends SharedLabCase {
     }
     Steadiness.await(lab);
 
-    watch.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    watch.briefOverlap().clientEndsAt(owner);
   }
 
   private void loseAFifthFor(int seconds) {
@@ -200,7 +200,7 @@ class NetworkChaosIT extends SharedLabCase {
     }
     lab.network().heal();
     Steadiness.await(lab);
-    watch.overlapAtMost(Bounds.LOSS_MILLIS).clientEndsAt(owner);
+    watch.briefOverlap().clientEndsAt(owner);
   }
 
   /** Each link in turn goes down for 300 ms, the next as soon as it is back. */
@@ -215,6 +215,6 @@ class NetworkChaosIT extends SharedLabCase {
     }
     Steadiness.await(lab);
 
-    watch.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    watch.briefOverlap().clientEndsAt(owner);
   }
 }

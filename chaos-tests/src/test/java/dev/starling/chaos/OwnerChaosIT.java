@@ -7,13 +7,13 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens to the owner of both service IPs, five nodes, each time from a steady state. */
-@Order(SharedLabCase.AFTER_OTHERS)
-class OwnerChaosIT extends SharedLabCase {
+@SharedLab("five-hosts")
+@Tag("hosts")
+class OwnerChaosIT extends ChaosCase {
 
   /** Whoever comes back takes the IPs back in a planned move, whatever had happened to it. */
   @Override
@@ -26,14 +26,14 @@ class OwnerChaosIT extends SharedLabCase {
     Watch watch = cutPower(owner);
     Steadiness.await(lab, Expected.of(others(owner)));
 
-    watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
   }
 
   @Test
   void anOwnerThatThawsSaysNothingBeforeItIsConfirmed() {
     Watch frozen = Watch.since(lab, speaker(owner).signal(Posix.SIGSTOP));
     Steadiness.await(lab, Expected.of(others(owner)));
-    frozen.oneOwner().takenOverWithin(owner, Bounds.FROZEN_MILLIS).clientEndsAt(heir);
+    frozen.oneOwner().takenOver(owner).clientEndsAt(heir);
 
     Watch thawed = Watch.since(lab, speaker(owner).signal(Posix.SIGCONT));
     Steadiness.await(lab);
@@ -53,7 +53,7 @@ class OwnerChaosIT extends SharedLabCase {
     Watch watch = Watch.since(lab, lab.network().rule(Network.mute(owner)));
     Steadiness.await(lab, Expected.of(others(owner)));
 
-    watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
   }
 
   @Test
@@ -61,7 +61,7 @@ class OwnerChaosIT extends SharedLabCase {
     Watch watch = Watch.since(lab, lab.network().rule(Network.deafen(owner)));
     Steadiness.await(lab, Expected.of(others(owner)));
 
-    watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
   }
 
   @Test
@@ -70,7 +70,7 @@ class OwnerChaosIT extends SharedLabCase {
     speaker(owner).awaitEnd(EXIT_LIMIT);
     Steadiness.await(lab, Expected.of(others(owner)));
 
-    watch.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().clientEndsAt(heir);
+    watch.briefOverlap().nothingLost().clientEndsAt(heir);
   }
 
   @Test
@@ -78,12 +78,12 @@ class OwnerChaosIT extends SharedLabCase {
     Watch watch = Watch.start(lab);
     drain(owner, true);
     Steadiness.await(lab, Expected.of(nodes).withCandidates(others(owner)));
-    watch.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().noViewChange().clientEndsAt(heir);
+    watch.briefOverlap().nothingLost().noViewChange().clientEndsAt(heir);
 
     Watch back = Watch.start(lab);
     drain(owner, false);
     Steadiness.await(lab);
-    back.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().noViewChange().clientEndsAt(owner);
+    back.briefOverlap().nothingLost().noViewChange().clientEndsAt(owner);
   }
 
   @Test
@@ -94,8 +94,8 @@ class OwnerChaosIT extends SharedLabCase {
     drain(owner, true);
     List<String> live = others(bystander);
     Steadiness.await(lab, Expected.of(live).withCandidates(others(owner, bystander)));
-    watch.takenOverWithin(owner, Bounds.STALL_GRACE_MILLIS / 2);
-    watch.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().clientEndsAt(heir);
+    watch.takenOverWithoutGrace(owner);
+    watch.briefOverlap().nothingLost().clientEndsAt(heir);
 
     speaker(bystander).signal(Posix.SIGCONT);
     drain(owner, false);
@@ -123,7 +123,7 @@ class OwnerChaosIT extends SharedLabCase {
       Steadiness.await(lab);
     }
 
-    watch.overlapAtMost(2 * Bounds.HANDOVER_MILLIS).nothingLost().clientEndsAt(owner);
+    watch.briefOverlap().nothingLost().clientEndsAt(owner);
   }
 
   @Test
@@ -145,6 +145,6 @@ class OwnerChaosIT extends SharedLabCase {
     Watch watch = cutPower(owner, heir);
     Steadiness.await(lab, rest);
 
-    watch.oneOwner().takenOverWithin(owner, 2 * Bounds.SILENCE_MILLIS).clientEndsAtOwnersOf(rest);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAtOwnersOf(rest);
   }
 }

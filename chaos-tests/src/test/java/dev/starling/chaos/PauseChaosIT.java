@@ -7,15 +7,15 @@ import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.NodeStatus;
 import dev.starling.chaos.nodes.SpeakerFiles;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens to the time of a speaker: it is paused, or the machine is busy. */
-@Order(SharedLabCase.AFTER_OTHERS + 4)
-class PauseChaosIT extends SharedLabCase {
+@SharedLab("five-hosts")
+@Tag("hosts")
+class PauseChaosIT extends ChaosCase {
   /** The observer remembers five minutes. */
   private static final int PART_SECONDS = 120;
 
@@ -41,12 +41,14 @@ class PauseChaosIT extends SharedLabCase {
   }
 
   @Test
+  @Tag("alone")
   void aBusyMachineMovesNothing() {
     keepBusyFor(10, false, 0);
   }
 
   @Test
   @Tag("long")
+  @Tag("alone")
   void aMachineThatIsBusyForTenMinutesMovesNothing() {
     keepBusyFor(600, true, 0);
   }
@@ -57,6 +59,7 @@ class PauseChaosIT extends SharedLabCase {
    */
   @Test
   @Tag("long")
+  @Tag("alone")
   void whereOthersTakeNearlyAllOfTheProcessorsNothingMoves() {
     // A strain comes and goes. Without any the loops had no larger share, and this was no test.
     boolean strained = false;

@@ -13,12 +13,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The threads beside the heartbeats sleep while nothing happens. */
-@Order(SharedLabCase.AFTER_OTHERS + 5)
-class RestChaosIT extends SharedLabCase {
+@SharedLab("five-hosts")
+@Tag("hosts")
+class RestChaosIT extends ChaosCase {
   private static final long WINDOW_MILLIS = 3_000;
 
   /** The threads are busier for some seconds after a start or a fault. */

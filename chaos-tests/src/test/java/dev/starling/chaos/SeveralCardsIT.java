@@ -6,12 +6,14 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerSettings;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A service on both cards of each node, as on Kubernetes where none is named. The client is on the
  * first; the speakers talk on the second.
  */
+@Tag("links")
 class SeveralCardsIT extends ChaosCase {
   @Override
   protected LabSetup setup() {
@@ -28,7 +30,7 @@ class SeveralCardsIT extends ChaosCase {
     Expected moved = Expected.of(nodes).withCandidates(others(owner));
     Watch cut = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
     Steadiness.await(lab, moved);
-    cut.oneOwner().noViewChange().takenOverWithin(owner, Bounds.CARRIER_MILLIS).clientEndsAt(heir);
+    cut.oneOwner().noViewChange().takenOverWithoutGrace(owner).clientEndsAt(heir);
 
     Watch restart = Watch.start(lab);
     restart(owner, Posix.SIGTERM);

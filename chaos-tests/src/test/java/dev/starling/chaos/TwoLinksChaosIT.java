@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * Nodes with two cards: the speakers talk on the second, the two service IPs are on the first, and
  * a third one on the second.
  */
+@Tag("links")
 class TwoLinksChaosIT extends ChaosCase {
   private static final long LATE_NANOS = 100_000_000L;
   private static final Duration HEARD_LIMIT = Duration.ofSeconds(5);
@@ -76,11 +77,7 @@ class TwoLinksChaosIT extends ChaosCase {
       Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
       Expected moved = Expected.of(nodes).withCandidates(others(owner));
       Steadiness.await(lab, moved);
-      watch
-          .oneOwner()
-          .noViewChange()
-          .takenOverWithin(owner, Bounds.CARRIER_MILLIS)
-          .clientEndsAtOwnersOf(moved);
+      watch.oneOwner().noViewChange().takenOverWithoutGrace(owner).clientEndsAtOwnersOf(moved);
       eachAnsweredBy(owner, asker, watch);
 
       Watch back = Watch.since(lab, lab.network().heal());

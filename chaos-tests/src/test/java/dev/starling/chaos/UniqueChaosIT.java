@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Service IPs of which no two nodes may ever answer, not even in two parts of a segment. */
+@Tag("hosts")
 class UniqueChaosIT extends ChaosCase {
   @Override
   protected LabSetup setup() {
@@ -43,7 +45,7 @@ class UniqueChaosIT extends ChaosCase {
     kill(owner);
     Steadiness.await(lab, Expected.of(others(owner)));
 
-    watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
     claimedLaterThan(100, watch);
   }
 
@@ -51,7 +53,7 @@ class UniqueChaosIT extends ChaosCase {
   void anOwnerThatIsCutOffIsReplacedAsSoonAsAnyOther() {
     Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
     Steadiness.await(lab, Expected.of(others(owner)));
-    watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS).clientEndsAt(heir);
+    watch.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
 
     lab.network().heal();
     Steadiness.await(lab);
@@ -100,7 +102,7 @@ class UniqueChaosIT extends ChaosCase {
     drain(owner, false);
     Steadiness.await(lab);
 
-    watch.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().clientEndsAt(owner);
+    watch.briefOverlap().nothingLost().clientEndsAt(owner);
   }
 
   /** The others make a view without the owner much sooner. */

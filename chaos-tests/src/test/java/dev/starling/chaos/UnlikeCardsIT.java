@@ -5,11 +5,11 @@ import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Hosts whose cards have different names, and a service that names none: the one with `bind`. */
-@ExtendWith(RaisedPriority.class)
+@Tag("links")
 class UnlikeCardsIT {
   private static final List<String> CARDS = List.of("eth0", "ens3", "enp1s0");
 
@@ -37,10 +37,7 @@ class UnlikeCardsIT {
       others.remove(plan.firstOwner());
       Steadiness.await(lab, Steadiness.Expected.of(others));
 
-      watch
-          .oneOwner()
-          .takenOverWithin(plan.firstOwner(), Bounds.SILENCE_MILLIS)
-          .clientEndsAt(plan.nextOwner());
+      watch.oneOwner().takenOverWithoutGrace(plan.firstOwner()).clientEndsAt(plan.nextOwner());
     }
   }
 

@@ -3,7 +3,6 @@ package dev.starling.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.measure.Millis;
-import dev.starling.chaos.netns.CpuSteal;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.LogEvent;
 import dev.starling.chaos.observe.Asker;
@@ -21,7 +20,7 @@ import java.util.stream.Collectors;
 public final class Watch {
   private static final long INTERVAL_NANOS = Asker.INTERVAL_MILLIS * 1_000_000L;
 
-  /** Marks a split brain in a failure message, which a busy machine does not excuse. */
+  /** Marks a split brain in a failure message. */
   private static final String TWO_OWNERS = "TWO OWNERS: ";
 
   /** The default of {@code detection.timeout}. */
@@ -32,7 +31,6 @@ public final class Watch {
 
   private final Lab lab;
   private final long since;
-  private final CpuSteal steal = CpuSteal.read();
 
   private Watch(Lab lab, long since) {
     this.lab = lab;
@@ -59,9 +57,9 @@ public final class Watch {
     return overlapAtMost(0, TWO_OWNERS);
   }
 
-  /** At no time did two nodes answer for a service IP for longer than {@code millis}. */
-  public Watch overlapAtMost(long millis) {
-    return overlapAtMost(millis, "");
+  /** Wherever two nodes answered for a service IP, one stopped when it heard of the other. */
+  public Watch briefOverlap() {
+    return overlapAtMost(Deadlines.OVERLAP_MILLIS, "");
   }
 
   private Watch overlapAtMost(long millis, String mark) {
@@ -71,18 +69,9 @@ public final class Watch {
       List<Question> contested = Contests.of(ip, all);
       assertThat(longestMillis(contested))
           .as("%sms in which two nodes answered for %s: %s", mark, ip, contested)
-          .isLessThanOrEqualTo(millis * slack());
+          .isLessThanOrEqualTo(millis);
     }
     return this;
-  }
-
-  /** Returns the factor for a bound. A bound of zero, such as one owner, holds on any machine. */
-  private long slack() {
-    if (!CpuSteal.read().isHeavySince(steal)) {
-      return 1;
-    }
-    System.out.println("the hypervisor withholds CPU time, so a bound is tripled");
-    return 3;
   }
 
   /** The longest row of questions that follow one another closely. */
@@ -121,13 +110,9 @@ public final class Watch {
 
   /** Each probe has been answered. */
   public Watch nothingLost() {
-    return lostAtMost(0);
-  }
 
-  /** For each service IP, {@code limit} probes at most had no reply. */
-  public Watch lostAtMost(int limit) {
     for (String ip : lab.plan().serviceIps()) {
-      assertThat(lost(ip)).as("lost probes to %s", ip).isLessThanOrEqualTo(limit * slack());
+      assertThat(lost(ip)).as("lost probes to %s", ip).isZero();
     }
     return this;
   }
@@ -196,12 +181,21 @@ public final class Watch {
         .findFirst();
   }
 
-  /** Both service IPs were announced by another node than {@code old} within {@code millis}. */
-  public Watch takenOverWithin(String old, double millis) {
+  /** Another node than {@code old} has announced both service IPs. */
+  public Watch takenOver(String old) {
+    return takenOverWithin(old, Double.MAX_VALUE);
+  }
+
+  /** The same, and that node waited for no stall grace or restart grace. */
+  public Watch takenOverWithoutGrace(String old) {
+    return takenOverWithin(old, Deadlines.WITHOUT_GRACE_MILLIS);
+  }
+
+  private Watch takenOverWithin(String old, double millis) {
     for (String ip : lab.plan().serviceIps()) {
       assertThat(firstFrame(ip, old))
           .as("first frame for %s; %s was suspected after %s ms", ip, old, silences(old))
-          .hasValueSatisfying(after -> assertThat(after).isLessThan(millis * slack()));
+          .hasValueSatisfying(after -> assertThat(after).isLessThan(millis));
     }
     return this;
   }

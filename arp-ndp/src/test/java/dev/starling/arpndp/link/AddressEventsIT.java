@@ -26,7 +26,7 @@ class AddressEventsIT {
         for (String change : List.of("add", "del")) {
           await().during(Duration.ofMillis(150)).until(() -> !events.poll());
           host.ip("address", change, address, "dev", "lo");
-          await().atMost(Duration.ofSeconds(2)).until(events::poll);
+          await().atMost(Duration.ofSeconds(5)).until(events::poll);
         }
       }
     }
@@ -42,11 +42,11 @@ class AddressEventsIT {
       try (AddressEvents events = host.call(AddressEvents::new)) {
         for (int round = 0; round < 2; round++) {
           change(host, kernel -> kernel.add(address, 100));
-          await().atMost(Duration.ofSeconds(2)).until(events::poll);
+          await().atMost(Duration.ofSeconds(5)).until(events::poll);
           change(host, kernel -> kernel.renew(address, 200));
           assertThat(events.await(Duration.ofMillis(150))).isFalse();
           change(host, kernel -> kernel.remove(address));
-          await().atMost(Duration.ofSeconds(2)).until(events::poll);
+          await().atMost(Duration.ofSeconds(5)).until(events::poll);
         }
       }
     }

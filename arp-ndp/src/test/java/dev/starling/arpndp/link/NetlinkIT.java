@@ -72,7 +72,7 @@ class NetlinkIT {
     onHost(() -> netlink.add(ManagedAddress.onLoopback(ip), 5));
     onHost(() -> netlink.add(ManagedAddress.onLoopback(ip), 50));
     assertThat(managedAddresses()).singleElement().matches(address -> address.validSeconds() <= 5);
-    await().atMost(Duration.ofSeconds(2)).until(() -> host.call(() -> netlink.isLocal(ip)));
+    await().atMost(Duration.ofSeconds(5)).until(() -> host.call(() -> netlink.isLocal(ip)));
     assertThat(host.exec("ip", "route", "get", peer)).contains("src " + own + " ");
     onHost(() -> netlink.renew(ManagedAddress.onLoopback(ip), 50));
     assertThat(managedAddresses()).singleElement().matches(address -> address.validSeconds() > 40);

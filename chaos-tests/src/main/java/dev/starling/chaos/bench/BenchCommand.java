@@ -113,6 +113,11 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean summary;
 
   @Option(
+      names = "--baseline",
+      description = "Measure only the faults, with this build and with the newest baseline.")
+  private boolean baseline;
+
+  @Option(
       names = "--connections",
       description = "Measure only what moves do to open TCP connections, once with each product.")
   private boolean connections;
@@ -186,6 +191,11 @@ public final class BenchCommand implements Callable<Integer> {
               + " run; see bin/bench --help");
       return 2;
     }
+    if (baseline && (measuresATable() || !names.isEmpty() || runs < 1)) {
+      System.err.println(
+          "--baseline takes no --product and no other benchmark, and needs a run; see bin/bench --help");
+      return 2;
+    }
     try {
       earlier = merge && json != null ? EarlierResults.read(json, nodes) : null;
       // A missing mark is to fail now, not after the measurements.
@@ -208,6 +218,9 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private List<Product> products() {
+    if (baseline) {
+      return List.of(Product.of(home, "starling-package"), Product.of(home, "starling-baseline"));
+    }
     if (names.isEmpty() && !measuresATable()) {
       return Product.usual(home);
     }
@@ -253,7 +266,7 @@ public final class BenchCommand implements Callable<Integer> {
       boolean incomplete =
           measuresATable()
               ? !bench.results().failures().isEmpty()
-              : !merge && bench.results().costs().size() < products.size();
+              : !merge && !baseline && bench.results().costs().size() < products.size();
       return incomplete ? 1 : 0;
     }
   }
@@ -267,7 +280,7 @@ public final class BenchCommand implements Callable<Integer> {
       save(bench);
       tellTime(round, (System.nanoTime() - start) / 1e9);
     }
-    if (!merge) {
+    if (!merge && !baseline) {
       bench.quietThenFullLoad(restMinutes, loadMinutes);
     }
   }

@@ -167,11 +167,6 @@ public final class ControlPlane implements AutoCloseable {
     return setup;
   }
 
-  /** Copies what its programs have printed into a folder, which is made if need be. */
-  public void copyLogs(Path target) {
-    folder.copyLogs(target);
-  }
-
   /** Makes a folder among its files, which goes with them. */
   public Path newFolder(String name) {
     try {

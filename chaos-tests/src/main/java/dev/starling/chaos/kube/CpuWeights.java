@@ -1,9 +1,12 @@
 package dev.starling.chaos.kube;
 
 import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Priority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 
 /**
@@ -26,22 +29,36 @@ final class CpuWeights {
     return "starling-" + plane.folder().path().getFileName();
   }
 
+  /** Lets the nodes of a raised lab keep up with its other programs. */
+  static void followPriority(ControlPlane plane) {
+    if (Priority.weight() > 1) {
+      // The node's script makes the cgroup.
+      Patience.within(Duration.ofSeconds(5), () -> Files.exists(weightFile(cgroupOf(plane))));
+      set(cgroupOf(plane), NODES * Priority.weight());
+    }
+  }
+
   /** Lets the Pods run before the rest of the lab. A node that boots again loses its setting. */
   static void favourPods(ControlPlane plane, Collection<String> nodes) {
     String all = cgroupOf(plane);
-    set(all, NODES);
+    set(all, NODES * Priority.weight());
     nodes.forEach(node -> set(all + "/" + node + "/kubepods", PODS));
   }
 
-  private static void set(String cgroup, int multiple) {
+  private static Path weightFile(String cgroup) {
     boolean unified = Files.exists(UNIFIED.resolve("cgroup.controllers"));
-    Path file = UNIFIED.resolve(unified ? cgroup + "/cpu.weight" : "cpu/" + cgroup + "/cpu.shares");
+    return UNIFIED.resolve(unified ? cgroup + "/cpu.weight" : "cpu/" + cgroup + "/cpu.shares");
+  }
+
+  private static void set(String cgroup, int multiple) {
+    Path file = weightFile(cgroup);
     if (!Files.isWritable(file)) {
-      System.out.println("cannot write " + file + ": other work may fail a timed test");
+      System.out.println("cannot write " + file + ": other work may starve the speakers");
       return;
     }
     try {
-      Files.writeString(file, Integer.toString(multiple * (unified ? 100 : 1024)));
+      Files.writeString(
+          file, Integer.toString(multiple * (file.endsWith("cpu.weight") ? 100 : 1024)));
     } catch (IOException e) {
       throw new LabException("cannot write " + file, e);
     }

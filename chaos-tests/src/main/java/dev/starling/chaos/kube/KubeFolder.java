@@ -1,13 +1,12 @@
 package dev.starling.chaos.kube;
 
 import dev.starling.chaos.netns.LabException;
+import dev.starling.chaos.netns.LabLogs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +27,7 @@ final class KubeFolder implements AutoCloseable {
   private KubeFolder(Path path, Process sweeper) {
     this.path = path;
     this.sweeper = sweeper;
+    LabLogs.opened(path);
   }
 
   /** Makes a folder among the temporary ones, and starts its sweeper. */
@@ -86,21 +86,6 @@ final class KubeFolder implements AutoCloseable {
     return builder;
   }
 
-  /** Copies every log, its own and those of its nodes, into {@code target}, which it makes. */
-  void copyLogs(Path target) {
-    try {
-      Files.createDirectories(target);
-      copyLogs(path, "", target);
-      try (DirectoryStream<Path> nodes = Files.newDirectoryStream(path, Files::isDirectory)) {
-        for (Path node : nodes) {
-          copyLogs(node, node.getFileName() + "-", target);
-        }
-      }
-    } catch (IOException e) {
-      throw new LabException("cannot copy the logs of " + path, e);
-    }
-  }
-
   /** Leaves everything in place from now on, until somebody asks for its removal. */
   void keep() {
     write("kept", "");
@@ -109,6 +94,7 @@ final class KubeFolder implements AutoCloseable {
   /** Ends every process, removes the folder, and returns when that is done. */
   @Override
   public void close() {
+    LabLogs.closing(path);
     try (OutputStream pipe = sweeper.getOutputStream()) {
       pipe.write("end\n".getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
@@ -121,15 +107,6 @@ final class KubeFolder implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private static void copyLogs(Path from, String prefix, Path target) throws IOException {
-    try (DirectoryStream<Path> logs = Files.newDirectoryStream(from, "*.log")) {
-      for (Path log : logs) {
-        Files.copy(
-            log, target.resolve(prefix + log.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-      }
     }
   }
 }

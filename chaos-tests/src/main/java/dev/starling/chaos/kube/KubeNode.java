@@ -60,7 +60,9 @@ public final class KubeNode {
   /** Gives it power, and returns the moment before. */
   public long boot() {
     booted = Instant.now();
-    return server.start();
+    long nanos = server.start();
+    CpuWeights.followPriority(plane);
+    return nanos;
   }
 
   /** Takes the power from it, waits until no process is left, and returns the moment before. */

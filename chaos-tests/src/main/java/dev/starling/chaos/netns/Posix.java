@@ -47,8 +47,6 @@ public final class Posix {
   private static final MethodHandle KILL = call("kill", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
   private static final MethodHandle SETPRIORITY =
       call("setpriority", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
-  private static final MethodHandle GETPRIORITY =
-      call("getpriority", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
   private static final MethodHandle SETSID = call("setsid");
   private static final MethodHandle ISATTY = call("isatty", ValueLayout.JAVA_INT);
 
@@ -102,17 +100,6 @@ public final class Posix {
       throw e;
     } catch (Throwable e) {
       throw new LabException("setpriority(2)", e);
-    }
-  }
-
-  /** The nice value of the calling thread. */
-  static int nice() {
-    try (Arena arena = Arena.ofConfined()) {
-      return (int) GETPRIORITY.invokeExact(arena.allocate(STATE), PRIO_PROCESS, 0);
-    } catch (RuntimeException | Error e) {
-      throw e;
-    } catch (Throwable e) {
-      throw new LabException("getpriority(2)", e);
     }
   }
 

@@ -22,7 +22,7 @@ public final class Priority {
   private static final Path AUTOGROUP = Path.of("/proc/self/autogroup");
 
   private static boolean raised;
-  private static int ordinaryNice;
+
   private static boolean ownSession;
   private static int sessionNice;
 
@@ -33,25 +33,21 @@ public final class Priority {
     if (raised) {
       return true;
     }
-    ordinaryNice = Posix.nice();
+
     if (!Posix.renice(0, RAISED)) {
       return false;
     }
     raised = true;
     reniceThreads(RAISED);
     // The inherited session also holds the user's shell and its other jobs.
-    ownSession = ownSession || Posix.newSession();
+    ownSession = Posix.newSession();
     reniceSession(RAISED);
     return true;
   }
 
-  /** Undoes {@link #raise} for this JVM and the programs that it starts from now on. */
-  public static synchronized void restore() {
-    if (raised) {
-      raised = false;
-      reniceThreads(ordinaryNice);
-      reniceSession(0);
-    }
+  /** Returns the CPU weight of the lab's sessions, as a multiple of an ordinary one's. */
+  public static synchronized int weight() {
+    return raised ? 9 : 1;
   }
 
   /** Words that run a program in a new session with the lab's share; the process id is kept. */

@@ -23,6 +23,7 @@ public final class Remains implements AutoCloseable {
   private Remains(Path folder, Process sweeper) {
     this.folder = folder;
     this.sweeper = sweeper;
+    LabLogs.opened(folder);
   }
 
   /**
@@ -66,6 +67,7 @@ public final class Remains implements AutoCloseable {
   /** Removes everything, unless it is to be kept, and returns when that is done. */
   @Override
   public void close() {
+    LabLogs.closing(folder);
     try (OutputStream pipe = sweeper.getOutputStream()) {
       pipe.write("end\n".getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
  * Floods of datagrams at the speakers' port while the owner fails, five speakers. What a flooded
  * run takes is compared with quiet runs of the same lab.
  */
+@Tag("security")
+@Tag("alone")
 class FloodAttackIT extends AttackCase {
   private static final int FLOOD_PER_SECOND = 20_000;
   private static final int RUNS = Integer.getInteger("starling.attack.runs", 3);
@@ -57,6 +59,7 @@ class FloodAttackIT extends AttackCase {
 
   @Test
   @Tag("long")
+  @Tag("speed")
   void aFloodAtOneSpeakerOrAtAllHoldsUpNoFailover() {
     Runs quiet = run("quiet", Flooding.NONE);
     Runs atOne = run("flood at the next owner", () -> flood(to(heir, overheard)));

@@ -3,6 +3,7 @@ package dev.starling.chaos.attack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.SharedLab;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.Test;
  * broken, which changes no view, so that the stranger holds sealed datagrams that have not arrived
  * yet: each would be let in as it is.
  */
+@SharedLab("attacked")
+@Tag("security")
 class ForgeryAttackIT extends AttackCase {
   private String sender;
   private String receiver;

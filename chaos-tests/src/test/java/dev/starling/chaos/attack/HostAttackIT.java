@@ -2,9 +2,10 @@ package dev.starling.chaos.attack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.Deadlines;
 import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.SharedLab;
 import dev.starling.chaos.Watch;
-import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a speaker opens to its host and to the network, and what can be done there. */
+@SharedLab("attacked")
+@Tag("security")
 class HostAttackIT extends AttackCase {
   private static final int CONNECTIONS = 300;
   private static final long HINTS_MILLIS = 4_000;
@@ -55,8 +58,7 @@ class HostAttackIT extends AttackCase {
 
   @Test
   void slowConnectionsToThePagesHoldUpNothing() throws IOException {
-    // A cut is found after the same time whenever it is; a kill may be found sooner.
-    double quiet = firstFrameMillis(Fault.CUT);
+
     Load before = Load.of(lab);
     List<Socket> slow = new ArrayList<>();
     for (String node : nodes) {
@@ -68,11 +70,12 @@ class HostAttackIT extends AttackCase {
       socket.close();
     }
     Figures.tell(
-        "failover with %d slow connections: %.0f ms, quiet %.0f ms; memory +%d KiB",
-        slow.size(), attacked, quiet, after.grownKib(before));
+        "failover with %d slow connections: %.0f ms; memory +%d KiB",
+        slow.size(), attacked, after.grownKib(before));
 
     assertThat(slow.size()).isGreaterThan(CONNECTIONS / 3);
-    assertThat(attacked).isLessThan(RATIO_MAX * quiet);
+    // A failover that waited for a slow connection would take its timeout of 5 s.
+    assertThat(attacked).isLessThan(Deadlines.WITHOUT_GRACE_MILLIS);
   }
 
   @Test

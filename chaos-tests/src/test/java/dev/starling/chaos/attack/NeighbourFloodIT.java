@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Watch;
+import dev.starling.chaos.measure.Distribution;
 import dev.starling.chaos.measure.Fault;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
@@ -12,10 +13,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Floods of ARP and neighbour solicitations at the answering path, three speakers. */
+@Tag("security")
+@Tag("alone")
 class NeighbourFloodIT extends AttackCase {
   private static final int FLOOD_PER_SECOND = 50_000;
   private static final long FLOOD_MILLIS = 3_000;
@@ -96,12 +100,14 @@ class NeighbourFloodIT extends AttackCase {
   }
 
   @Test
+  @Tag("long")
+  @Tag("speed")
   void aFloodOfQuestionsHoldsUpNoFailover() {
-    double quiet = firstFrameMillis(Fault.CUT);
+    double quiet = medianFailoverMillis();
     List<byte[]> asked = lab.plan().serviceIps().stream().map(this::question).toList();
     double flooded;
     try (Flood flood = stranger.flood(FLOOD_PER_SECOND, number -> asked.get(number % 2))) {
-      flooded = firstFrameMillis(Fault.CUT);
+      flooded = medianFailoverMillis();
       Figures.tell(
           "failover under %.0f questions a second: %.0f ms, quiet %.0f ms",
           flood.perSecond(), flooded, quiet);
@@ -145,6 +151,11 @@ class NeighbourFloodIT extends AttackCase {
     assertThat(after.lines(before)).as("lines of log").isLessThan(10);
     assertThat(watch.events(owner)).isEmpty();
     return new Outcome(rate, unanswered);
+  }
+
+  private double medianFailoverMillis() {
+    return Distribution.of(Stream.generate(() -> firstFrameMillis(Fault.CUT)).limit(3).toList())
+        .median();
   }
 
   private byte[] question(String target) {

@@ -6,6 +6,8 @@ import org.junit.jupiter.api.Tag;
 
 /** The same floods at speakers as they are by default: without real-time priority. */
 @Tag("long")
+@Tag("security")
+@Tag("alone")
 class OrdinaryPriorityFloodIT extends FloodAttackIT {
   @Override
   protected LabSetup setup() {

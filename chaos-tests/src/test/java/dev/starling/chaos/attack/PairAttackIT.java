@@ -19,14 +19,16 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two speakers, of which one is gone: the other trusts its witness, and nobody else. */
+@Tag("security")
 class PairAttackIT extends AttackCase {
   private static final long SILENCE_MILLIS = 1_500;
 
-  /** A third of a second's, for machines that are busy with something else. */
-  private static final long UNANSWERED_MAX = 66;
+  /** Half of the questions in a silence of two seconds. */
+  private static final long UNANSWERED_MAX = 200;
 
   private static final String WITNESS = "client";
 

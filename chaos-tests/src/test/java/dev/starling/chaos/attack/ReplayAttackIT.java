@@ -3,6 +3,7 @@ package dev.starling.chaos.attack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.LabSetup;
+import dev.starling.chaos.SharedLab;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.netns.Patience;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Honest datagrams, overheard by a stranger and said again, three speakers. */
+@SharedLab("attacked")
+@Tag("security")
 class ReplayAttackIT extends AttackCase {
   private static final long RECORD_MILLIS = 1_500;
 

@@ -2,11 +2,9 @@ package dev.starling.chaos.attack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.Bounds;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.netns.Patience;
@@ -21,10 +19,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Two speakers that are no members of one cluster are told to own the same service IPs. */
-@ExtendWith(RaisedPriority.class)
+@Tag("security")
 class TwoClustersIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long WATCH_MILLIS = 25_500;
@@ -67,9 +64,9 @@ class TwoClustersIT {
           LIMIT,
           () -> lab.plan().serviceIps().stream().noneMatch(ip -> claimants(lab, ip) == 0),
           () -> Steadiness.describe(lab));
-      Patience.pause(2 * (long) Bounds.UNTOLD_DEATH_MILLIS);
+      Patience.pause(4_000);
       Watch watch = Watch.start(lab);
-      Patience.pause((long) Bounds.UNTOLD_DEATH_MILLIS);
+      Patience.pause(2_000);
 
       watch.oneOwner();
       // Where both are asked at the same moment, each may have one of the two.

@@ -4,16 +4,15 @@ import static dev.starling.chaos.balance.BalanceLab.PLAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.observe.StreamClient.Fate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What {@code bin/lab --balance} and {@code bin/bench --balance} run. */
 @Tag("long")
-@ExtendWith(RaisedPriority.class)
+@Tag("connections")
+@Tag("speed")
 class BalanceLabIT {
   /** TCP's third retransmission follows a failover that takes three times as long as measured. */
   private static final long PAUSE_MILLIS = 2_000;

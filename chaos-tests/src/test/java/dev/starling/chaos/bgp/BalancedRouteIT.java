@@ -6,9 +6,12 @@ import dev.starling.chaos.Clients;
 import dev.starling.chaos.bgp.router.Router;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A balanced IP whose one route leads to its owner, with the clients behind the router. */
+@Tag("bgp")
+@Tag("connections")
 class BalancedRouteIT extends BgpCase {
   private static final String SETTINGS =
       """

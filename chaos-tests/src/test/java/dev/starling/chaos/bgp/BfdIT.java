@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** BIRD has the IPv4 service IP by BGP with BFD, and the IPv6 one as a static route with BFD. */
+@Tag("bgp")
 class BfdIT extends BgpCase {
   @BeforeAll
   void startLab() {

@@ -3,30 +3,20 @@ package dev.starling.chaos.bgp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.bgp.router.Client;
 import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.observe.Application;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 
-/** Tests on a {@link BgpLab}. The logs of a failed one stay in {@code target/chaos/}. */
+/** Tests on a {@link BgpLab}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith({RaisedPriority.class, BgpCase.KeepLogs.class})
 @SuppressWarnings("NullAway.Init")
 abstract class BgpCase {
   static final List<String> ALL = List.of("n1", "n2", "n3");
@@ -85,7 +75,7 @@ abstract class BgpCase {
               assertThat(outcome.traffic().gapMillis())
                   .as("%s", outcome)
                   .isPositive()
-                  .isLessThan(outcome.removedMillis() + 500);
+                  .isLessThan(PROMPT_MILLIS);
             });
   }
 
@@ -108,37 +98,5 @@ abstract class BgpCase {
           return reached.getAsBoolean();
         };
     Patience.await(what, BgpLab.LIMIT, slowly, () -> "see the logs in target/chaos");
-  }
-
-  static final class KeepLogs
-      implements AfterTestExecutionCallback, LifecycleMethodExecutionExceptionHandler {
-    @Override
-    public void afterTestExecution(ExtensionContext context) throws IOException {
-      if (context.getExecutionException().isPresent()) {
-        keep(context, context.getRequiredTestMethod().getName());
-      }
-    }
-
-    @Override
-    public void handleBeforeAllMethodExecutionException(ExtensionContext context, Throwable failure)
-        throws Throwable {
-      keep(context, "start");
-      throw failure;
-    }
-
-    private static void keep(ExtensionContext context, String name) throws IOException {
-      BgpLab lab = ((BgpCase) context.getRequiredTestInstance()).lab;
-      if (lab == null || !Files.isDirectory(lab.folder())) {
-        return;
-      }
-      Path kept = Path.of("target/chaos", context.getRequiredTestClass().getSimpleName(), name);
-      Files.createDirectories(kept);
-      try (Stream<Path> machines = Files.list(lab.folder())) {
-        for (Path machine : machines.filter(each -> Files.exists(each.resolve("log"))).toList()) {
-          Path copy = kept.resolve(machine.getFileName() + ".log");
-          Files.copy(machine.resolve("log"), copy, StandardCopyOption.REPLACE_EXISTING);
-        }
-      }
-    }
   }
 }

@@ -16,10 +16,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One maintenance of n1 with {@code starling drain} and {@code undrain}, in order. */
 @Steps
+@Tag("bgp")
 class DrainIT extends BgpCase {
   private static final String NEAR = "10.77.0.128";
   private static final List<String> ROUTED = List.of(BgpLab.IPV4);

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Open TCP connections while the router hashes them to other nodes. */
 @Tag("long")
+@Tag("bgp")
+@Tag("connections")
 class EcmpConnectionsIT extends BgpCase {
   private static final String SETTINGS =
       """

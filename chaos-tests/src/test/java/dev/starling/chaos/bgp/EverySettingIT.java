@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * Runs all cases of bgp-setting-cases.yaml at once against FRR as the router. n1 has FRR 8.4, and
  * n2 has FRR 10. Each route must serve a client, and no session may be reset afterwards.
  */
+@Tag("bgp")
 class EverySettingIT extends BgpCase {
   /** Longer than the shortest hold time, and than a loop of resets. */
   private static final int STAY_MILLIS = 5_000;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Without BFD, the survivors' lower MED makes the router drop a dead node. */
+@Tag("bgp")
 class FastWithdrawalIT extends BgpCase {
   @Test
   void theMajorityDisplacesADeadNodeAndAMinority() {

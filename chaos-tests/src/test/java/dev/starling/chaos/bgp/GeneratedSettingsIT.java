@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the settings of {@code starling manifest} with BGP. No API server ever exists. */
-@Tag("parallel")
+@Tag("bgp")
 class GeneratedSettingsIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String API = "198.51.100.10";

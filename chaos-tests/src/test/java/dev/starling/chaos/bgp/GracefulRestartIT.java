@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restarts with {@code restartGrace}, as the router's kernel and a client behind it see them. */
+@Tag("bgp")
 class GracefulRestartIT extends BgpCase {
   private static final String SINGLE = "198.51.100.101";
   private static final List<String> BOTH = List.of("n1", "n2");

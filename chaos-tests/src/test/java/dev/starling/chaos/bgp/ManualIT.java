@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * Runs the settings and the routers' configurations of docs/guides/bgp.md, with the lab's
  * addresses.
  */
+@Tag("bgp")
 class ManualIT extends BgpCase {
   private static final List<String> IPV4 = List.of(BgpLab.IPV4);
 

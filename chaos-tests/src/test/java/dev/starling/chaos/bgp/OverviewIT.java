@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One speaker shows the whole cluster, and predicts a failure that then happens. */
-@Tag("parallel")
+@Tag("bgp")
+@Tag("status")
 class OverviewIT extends BgpCase {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String SETTINGS =

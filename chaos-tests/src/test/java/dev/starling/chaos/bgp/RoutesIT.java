@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Which routes three nodes announce to BIRD, and when. The sessions have a password. Another
  * program has port 179 on n1, and the router starts after the speakers.
  */
+@Tag("bgp")
 class RoutesIT extends BgpCase {
   private static final List<String> STRICT = List.of("198.51.100.101", "2001:db8::101");
   private static final List<String> LENIENT = List.of("198.51.100.102");

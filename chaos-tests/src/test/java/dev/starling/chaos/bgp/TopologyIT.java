@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Other networks and sessions than three nodes with eBGP on one switch. */
+@Tag("bgp")
 class TopologyIT extends BgpCase {
   private static final List<String> IPV4 = List.of(BgpLab.IPV4);
   private static final List<String> ONE = List.of("n1");

@@ -19,11 +19,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** {@code starling why} and {@code starling status} against real speakers and a router. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("bgp")
+@Tag("status")
 class WhyIT extends BgpCase {
   private static final String SETTINGS =
       """

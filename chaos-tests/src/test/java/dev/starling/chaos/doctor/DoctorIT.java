@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Makes each mistake on real namespaces, reads the doctor's finding, and runs the printed fix. */
-@Tag("parallel")
 @Steps
+@Tag("status")
 final class DoctorIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String STRANGER = "stranger";

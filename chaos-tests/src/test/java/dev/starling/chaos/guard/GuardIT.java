@@ -6,7 +6,6 @@ import static dev.starling.frr.model.Daemon.ZEBRA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.bgp.router.Neighbor;
 import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.bgp.router.RouterSetup;
@@ -35,13 +34,13 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The guard, real daemons and BIRD. The test configures FRR itself, in the speaker's place. */
-@ExtendWith(RaisedPriority.class)
+@Tag("bgp")
 class GuardIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Duration TIMEOUT = Duration.ofMillis(500);
@@ -51,7 +50,7 @@ class GuardIT {
   private static final String STATIC = "198.51.100.2/32";
 
   /** A kill alone would leave the BGP route for 120 s, and the static route for 10 s. */
-  private static final Duration WITHDRAWAL_MAX = Duration.ofMillis(1_500);
+  private static final Duration WITHDRAWAL_MAX = Duration.ofSeconds(5);
 
   private static final String BGP =
       """

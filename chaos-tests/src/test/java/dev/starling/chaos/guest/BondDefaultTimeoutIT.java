@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Test;
 
 /** A bond with {@code miimon 100} against the default detection, which needs a quiet machine. */
 @Tag("long")
+@Tag("links")
 class BondDefaultTimeoutIT extends GuestCase {
   @Override
   String detection() {

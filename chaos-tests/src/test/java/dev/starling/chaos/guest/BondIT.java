@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bonds that carry a VLAN, on the real drivers. */
+@Tag("links")
 class BondIT extends GuestCase {
   @Test
   void activeBackupKeepsItsIpsUntilBothPortsFail() {

@@ -3,7 +3,6 @@ package dev.starling.chaos.guest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
@@ -20,8 +19,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -29,13 +26,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A pair of speakers: the preferred owner in a {@link Guest}, and its peer in a namespace. One
  * service is untagged, and one in a VLAN. Each case builds its cards under the running speaker.
  */
-@ExtendWith(RaisedPriority.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class GuestCase {
   static final String GUEST = "n1";
@@ -86,13 +81,9 @@ abstract class GuestCase {
 
   @AfterAll
   final void close() throws IOException {
-    try (Remains _ = remains;
-        TcpServer _ = server) {
-      if (guest != null) {
-        Path kept = Files.createDirectories(Path.of("target", "chaos", getClass().getSimpleName()));
-        Files.writeString(kept.resolve("console"), guest.read("console"));
-        Files.writeString(kept.resolve("n1.log"), log(GUEST));
-        Files.writeString(kept.resolve("n2.log"), log(PEER));
+    try (Remains _ = remains) {
+      if (server != null) {
+        server.close();
       }
     }
   }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Service links in a VRF. The application accepts connections from every VRF. */
 @Tag("long")
+@Tag("links")
 class VrfIT extends GuestCase {
   @BeforeEach
   void addVrf() {

@@ -3,7 +3,6 @@ package dev.starling.chaos.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.history.script.History;
 import dev.starling.chaos.history.script.RandomHistory;
 import dev.starling.chaos.history.script.Scripted;
@@ -13,10 +12,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The histories of {@code bin/soak}, two at a time. The output has the story of a failed one. */
-@ExtendWith(RaisedPriority.class)
+@Tag("endurance")
 class HistoriesIT {
   private static final int JOBS = 2;
   private static final int SHORT_SECONDS = 12;

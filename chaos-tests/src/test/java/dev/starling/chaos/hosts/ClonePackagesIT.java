@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/package} in a fresh, shallow clone of the last commit, with a space in its path. */
 @Tag("long")
+@Tag("packages")
 class ClonePackagesIT {
   @Test
   void aFreshCloneBuildsPackagesThatNameItsCommit(@TempDir Path folder) {

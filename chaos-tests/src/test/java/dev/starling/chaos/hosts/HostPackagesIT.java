@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dpackages=FOLDER} takes those of {@code bin/package} instead.
  */
 @Steps
-@Tag("parallel")
+@Tag("packages")
 class HostPackagesIT {
   private static final String UNPACKED = "/opt/my programs";
   private static final String FILES = "cd /etc/starling; stat -c '%n %a %U' *; sha256sum *";

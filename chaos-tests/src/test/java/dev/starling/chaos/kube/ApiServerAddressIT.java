@@ -15,20 +15,17 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The life of a control plane behind the static Pod. Each test continues the one before. */
 @Steps
+@Tag("control-plane")
 class ApiServerAddressIT {
   /** Last by the hash, so each node that joins would take the IP if nothing held it back. */
   private static final String FIRST = RANKED.getLast();
 
   private @Nullable ControlNodes started;
-
-  @RegisterExtension
-  final KubeEvidence evidence =
-      new KubeEvidence(() -> started == null ? null : started.withPodLogs());
 
   private ControlNodes lab;
   private Kubectl kubectl;

@@ -19,19 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The static Pod beside the DaemonSet, and the time that kubectl loses in a failover. */
 @Tag("long")
+@Tag("control-plane")
 class ApiServerAddressLongIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 5);
   private static final List<String> GET_NODES = List.of("get", "nodes");
 
   private @Nullable ControlNodes started;
-
-  @RegisterExtension
-  final KubeEvidence evidence =
-      new KubeEvidence(() -> started == null ? null : started.withPodLogs());
 
   @AfterEach
   void close() {

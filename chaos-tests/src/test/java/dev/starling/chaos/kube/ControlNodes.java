@@ -249,15 +249,6 @@ final class ControlNodes implements AutoCloseable {
     return Command.run(all);
   }
 
-  /** Copies the logs of the Pods to where {@link KubeEvidence} finds them. */
-  ControlPlane withPodLogs() {
-    for (String node : NODES) {
-      String script = "cd \"$1\" && tail -n 300 logs/*/*/*.log >pods.log || true";
-      Command.run(List.of("sh", "-c", script, "sh", folder.file(node).toString()));
-    }
-    return plane;
-  }
-
   @Override
   public void close() {
     pages.values().forEach(StatusPage::close);

@@ -16,17 +16,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The test control plane is a real one, and does what tests of an API server's failures need. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Tag("control-plane")
 class KubeControlPlaneIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   private @Nullable ControlPlane started;
-
-  @RegisterExtension final KubeEvidence evidence = new KubeEvidence(() -> started);
 
   private ControlPlane plane;
   private Kubectl kubectl;

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two real nodes run what a real control plane tells them, without power and with it again. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Tag("control-plane")
 class KubeNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String IMAGE = "starling.test/busybox:1";
@@ -73,9 +73,6 @@ class KubeNodesIT {
           .formatted(IMAGE);
 
   private @Nullable KubeCluster started;
-
-  @RegisterExtension
-  final KubeEvidence evidence = new KubeEvidence(() -> started == null ? null : started.plane());
 
   private KubeCluster cluster;
   private Kubectl kubectl;

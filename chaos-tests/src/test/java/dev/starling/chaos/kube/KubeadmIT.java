@@ -20,10 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The steps of docs/guides/api-server.md, with kubeadm's own static Pods and a stacked etcd. */
 @Tag("long")
+@Tag("control-plane")
 class KubeadmIT {
   private static final String TOKEN = "abcdef.0123456789abcdef";
   private static final String CERTIFICATE_KEY = "0123456789abcdef".repeat(4);
@@ -37,10 +37,6 @@ class KubeadmIT {
       """;
 
   private @Nullable ControlNodes started;
-
-  @RegisterExtension
-  final KubeEvidence evidence =
-      new KubeEvidence(() -> started == null ? null : started.withPodLogs());
 
   private KubeTools tools;
   private ControlNodes lab;

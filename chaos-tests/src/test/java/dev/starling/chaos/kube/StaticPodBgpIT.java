@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The static Pod with FRR's container under real kubelets, and BIRD as the router. */
 @Tag("long")
+@Tag("control-plane")
+@Tag("bgp")
 class StaticPodBgpIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int API_PORT = 6443;
@@ -30,10 +31,6 @@ class StaticPodBgpIT {
   private static final String N2 = Plan.ipv4Of("n2");
 
   private @Nullable ControlNodes started;
-
-  @RegisterExtension
-  final KubeEvidence evidence =
-      new KubeEvidence(() -> started == null ? null : started.withPodLogs());
 
   @AfterEach
   void close() {

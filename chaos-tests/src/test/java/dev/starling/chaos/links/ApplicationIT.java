@@ -22,10 +22,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Health checks and commands of a pair of real speakers, as a client and a script see them. */
+@Tag("hosts")
 class ApplicationIT extends ServedCase {
   private static final Duration LIMIT = Duration.ofSeconds(15);
   private static final String CHECK = "checks: [{tcp: " + Application.PORT + "}]";
@@ -75,7 +77,7 @@ class ApplicationIT extends ServedCase {
   void theIpsFollowTheApplicationAndStayWhenItIsDeadEverywhere() {
     Watch dead = Watch.since(lab, lab.application(owner).kill());
     awaitServedBy(heir);
-    dead.noViewChange().takenOverWithin(owner, MOVE_MILLIS);
+    dead.noViewChange().takenOverWithoutGrace(owner);
     assertThat(status(owner)).contains("\"state\":\"failing\"", "connection refused");
     assertThat(Ledger.page(lab, owner, "/metrics")).containsPattern("check_passing.*web.*} 0");
     assertThat(read(lab.files().log(owner))).contains("of service web fails");
@@ -174,7 +176,7 @@ class ApplicationIT extends ServedCase {
     Path hang = Files.createFile(folder.resolve("hang"));
     Watch dead = Watch.since(lab, lab.application(owner).kill());
     awaitServedBy(heir);
-    dead.takenOverWithin(owner, MOVE_MILLIS);
+    dead.takenOverWithoutGrace(owner);
     awaitCommand(owner, "FAULT unhealthy " + heir);
     awaitCommand(heir, "MASTER moved " + owner);
     Files.delete(hang);

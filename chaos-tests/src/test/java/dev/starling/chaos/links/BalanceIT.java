@@ -21,9 +21,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What clients see of {@code balance} on hosts with real speakers. */
+@Tag("connections")
 class BalanceIT extends ConnectionsCase {
   /** The lab's own probes use other ports, and so still find the owner. */
   private static final String WEB = "balance: {ports: [80, " + NamedServers.PORT + "]}";

@@ -35,9 +35,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the kernel does with bucket tables. The test plays the core, and n1 is the owner. */
+@Tag("connections")
 class BalanceTableIT extends KernelCase {
   private static final List<String> TEXTS = IPS.stream().map(ServiceIp::text).sorted().toList();
   private static final int TTL_MAX = 16;

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * The source that a real kernel selects beside IPs with {@code address: link}, without speakers.
  */
-@Tag("parallel")
+@Tag("links")
 class CardSourceIT {
   private static final String SETTINGS =
       """

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A pair of real speakers with the default of {@code failbackDamping}, and a loose cable. */
+@Tag("hosts")
 class DampingIT extends ServedCase {
   @TempDir static Path folder;
 
@@ -74,7 +76,7 @@ class DampingIT extends ServedCase {
   private Watch pullAndPlugCable() {
     Watch cut = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
     awaitServedBy(heir);
-    cut.takenOverWithin(owner, MOVE_MILLIS);
+    cut.takenOverWithoutGrace(owner);
     return Watch.since(lab, lab.network().onSwitch(Network.join(owner)));
   }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A pair whose speakers talk on a second network, while the service link fails with a carrier. */
+@Tag("links")
 class DeadPathIT extends ServedCase {
   private static final String BRIDGE = "br0";
 
@@ -33,7 +34,7 @@ class DeadPathIT extends ServedCase {
   void theIpsLeaveADeadPathAndDoNotReturnToAPortThatBlocks() {
     Watch dead = Watch.since(lab, lab.network().rule(Network.island(List.of(owner))));
     awaitServedBy(heir);
-    dead.noViewChange().takenOverWithin(owner, MOVE_MILLIS);
+    dead.noViewChange().takenOverWithoutGrace(owner);
     assertThat(awaitProblem(owner, "link_dead")).contains("eth0 has a carrier", Plan.CLIENT_IPV4);
     assertThat(problem(heir, "link_dead")).isEmpty();
 
@@ -66,7 +67,7 @@ class DeadPathIT extends ServedCase {
       Steadiness.await(lab);
       Watch cut = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
       awaitServedBy(heir);
-      cut.oneOwner().takenOverWithin(owner, MOVE_MILLIS);
+      cut.oneOwner().takenOverWithoutGrace(owner);
     } finally {
       host.ip("link del br0\nlink del tap0\n");
       restoreAddresses(owner);
@@ -75,6 +76,7 @@ class DeadPathIT extends ServedCase {
 
   @Test
   @Tag("long")
+  @Tag("speed")
   void measureFailovers() {
     measure(
         "dead path",

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.attack.Ledger;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
@@ -32,13 +31,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two masquerading gateways with one outer address, set up as docs/guides/gateways.md says. */
-@ExtendWith(RaisedPriority.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("links")
 class GatewayPairIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Plan PLAN = Plan.of(2);

@@ -14,9 +14,11 @@ import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.observe.Contests;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three speakers with {@code detection.hostProbe}. The IPv4 address is {@code unique}. */
+@Tag("hosts")
 class HostProbeIT extends ServedCase {
   private static final Duration LIMIT = Duration.ofSeconds(15);
   private static final String ANSWERING = "starling_host_probe_hosts{state=\"answers\"}";

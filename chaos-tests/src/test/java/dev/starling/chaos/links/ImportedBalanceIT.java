@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A keepalived pair with a virtual server, served from the file that the importer writes. */
+@Tag("connections")
 class ImportedBalanceIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What open TCP connections see of a move, on hosts whose speakers manage the addresses. */
+@Tag("connections")
 class KeptConnectionsIT extends ConnectionsCase {
   private static final String FIREWALL =
       """

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.election.ServiceIp;
@@ -23,10 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Three hosts with real kernel workers and no speakers, and connections to them. */
-@ExtendWith(RaisedPriority.class)
 abstract class KernelCase {
   static final int PORT = 7_100;
   static final int LIMIT_MILLIS = (int) KernelHost.LIMIT.toMillis();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Forwarding, counting and probing on real kernels, without speakers. */
-@Tag("parallel")
+@Tag("connections")
 class KernelWorkerIT extends KernelCase {
   @Test
   void aRingFindsEachConnectionThroughRenewalsAndResetsAnUnknownOne() throws IOException {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three hosts without any preparation, whose speakers manage the addresses. */
+@Tag("links")
 class ManagedAddressIT extends ServedCase {
   private static final int NODES = 3;
   private static final Duration SOON = Duration.ofSeconds(3);
@@ -313,6 +314,7 @@ class ManagedAddressIT extends ServedCase {
 
   @Test
   @Tag("long")
+  @Tag("speed")
   void measureFailovers() {
     measure(
         "kill -9 with address: owner",

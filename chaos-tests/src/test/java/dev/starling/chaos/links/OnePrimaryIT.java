@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database on a pair, whose primary is not the host that the election would choose afresh. */
+@Tag("hosts")
 class OnePrimaryIT extends ServedCase {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 

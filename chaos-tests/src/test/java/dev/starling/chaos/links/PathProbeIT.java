@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.election.ServiceIp;
@@ -24,11 +23,9 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What a path probe finds on real kernels, in both families, without speakers. */
-@Tag("parallel")
-@ExtendWith(RaisedPriority.class)
+@Tag("connections")
 class PathProbeIT {
   private static final String OUTPUT =
       """

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A pair whose owner gets the clients' packets, while its kernel cannot send the replies. */
+@Tag("links")
 class ReplyRouteIT extends ServedCase {
   private static final String CAUSE = "link_no_route";
 

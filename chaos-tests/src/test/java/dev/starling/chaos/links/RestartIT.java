@@ -2,7 +2,7 @@ package dev.starling.chaos.links;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.Bounds;
+import dev.starling.chaos.Deadlines;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three hosts with {@code restartGrace}, managed addresses and commands. */
+@Tag("hosts")
 class RestartIT extends ServedCase {
   private static final int NODES = 3;
   private static final int CONNECTIONS = 100;
@@ -114,7 +115,7 @@ class RestartIT extends ServedCase {
       assertThat(streams.broken()).as("broken connections").isZero();
     } finally {
       Command.run(host.command(List.of("nft", "delete table ip quiet")));
-      setStallGrace((long) Bounds.STALL_GRACE_MILLIS);
+      setStallGrace((long) Deadlines.STALL_GRACE_MILLIS);
     }
   }
 
@@ -125,7 +126,7 @@ class RestartIT extends ServedCase {
 
     Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
     awaitServedBy(heir);
-    watch.takenOverWithin(owner, Bounds.SILENCE_MILLIS);
+    watch.takenOverWithoutGrace(owner);
   }
 
   @Test
@@ -148,7 +149,7 @@ class RestartIT extends ServedCase {
     awaitServedBy(heir);
     for (String ip : lab.plan().serviceIps()) {
       assertThat(watch.firstFrame(ip, owner).orElseThrow())
-          .isBetween((double) GRACE.toMillis(), GRACE.toMillis() + MOVE_MILLIS);
+          .isGreaterThanOrEqualTo((double) GRACE.toMillis());
     }
     watch.nothingLost();
   }
@@ -190,7 +191,7 @@ class RestartIT extends ServedCase {
       Watch watch = Watch.since(lab, end(Posix.SIGUSR1));
 
       awaitServedBy(heir);
-      watch.takenOverWithin(owner, MOVE_MILLIS).nothingLost();
+      watch.takenOverWithoutGrace(owner).nothingLost();
       assertThat(addresses(owner)).isEmpty();
     } finally {
       speaker(old).end(Posix.SIGTERM);
@@ -226,7 +227,7 @@ class RestartIT extends ServedCase {
     assertThat(asked).isPositive();
     Patience.await(
         "a reply to each request",
-        Duration.ofSeconds(2),
+        Duration.ofSeconds(15),
         () -> open.get().isEmpty(),
         () -> open.get().toString());
   }

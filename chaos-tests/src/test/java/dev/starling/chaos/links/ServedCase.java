@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.starling.chaos.ChaosCase;
+import dev.starling.chaos.Deadlines;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
@@ -28,8 +29,6 @@ import org.junit.jupiter.api.BeforeAll;
 
 /** A lab whose nodes serve TCP, with checks of what a client and an operator see. */
 abstract class ServedCase extends ChaosCase {
-  /** Three times the target of a second. */
-  static final double MOVE_MILLIS = 3_000;
 
   private static final Duration LIMIT = Duration.ofSeconds(15);
 
@@ -121,6 +120,6 @@ abstract class ServedCase extends ChaosCase {
         name,
         all.median(),
         Collections.max(millis));
-    assertThat(millis).allMatch(each -> each < MOVE_MILLIS);
+    assertThat(all.median()).isLessThan(Deadlines.WITHOUT_GRACE_MILLIS);
   }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The routes of a service in a real kernel. The test plays the core. */
-@Tag("parallel")
+@Tag("links")
 class ServiceRoutesIT {
   private static final int LONG_SECONDS = 200;
   private static final String ROUTES =

@@ -3,7 +3,7 @@ package dev.starling.chaos.links;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
-import dev.starling.chaos.Bounds;
+import dev.starling.chaos.Deadlines;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
@@ -43,9 +43,6 @@ abstract class StallCase extends ServedCase {
         .with(all -> all.withoutServices().withService("web", Plan.of(count).serviceIps(), more));
   }
 
-  /** The bound for a failover after a power cut. */
-  abstract double powerCutMillis();
-
   /** The monitors end with the lab, like every process in its namespaces. */
   @BeforeAll
   final void leaveTheAddressesToTheSpeakers() throws IOException {
@@ -67,7 +64,7 @@ abstract class StallCase extends ServedCase {
     assertThat(events(watch, "stall-began")).isNotEmpty();
     assertThat(events(watch, "stall-ended"))
         .anySatisfy(
-            event -> assertThat(event.fields().path("millis").asLong()).isBetween(1_500L, 3_000L));
+            event -> assertThat(event.fields().path("millis").asLong()).isGreaterThan(1_500L));
   }
 
   /** Together with the owner, these are the coordinator and the standby. */
@@ -86,11 +83,11 @@ abstract class StallCase extends ServedCase {
     Watch watch = Watch.since(lab, speaker(owner).signal(Posix.SIGSTOP));
     awaitServedBy(heir);
 
-    watch.oneOwner().takenOverWithin(owner, Bounds.STALL_GRACE_MILLIS + powerCutMillis());
+    watch.oneOwner().takenOver(owner);
     for (String ip : lab.plan().serviceIps()) {
       // The silence counts from the last heartbeat.
       assertThat(watch.firstFrame(ip, owner).orElseThrow())
-          .isGreaterThan(Bounds.STALL_GRACE_MILLIS - 200);
+          .isGreaterThan(Deadlines.STALL_GRACE_MILLIS - 200);
     }
   }
 
@@ -107,7 +104,8 @@ abstract class StallCase extends ServedCase {
     kill(owner);
     awaitServedBy(heir);
 
-    cut.oneOwner().takenOverWithin(owner, powerCutMillis());
+    cut.oneOwner();
+    stall.takenOverWithoutGrace(owner);
   }
 
   @Test

@@ -1,23 +1,19 @@
 package dev.starling.chaos.links;
 
-import dev.starling.chaos.Bounds;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.netns.Posix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stalls among three speakers. */
+@Tag("hosts")
 class StallIT extends StallCase {
   @Override
   protected LabSetup setup() {
     return speakers(3);
-  }
-
-  @Override
-  double powerCutMillis() {
-    return Bounds.SILENCE_MILLIS;
   }
 
   @Test

@@ -1,17 +1,13 @@
 package dev.starling.chaos.links;
 
-import dev.starling.chaos.Bounds;
 import dev.starling.chaos.LabSetup;
+import org.junit.jupiter.api.Tag;
 
 /** Stalls in a pair, where the speaker that still runs has no majority. */
+@Tag("hosts")
 class StalledPairIT extends StallCase {
   @Override
   protected LabSetup setup() {
     return speakers(2);
-  }
-
-  @Override
-  double powerCutMillis() {
-    return Bounds.LAST_ONE_MILLIS;
   }
 }

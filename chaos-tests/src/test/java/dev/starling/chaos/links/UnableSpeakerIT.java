@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** One speaker cannot keep connections. The others keep theirs, and failover works with all. */
 @Tag("long")
+@Tag("connections")
+@Tag("upgrade")
 class UnableSpeakerIT extends ConnectionsCase {
   @Test
   void aSpeakerOfTheBaseline() {

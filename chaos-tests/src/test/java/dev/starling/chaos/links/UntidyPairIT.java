@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A pair on one network, whose witness is a router of its own. */
+@Tag("links")
 class UntidyPairIT extends ServedCase {
   private static final String ROUTER = "router";
   private static final int ROUTER_NUMBER = 249;
@@ -38,7 +39,7 @@ class UntidyPairIT extends ServedCase {
     try {
       Watch lost = Watch.since(lab, loseAddresses(owner));
       awaitServedBy(heir);
-      lost.takenOverWithin(owner, MOVE_MILLIS);
+      lost.takenOverWithoutGrace(owner);
 
       kill(heir);
       Patience.await(
@@ -92,6 +93,7 @@ class UntidyPairIT extends ServedCase {
 
   @Test
   @Tag("long")
+  @Tag("speed")
   void measureFailovers() {
     measure("address lost in a pair", () -> loseAddresses(owner), () -> restoreAddresses(owner));
   }

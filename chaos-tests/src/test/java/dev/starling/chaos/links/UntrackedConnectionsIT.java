@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drains of the connections that conntrack alone would lose, on real kernels. */
-@Tag("parallel")
+@Tag("connections")
 class UntrackedConnectionsIT extends KernelCase {
   private static final String NOTRACK =
       """

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
@@ -38,11 +37,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The threads that wake clients, against real kernels. The test stands in for core and group. */
-@Tag("parallel")
-@ExtendWith(RaisedPriority.class)
+@Tag("connections")
 class WakingIT {
   private static final int PORT = 7_100;
   private static final Duration LIMIT = Duration.ofSeconds(20);

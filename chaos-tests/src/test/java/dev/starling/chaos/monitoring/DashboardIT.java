@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.bgp.BgpLab;
 import dev.starling.chaos.monitoring.Dashboard.Query;
 import dev.starling.chaos.monitoring.Prometheus.Series;
@@ -24,17 +23,17 @@ import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The dashboard's queries on a real Prometheus. While it scraped, n3 restarted and failed its
  * check, the owner n1 lost its power, and the router stopped.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(RaisedPriority.class)
 @SuppressWarnings("NullAway.Init")
+@Tag("status")
 final class DashboardIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int STEP = 2;

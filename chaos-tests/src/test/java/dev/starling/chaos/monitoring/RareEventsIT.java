@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Prometheus' engine counts failovers in series that {@code increase} gets wrong. */
-@Tag("parallel")
+@Tag("status")
 final class RareEventsIT {
   private static final String LABELS = "job='j', instance='i'";
 

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sweeper, on a lab whose JVM cannot exist: no process has a number that large. */
+@Tag("hosts")
 class RemainsIT {
   private static final String PREFIX = "stl99999999";
   private static final Path FOLDER = Path.of("/run/starling-lab", PREFIX);

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("parallel")
+@Tag("connections")
 class RequestClientIT {
   private static final Plan PLAN = Plan.of(2);
   private static final int POD_PORT = 8080;

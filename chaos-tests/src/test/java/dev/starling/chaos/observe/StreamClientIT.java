@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("parallel")
+@Tag("connections")
 class StreamClientIT {
   private static final Plan PLAN = Plan.of(2);
 

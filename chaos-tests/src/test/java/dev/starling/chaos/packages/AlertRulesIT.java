@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Prometheus' own engine evaluates the alert rules on the series in {@code alert-cases.yaml}. */
-@Tag("parallel")
+@Tag("packages")
 final class AlertRulesIT {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 

@@ -42,7 +42,8 @@ import org.junit.jupiter.api.Test;
  * The backend against a real API server, with the chart's rights. The test writes frr-k8s's
  * reports.
  */
-@Tag("parallel")
+@Tag("packages")
+@Tag("bgp")
 final class FrrK8sIT {
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final String PREFIX = "198.51.100.1/32";

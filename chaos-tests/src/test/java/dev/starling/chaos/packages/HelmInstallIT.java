@@ -10,7 +10,6 @@ import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.Images;
 import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.kube.KubeClusterSetup;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Outcome;
@@ -28,11 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The README's commands with a registry, Helm and Pods, the plugin, an upgrade and the removal. */
-@Tag("parallel")
+@Tag("packages")
 final class HelmInstallIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int NODES = 2;
@@ -84,9 +82,6 @@ final class HelmInstallIT {
 
   @TempDir private Path clone;
   private @Nullable KubeCluster cluster;
-
-  @RegisterExtension
-  final KubeEvidence evidence = new KubeEvidence(() -> cluster == null ? null : cluster.plane());
 
   @AfterEach
   void close() {

@@ -18,9 +18,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Releases of the chart on a real API server with controllers, but without kubelets. */
-@Tag("parallel")
+@Tag("packages")
+@Tag("upgrade")
 final class HelmReleaseIT extends PackageCase {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -66,10 +69,11 @@ final class HelmReleaseIT extends PackageCase {
   }
 
   /** The first baseline has no chart. */
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"SECOND", "THIRD"})
   @Tag("long")
-  void helm4UpgradesTheSecondBaselineInPlace() throws IOException {
-    upgrade(Baseline.SECOND, 4);
+  void helm4UpgradesAnOlderBaselineInPlace(Baseline baseline) throws IOException {
+    upgrade(baseline, 4);
   }
 
   @Test

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The component generate-key on a real API server, with the speakers' token and start-up code. */
-@Tag("parallel")
+@Tag("packages")
 class KeyGenerationIT extends PackageCase {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String HERE = "--namespace=" + NAMESPACE;

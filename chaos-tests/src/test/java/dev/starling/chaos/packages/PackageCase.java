@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.starling.chaos.doctor.Diagnosis;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.ControlPlaneSetup;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.Kubectl;
 import dev.starling.chaos.kube.MetalLbObjects;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -40,8 +38,6 @@ abstract class PackageCase {
   private static final String KEY = "zq3Wm9-LkT71vXb4_RpNe8sYh2cGdUo6AiJfKxMtQwE";
 
   private @Nullable ControlPlane started;
-
-  @RegisterExtension final KubeEvidence evidence = new KubeEvidence(() -> started);
 
   /** The control plane. */
   ControlPlane plane;

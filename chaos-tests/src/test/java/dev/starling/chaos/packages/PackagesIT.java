@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the Kubernetes pages tell a user to apply and to type, on a real API server. */
-@Tag("parallel")
+@Tag("packages")
 final class PackagesIT extends PackageCase {
   private static final String PATCHES = "patches:\n";
   private static final Pattern PATCH =

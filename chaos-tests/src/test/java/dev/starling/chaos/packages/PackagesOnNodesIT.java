@@ -7,7 +7,6 @@ import dev.starling.chaos.Steps;
 import dev.starling.chaos.kube.Images;
 import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.kube.KubeClusterSetup;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Kubectl;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -32,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that it is well, so that it is the package that is tested, and nothing else.
  */
 @Steps
-@Tag("parallel")
+@Tag("packages")
 final class PackagesOnNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final int NODES = 2;
@@ -51,9 +49,6 @@ final class PackagesOnNodesIT {
           + " && while :; do sleep 1000 & wait $!; done";
 
   private @Nullable KubeCluster started;
-
-  @RegisterExtension
-  final KubeEvidence evidence = new KubeEvidence(() -> started == null ? null : started.plane());
 
   private KubeCluster cluster;
   private Kubectl kubectl;

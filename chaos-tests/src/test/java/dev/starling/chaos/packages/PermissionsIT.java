@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the speaker's ServiceAccount and Pod may do, asked of a real API server. */
-@Tag("parallel")
+@Tag("packages")
+@Tag("security")
 final class PermissionsIT extends PackageCase {
   private static final String USER = "system:serviceaccount:" + NAMESPACE + ":starling-speaker";
 

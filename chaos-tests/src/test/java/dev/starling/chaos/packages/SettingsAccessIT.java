@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rule for a settings file with commands, on mounts that only root can make. */
-@Tag("parallel")
+@Tag("packages")
 class SettingsAccessIT {
   private static final String SCRIPT =
       """

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the status page in Chromium. The assertions are in {@code status-page/test}. */
+@Tag("status")
 class StatusPageChaosIT {
   private static final String RUN = Needs.home().resolve("status-page/run").toString();
   private static final String MARKUP = "'<img src=x onerror=alert(1)>'";

@@ -2,26 +2,23 @@ package dev.starling.chaos.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.KeepLogs;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerSettings;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A speaker without a majority asks the segment for so many IPs that its steps are slow. */
 @Tag("long")
-@ExtendWith(RaisedPriority.class)
+@Tag("scale")
+@Tag("alone")
 class PartedSpeakerIT {
   private static final int IPS = 10_000;
 
@@ -43,13 +40,8 @@ class PartedSpeakerIT {
       lab.speaker(lab.plan().firstOwner()).signal(Posix.SIGCONT);
       Patience.pause(IPS / 2 + 5_000);
 
-      try {
-        assertThat(Watch.since(lab, cut).views().get(parted)).contains(List.of(parted));
-        assertThat(announced.movedSince(cut, Plan.macOf(lab.plan().firstOwner()))).isZero();
-      } catch (AssertionError e) {
-        KeepLogs.copy(lab, Path.of("target", "chaos", getClass().getSimpleName()), e);
-        throw e;
-      }
+      assertThat(Watch.since(lab, cut).views().get(parted)).contains(List.of(parted));
+      assertThat(announced.movedSince(cut, Plan.macOf(lab.plan().firstOwner()))).isZero();
     }
   }
 }

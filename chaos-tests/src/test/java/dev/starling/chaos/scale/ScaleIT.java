@@ -2,10 +2,10 @@ package dev.starling.chaos.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.Deadlines;
 import dev.starling.chaos.Keys;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.measure.Distribution;
 import dev.starling.chaos.measure.Millis;
 import java.time.Duration;
@@ -13,12 +13,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Many speakers, and a thousand service IPs: the bounds are three times the goals. */
-@ExtendWith(RaisedPriority.class)
+@Tag("scale")
+@Tag("speed")
 class ScaleIT {
-  private static final double FIRST_FRAME_MILLIS = 3 * 250;
   private static final double ANSWER_RATIO = 3 * 3;
   private static final double ALL_ANNOUNCED_MILLIS = 3 * 150;
 
@@ -35,11 +34,15 @@ class ScaleIT {
       Millis millis = crowd.powerOff();
 
       assertThat(quiet.suspicions()).as("%s", quiet).isZero();
-      assertThat(millis.firstFrame()).as("%s", millis).isNotNull().isLessThan(FIRST_FRAME_MILLIS);
+      assertThat(millis.firstFrame())
+          .as("%s", millis)
+          .isNotNull()
+          .isLessThan(Deadlines.WITHOUT_GRACE_MILLIS);
     }
   }
 
   @Test
+  @Tag("long")
   void anAnswerTakesHardlyLongerThanTheKernels() {
     Answers answers = Answers.measure(LabSetup.of(3, Needs.lab()), 100);
 

@@ -3,17 +3,16 @@ package dev.starling.chaos.soak;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A machine that boots faster than its switch port: found by a soak, after a power-off. */
-@ExtendWith(RaisedPriority.class)
+@Tag("endurance")
 class LateCableIT {
   private static final Duration START_LIMIT = Duration.ofSeconds(20);
 

@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import java.time.Duration;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Half a minute of {@code bin/soak}; the seed is in every message, and -Dseed=N repeats it. */
-@ExtendWith(RaisedPriority.class)
+@Tag("endurance")
 class SoakIT {
   private static final long SEED = 20_261_130;
 

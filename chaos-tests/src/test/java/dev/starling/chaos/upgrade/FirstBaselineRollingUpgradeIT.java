@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The same with the first baseline, which negotiates no capability. */
 @Tag("long")
+@Tag("upgrade")
 class FirstBaselineRollingUpgradeIT extends RollingUpgradeIT {
   @Override
   Baseline baseline() {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.starling.chaos.Bounds;
 import dev.starling.chaos.ChaosCase;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
@@ -22,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Baseline and current speakers in a group that has more peers than observers. */
-@Tag("upgrade")
 @Tag("long")
+@Tag("upgrade")
 class MixedRingIT extends ChaosCase {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -115,7 +114,7 @@ class MixedRingIT extends ChaosCase {
   private void cutTheOwnersPower() {
     Watch cut = cutPower(owner);
     Steadiness.await(lab, Steadiness.Expected.of(others(owner)));
-    cut.oneOwner().clientEndsAt(heir).takenOverWithin(owner, 2 * Bounds.SILENCE_MILLIS);
+    cut.oneOwner().clientEndsAt(heir).takenOverWithoutGrace(owner);
     lab.network().heal();
   }
 }

@@ -9,7 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("upgrade")
-@Tag("parallel")
 class PublicTypesIT {
   @Test
   void theNewestBaselinesPublicTypesStayBinaryAndSourceCompatible() throws Exception {

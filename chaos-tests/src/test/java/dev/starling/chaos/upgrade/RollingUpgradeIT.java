@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.starling.chaos.Bounds;
 import dev.starling.chaos.ChaosCase;
+import dev.starling.chaos.Deadlines;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steadiness;
@@ -35,16 +35,11 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("upgrade")
 class RollingUpgradeIT extends ChaosCase {
-  /** A drain is make-before-break, so both nodes answer briefly; the bound of any restart. */
-  private static final long HANDOVER_MILLIS = 2 * Bounds.HANDOVER_MILLIS;
-
-  /** Covers the four timeouts that speakers wait on a CPU-starved machine. */
-  private static final double TAKEOVER_MILLIS = 2 * Bounds.SILENCE_MILLIS;
 
   /** How long a probe or its reply may be on the way. */
   private static final long IN_FLIGHT_NANOS = 100_000_000L;
 
-  private static final Duration TCP_LIMIT = Duration.ofSeconds(5);
+  private static final Duration TCP_LIMIT = Duration.ofSeconds(20);
 
   private final List<TcpServer> servers = new ArrayList<>();
   private final List<Outage> outages = new ArrayList<>();
@@ -87,7 +82,7 @@ class RollingUpgradeIT extends ChaosCase {
     roll(Build.current());
     roll(baseline);
 
-    all.overlapAtMost(HANDOVER_MILLIS);
+    all.briefOverlap();
     assertNoProbeLostOutsideOutages(all.nanos());
   }
 
@@ -150,7 +145,7 @@ class RollingUpgradeIT extends ChaosCase {
     Watch step = finishStep(nodes);
     assertRuns(node, build);
     if (node.equals(owner)) {
-      step.overlapAtMost(HANDOVER_MILLIS);
+      step.briefOverlap();
     } else {
       step.oneOwner().onlyFrom(owner);
     }
@@ -159,7 +154,7 @@ class RollingUpgradeIT extends ChaosCase {
   private void cutTheOwnersPower() {
     Watch cut = cutPower(owner);
     finishStep(others(owner)).oneOwner();
-    cut.takenOverWithin(owner, TAKEOVER_MILLIS);
+    cut.takenOverWithoutGrace(owner);
     for (String ip : lab.plan().serviceIps()) {
       Probe first =
           lab.prober().log(ip).since(cut.nanos()).stream()
@@ -168,13 +163,13 @@ class RollingUpgradeIT extends ChaosCase {
               .orElseThrow();
       assertThat(Millis.between(cut.nanos(), first.sentNanos()))
           .as("ms until %s was served again", ip)
-          .isLessThan(TAKEOVER_MILLIS);
+          .isLessThan(Deadlines.WITHOUT_GRACE_MILLIS);
       outages.add(new Outage(ip, cut.nanos(), first.sentNanos()));
     }
 
     lab.network().heal();
     speaker(owner).startAgain();
-    finishStep(nodes).overlapAtMost(HANDOVER_MILLIS);
+    finishStep(nodes).briefOverlap();
   }
 
   /** Waits until the members agree and serve; returns all that was seen since the last step. */

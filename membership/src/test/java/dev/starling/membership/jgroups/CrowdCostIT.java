@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
  * members in clusters of five, so that both put the same load on the one JVM that runs them.
  */
 @Tag("long")
+@Tag("scale")
+@Tag("speed")
 final class CrowdCostIT {
   private static final int FEW = 5;
   private static final int MANY = Integer.getInteger("members", 80);

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
  * starve one another on two processors, but each with its own sockets, keys and threads.
  */
 @Tag("long")
+@Tag("scale")
+@Tag("speed")
 final class CrowdIT {
   private static final int RUNS = 5;
 

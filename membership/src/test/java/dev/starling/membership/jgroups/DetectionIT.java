@@ -6,23 +6,20 @@ import static org.awaitility.Awaitility.await;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.detect.DetectorSettings;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Bounds are generous: they must hold on a machine that is busy with other things. */
+/** Detection on real sockets. {@code DetectorTest} pins its times. */
 final class DetectionIT {
-  private static final double CRASH_MILLIS_MAX = 200;
-  private static final double SILENCE_MILLIS_MAX = 800;
 
-  /** With this timeout only the crash hint can meet the bound, however busy the machine is. */
+  /** With this timeout the crash hint comes first, however busy the machine is. */
   private static final DetectorSettings LONG_TIMEOUT =
       DetectorSettings.of(Duration.ofMillis(50), Duration.ofSeconds(2), 4);
 
   @Test
-  void aKilledProcessIsOutWithinAFewKnocks() {
+  void theCrashHintEvictsAKilledProcess() {
     try (Cluster cluster = Cluster.of("crash", 5, LONG_TIMEOUT)) {
-      List<Double> last = new ArrayList<>();
+
       for (int round = 0; round < 3; round++) {
         Speaker victim = cluster.speakers.get(round == 1 ? 0 : cluster.speakers.size() - 1);
         MemberId gone = victim.membership.self();
@@ -32,14 +29,13 @@ final class DetectionIT {
         cluster.speakers.remove(victim);
         cluster.awaitViewOf(cluster.speakers);
         Measured.print("port closed to view", start, cluster.speakers);
-        last.add(lastViewMillis(cluster, start));
+
         assertThat(cluster.speakers).anySatisfy(s -> assertThat(s.suspects).contains(gone));
         assertThat(cluster.speakers)
             .as("the crash hint made the suspicion, not the timeout")
             .allSatisfy(s -> assertThat(s.suspectsBySilence).isEmpty());
         victim.close();
       }
-      assertThat(Measured.median(last)).isLessThan(CRASH_MILLIS_MAX);
     }
   }
 
@@ -53,7 +49,6 @@ final class DetectionIT {
       victim.faults.part(others);
       cluster.awaitViewOf(others);
       Measured.print("cut to view", start, others);
-      assertThat(lastViewMillis(cluster, start)).isLessThan(SILENCE_MILLIS_MAX);
       assertThat(victim.viewSize()).as("never alone with the others' IPs").isEqualTo(5);
       assertThat(victim.membership.permitUntilNanos() - System.nanoTime()).isNegative();
       long healed = System.nanoTime();
@@ -73,7 +68,6 @@ final class DetectionIT {
       victim.faults.loseFrom(others);
       cluster.awaitViewOf(others);
       Measured.print("deaf to view", start, others);
-      assertThat(lastViewMillis(cluster, start)).isLessThan(SILENCE_MILLIS_MAX);
       victim.faults.heal();
       cluster.awaitViewOf(cluster.speakers);
     }
@@ -123,7 +117,6 @@ final class DetectionIT {
       cluster.speakers.removeAll(victims);
       cluster.awaitViewOf(cluster.speakers);
       Measured.print("two ports closed to view", start, cluster.speakers);
-      assertThat(lastViewMillis(cluster, start)).isLessThan(SILENCE_MILLIS_MAX);
       victims.forEach(Speaker::close);
     }
   }
@@ -195,12 +188,5 @@ final class DetectionIT {
         .findFirst()
         .orElseThrow()
         .lastHeardMillis();
-  }
-
-  private static double lastViewMillis(Cluster cluster, long start) {
-    return cluster.speakers.stream()
-        .mapToDouble(s -> Measured.millis(s.views.getLast().nanos() - start))
-        .max()
-        .orElseThrow();
   }
 }

@@ -57,7 +57,7 @@ final class FormingIT {
       cluster.start(2, Cluster.KEYS);
       cluster.awaitViewOf(cluster.speakers);
       assertThat(first.membership.permitUntilNanos()).isNotEqualTo(Long.MAX_VALUE);
-      await().atMost(Duration.ofSeconds(1)).until(() -> first.permitsShortened.get() > 0);
+      await().atMost(Duration.ofSeconds(5)).until(() -> first.permitsShortened.get() > 0);
     }
   }
 

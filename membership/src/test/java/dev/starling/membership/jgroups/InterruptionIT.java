@@ -24,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * must get views of their own within a bound, and one view after the cut has healed. Heartbeats and
  * hellos are not counted.
  */
+@Tag("hosts")
 final class InterruptionIT {
   /** The join's deadline and one attempt, or a failed merge and an eviction; twice for load. */
   private static final Duration BOUND = Duration.ofSeconds(7);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drives real FRR daemons, and checks what BIRD receives. {@link Peers} has both sides. */
-@Tag("parallel")
+@Tag("bgp")
 class FrrAdapterIT {
   @ParameterizedTest
   @ValueSource(strings = {"8", "10"})

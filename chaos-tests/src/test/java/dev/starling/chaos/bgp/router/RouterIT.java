@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the lab's instruments without Starling: the nodes announce with BIRD. */
 @Tag("long")
+@Tag("bgp")
 class RouterIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final List<String> IPS = List.of("198.51.100.1", "2001:db8::1");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** The whole benchmark with small numbers. */
 @Tag("long")
+@Tag("scale")
 class AssignBenchIT {
   @Test
   void everyRowIsMeasuredForBothProducts() throws IOException {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.ControlPlaneSetup;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.lab.MetalLb;
@@ -28,17 +27,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Gives the same random histories to MetalLB's controller and to Starling's allocator, each on an
  * API server of its own. {@code -Dseed=N} replays one history of the long test.
  */
-@Tag("parallel")
+@Tag("migration")
+@Tag("kubernetes")
 class MetalLbDifferentialIT {
   private static final long SHORT_SEED = 1;
   private static final int SHORT_STEPS = 80;
@@ -54,8 +52,6 @@ class MetalLbDifferentialIT {
 
   private final List<AutoCloseable> opened = new CopyOnWriteArrayList<>();
   private final List<Throwable> errors = new CopyOnWriteArrayList<>();
-  private @Nullable ControlPlane metalLbPlane;
-  @RegisterExtension final KubeEvidence evidence = new KubeEvidence(() -> metalLbPlane);
 
   @AfterEach
   void close() throws Exception {
@@ -109,7 +105,7 @@ class MetalLbDifferentialIT {
     KubeTools tools = KubeNeeds.assumeMetalLb();
     var starting = CompletableFuture.supplyAsync(() -> startPlane(tools));
     ControlPlane theirs = startPlane(tools);
-    metalLbPlane = theirs;
+
     ControlPlane ours = starting.join();
     startMetalLb(theirs, managedClass);
     startStarling(ours, managedClass);

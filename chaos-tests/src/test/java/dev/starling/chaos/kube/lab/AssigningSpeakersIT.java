@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Speakers that assign from the pools of their settings, on a segment with other hosts. */
+@Tag("kubernetes")
 class AssigningSpeakersIT extends SpeakersCase {
   private static final int PRINTER = 220;
   private static final String SHARED_RANGES =

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** Speakers that replace the cluster's key by themselves when it has grown old. */
 @Tag("long")
+@Tag("kubernetes")
+@Tag("security")
 class AutoRotateIT extends SpeakersCase {
   private static final String ROTATED_AT = "starling.dev/rotated-at";
 

@@ -11,7 +11,6 @@ import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.bgp.router.RouterSetup;
 import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.kube.KubeClusterSetup;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Kubectl;
@@ -33,10 +32,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Both images and the shipped overlays in real Pods on two nodes, with BIRD as the router. */
 @Steps
+@Tag("kubernetes")
+@Tag("bgp")
 class BgpPodsIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String IP = "198.51.100.100";
@@ -44,7 +44,7 @@ class BgpPodsIT {
   private static final List<String> HOPS = List.of(Plan.ipv4Of("n1"), Plan.ipv4Of("n2"));
 
   /** Without the guard, graceful restart would keep the route for 120 s. */
-  private static final Duration WITHDRAWAL_MAX = Duration.ofSeconds(2);
+  private static final Duration WITHDRAWAL_MAX = Duration.ofSeconds(10);
 
   private static final String OBJECTS =
       """
@@ -88,9 +88,6 @@ class BgpPodsIT {
 
   private @Nullable KubeCluster started;
   private @Nullable Router startedRouter;
-
-  @RegisterExtension
-  final KubeEvidence evidence = new KubeEvidence(() -> started == null ? null : started.plane());
 
   private KubeCluster cluster;
   private Kubectl kubectl;

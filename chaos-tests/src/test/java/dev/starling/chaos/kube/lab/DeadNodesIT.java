@@ -6,7 +6,6 @@ import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steps;
 import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.Images;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.Outcome;
 import dev.starling.chaos.kube.SpeakerImage;
@@ -25,13 +24,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Marking on real kubelets, with the README's install and Kubernetes' default of 50 s. The power
  * cut is last: it is final.
  */
 @Steps
+@Tag("kubernetes")
 class DeadNodesIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String ACCOUNT =
@@ -60,10 +59,6 @@ class DeadNodesIT {
           + serviceOfDb("false");
 
   private @Nullable KubeLab started;
-
-  @RegisterExtension
-  final KubeEvidence evidence =
-      new KubeEvidence(() -> started == null ? null : started.cluster().plane());
 
   private KubeLab lab;
   private DeadNodeLab marking;

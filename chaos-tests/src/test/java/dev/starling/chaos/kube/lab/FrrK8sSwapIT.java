@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Test;
 
 /** The steps of {@code docs/guides/frr-k8s.md}, with the real MetalLB, frr-k8s, FRR and BIRD. */
 @Tag("long")
+@Tag("migration")
+@Tag("bgp")
 class FrrK8sSwapIT extends SwapCase {
   private static final List<String> ALL = List.of("n1", "n2", "n3");
   private static final String SECOND_IP = "198.51.100.2";

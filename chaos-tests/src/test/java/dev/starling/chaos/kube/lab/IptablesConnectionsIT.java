@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.kube.KubeClusterSetup;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.SpeakerImage;
 import dev.starling.chaos.netns.Command;
@@ -21,18 +20,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The defaults of the component {@code connections}, with kube-proxy in mode iptables. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kubernetes")
+@Tag("connections")
 class IptablesConnectionsIT {
   private @Nullable KubeLab started;
-
-  @RegisterExtension
-  final KubeEvidence evidence =
-      new KubeEvidence(() -> started == null ? null : started.cluster().plane());
 
   private KubeLab lab;
 

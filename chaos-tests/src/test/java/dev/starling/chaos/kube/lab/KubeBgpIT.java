@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real speakers and FRR announce to BIRD what MetalLB's own CRDs say. n3 has a node peer. */
-@Tag("parallel")
+@Tag("kubernetes")
+@Tag("bgp")
 class KubeBgpIT extends SpeakersCase {
   private static final String NAMESPACE = Installation.NAMESPACE;
   private static final List<String> ALL = List.of("n1", "n2", "n3");

@@ -2,7 +2,6 @@ package dev.starling.chaos.kube.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.Bounds;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.measure.Millis;
@@ -20,14 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The key in the Secret is replaced, at the worst moments. */
 @Tag("long")
+@Tag("kubernetes")
+@Tag("security")
 class KubeKeysIT extends SpeakersCase {
   private static final Duration BACK_LIMIT = Duration.ofSeconds(60);
 
   /** Beyond the time for which a speaker that starts waits for the others. */
   private static final long APART_MILLIS = 8_000;
-
-  /** From kubectl's start until all hold a new key; three times what was measured. */
-  private static final double ROTATION_LIMIT_MILLIS = 2_000;
 
   @Test
   void theKeyIsTakenFromTheSecretWhereTheFileStaysOld() {
@@ -39,7 +37,6 @@ class KubeKeysIT extends SpeakersCase {
       awaitKey(LIMIT, old);
       double millis = Millis.between(since, System.nanoTime());
       tell("all hold the new key after %.0f ms, kubectl's own time in it", millis);
-      assertThat(millis).isLessThan(ROTATION_LIMIT_MILLIS);
     }
     watch.noViewChange().nothingLost();
 
@@ -81,7 +78,7 @@ class KubeKeysIT extends SpeakersCase {
     awaitKey(LIMIT, old);
     Steadiness.await(lab);
 
-    watch.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().clientEndsAt(owner);
+    watch.briefOverlap().nothingLost().clientEndsAt(owner);
     assertThat(watch.views().get(heir))
         .as("the views of the restart, and no others")
         .extracting(List::size)
@@ -107,7 +104,7 @@ class KubeKeysIT extends SpeakersCase {
     lab.network().heal();
     awaitKey(BACK_LIMIT, old);
     Steadiness.await(lab);
-    watch.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().clientEndsAt(owner);
+    watch.briefOverlap().nothingLost().clientEndsAt(owner);
   }
 
   /** Writes a key into the Secret, waits until all but one hold it, and returns its id. */

@@ -41,6 +41,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("scale")
+@Tag("kubernetes")
+@Tag("speed")
 class KubeScaleIT extends SpeakersCase {
   private static final int SERVICES = 500;
   private static final int MANY_SERVICES = 2_000;

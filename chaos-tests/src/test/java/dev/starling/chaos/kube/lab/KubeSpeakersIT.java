@@ -2,7 +2,6 @@ package dev.starling.chaos.kube.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.Bounds;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.Watch;
@@ -29,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Speakers fed by an API server that is well, dead or frozen. */
+@Tag("kubernetes")
 class KubeSpeakersIT extends SpeakersCase {
   private static final Duration BACK_LIMIT = Duration.ofSeconds(60);
   private static final long AWAY_MILLIS = 3_000;
@@ -38,8 +38,6 @@ class KubeSpeakersIT extends SpeakersCase {
 
   /** Three times the goal. */
   private static final double ASSIGNED_LIMIT_MILLIS = 300;
-
-  private static final double KILL_LIMIT_MILLIS = 240;
 
   private static final String POLICY = "starling.dev/policy";
 
@@ -104,13 +102,9 @@ class KubeSpeakersIT extends SpeakersCase {
 
     assertThat(moved).as("somebody took over").isTrue();
     tell("%s, API server %s: first frame %s ms", fault, api, firstFrames(watch));
-    watch.takenOverWithin(
-        owner,
-        switch (fault) {
-          case KILL -> KILL_LIMIT_MILLIS;
-          case FREEZE -> Bounds.FROZEN_MILLIS;
-          case CUT, MUTE -> Bounds.SILENCE_MILLIS;
-        });
+    if (fault != Fault.FREEZE) {
+      watch.takenOverWithoutGrace(owner);
+    }
     if (fault == Fault.KILL) {
       watch.suspectedByCrashHint(owner);
     }
@@ -122,12 +116,12 @@ class KubeSpeakersIT extends SpeakersCase {
     Watch away = Watch.start(lab);
     cluster.annotate("node", owner, DRAIN + "=true");
     awaitOwnerAmong(without(owner));
-    away.overlapAtMost(Bounds.CHANGE_MILLIS).nothingLost().noViewChange().clientEndsAt(heir);
+    away.briefOverlap().nothingLost().noViewChange().clientEndsAt(heir);
 
     Watch back = Watch.start(lab);
     cluster.annotate("node", owner, DRAIN + "-");
     Steadiness.await(lab);
-    back.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().noViewChange().clientEndsAt(owner);
+    back.briefOverlap().nothingLost().noViewChange().clientEndsAt(owner);
   }
 
   @Test
@@ -137,11 +131,7 @@ class KubeSpeakersIT extends SpeakersCase {
     restart(List.of(owner), Posix.SIGTERM);
     Steadiness.await(lab);
 
-    watch
-        .overlapAtMost(Bounds.HANDOVER_MILLIS)
-        .nothingLost()
-        .takenOverWithin(owner, Bounds.SILENCE_MILLIS)
-        .clientEndsAt(owner);
+    watch.briefOverlap().nothingLost().takenOverWithoutGrace(owner).clientEndsAt(owner);
   }
 
   /** The heir is alone with the client, and with the API server. */
@@ -150,11 +140,11 @@ class KubeSpeakersIT extends SpeakersCase {
     Watch split = Watch.since(lab, lab.network().rule(Network.island(without(heir))));
     Steadiness.await(lab, Expected.of(List.of(heir)));
     Steadiness.await(lab, Expected.of(without(heir)).withoutClient());
-    split.oneOwner().takenOverWithin(owner, Bounds.LAST_ONE_MILLIS).clientEndsAt(heir);
+    split.oneOwner().takenOverWithoutGrace(owner).clientEndsAt(heir);
 
     Watch healed = Watch.since(lab, lab.network().heal());
     Steadiness.await(lab);
-    healed.overlapAtMost(Bounds.HEAL_MILLIS).clientEndsAt(owner);
+    healed.briefOverlap().clientEndsAt(owner);
   }
 
   /** The same split: the annotation of the Service alone keeps the heir silent. */
@@ -167,7 +157,7 @@ class KubeSpeakersIT extends SpeakersCase {
     Watch split = Watch.since(lab, lab.network().rule(Network.island(without(heir))));
     awaitPages(List.of(heir), "\"silence\":\"NO_MAJORITY\"");
     Steadiness.await(lab, Expected.of(without(heir)).withoutClient());
-    Patience.pause((long) Bounds.LAST_ONE_MILLIS);
+    Patience.pause(1_500);
     assertThat(split.answeredBy(heir)).isEmpty();
     assertThat(split.claims()).extracting(WireFrame::mac).doesNotContain(Plan.macOf(heir));
 
@@ -247,7 +237,7 @@ class KubeSpeakersIT extends SpeakersCase {
     plane.apiServer().start();
     plane.awaitReady();
     Steadiness.await(lab);
-    watch.overlapAtMost(Bounds.HANDOVER_MILLIS).nothingLost().clientEndsAt(owner);
+    watch.briefOverlap().nothingLost().clientEndsAt(owner);
   }
 
   /** As after a power cut of the whole site, where the control plane is the last to come back. */
@@ -310,17 +300,19 @@ class KubeSpeakersIT extends SpeakersCase {
   }
 
   @Test
-  void aServiceThatGetsItsIpsIsAnnouncedAtOnce() throws IOException {
-    assignRepeatedly(5);
+  void aServiceThatGetsItsIpsIsAnnounced() throws IOException {
+    assertThat(assignRepeatedly(2)).isPositive();
   }
 
   @Test
   @Tag("long")
+  @Tag("speed")
   void aServiceThatGetsItsIpsTwentyTimesIsAnnouncedAtOnce() throws IOException {
-    assignRepeatedly(20);
+    assertThat(assignRepeatedly(20)).isLessThan(ASSIGNED_LIMIT_MILLIS);
   }
 
-  private void assignRepeatedly(int times) throws IOException {
+  /** Returns the median of the times to the first announcement, in ms. */
+  private double assignRepeatedly(int times) throws IOException {
     List<Double> all = new ArrayList<>();
     try (ApiProxy proxy = ApiProxy.start(plane)) {
       for (int i = 0; i < times; i++) {
@@ -340,7 +332,7 @@ class KubeSpeakersIT extends SpeakersCase {
         "Service gets its IP to first frame: median %.1f ms, most %.1f",
         median, all.stream().max(Double::compare).orElseThrow());
 
-    assertThat(median).isLessThan(ASSIGNED_LIMIT_MILLIS);
+    return median;
   }
 
   /** When all know of it, each of them watches again, and has had whatever there was. */

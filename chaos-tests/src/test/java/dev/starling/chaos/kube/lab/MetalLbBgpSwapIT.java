@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
  * The swap of {@code docs/guides/bgp-kubernetes.md} and the way back, with MetalLB's native BGP.
  */
 @Tag("long")
+@Tag("migration")
+@Tag("bgp")
 class MetalLbBgpSwapIT extends SwapCase {
   private static final long SIDE_BY_SIDE_MILLIS = 4_000;
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
  * What MetalLB's own end-to-end tests of its layer 2 mode expect of its speaker ({@code e2etest} in
  * its repository: l2.go, interface_selector.go, node_selector.go, service_selector.go), row by row.
  */
-@Tag("parallel")
+@Tag("migration")
+@Tag("kubernetes")
 class MetalLbRowsIT extends SpeakersCase {
   private static final String EXCLUDE = "node.kubernetes.io/exclude-from-external-load-balancers";
 

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
  * interface_selector.go, speaker_failover.go; and service_controller_test.go).
  */
 @Tag("long")
+@Tag("migration")
+@Tag("kubernetes")
 class MetalLbServiceRowsIT extends SpeakersCase {
   private static final int SECOND_OBSERVER = 239;
 

@@ -2,7 +2,6 @@ package dev.starling.chaos.kube.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.Bounds;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Watch;
 import dev.starling.chaos.attack.Ledger;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * Both stages of {@code docs/guides/metallb.md} and the way back, with MetalLB's own controller and
  * speakers, and a real garbage collector. The test does the work of the kubelets.
  */
+@Tag("migration")
 class MetalLbSwapIT extends SwapCase {
   private static final Duration END_LIMIT = Duration.ofSeconds(8);
   private static final int SECOND_OBSERVER = 239;
@@ -327,7 +327,7 @@ class MetalLbSwapIT extends SwapCase {
         LIMIT,
         () -> lab.plan().serviceIps().stream().allMatch(ip -> hasMoved(watch, ip)),
         () -> Steadiness.describe(lab));
-    watch.takenOverWithin(owner, Bounds.SILENCE_MILLIS);
+    watch.takenOverWithoutGrace(owner);
     lab.network().heal();
     Steadiness.await(lab);
   }

@@ -9,11 +9,9 @@ import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Processes;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.ControlPlaneSetup;
 import dev.starling.chaos.kube.Helm;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.Outcome;
@@ -41,8 +39,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -50,17 +46,13 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * Runs migrate as a user who may only read, and then real speakers with the chart's rendering of
  * its values. The other load balancer is only its objects: none of its programs runs.
  */
-@Tag("parallel")
-@ExtendWith(RaisedPriority.class)
+@Tag("migration")
 class MigrateIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String EXAMPLES = "cli/src/test/resources/dev/starling/speaker/migrate/";
   private static final Pattern ROW =
       Pattern.compile("(?m)^(\\w+/\\S+) +(?:\\S+ -> )?(\\S+) +(\\w+) +(.*)$");
-
-  @RegisterExtension
-  final KubeEvidence evidence = new KubeEvidence(() -> this.plane, () -> this.lab);
 
   private Lab lab;
   private ControlPlane plane;

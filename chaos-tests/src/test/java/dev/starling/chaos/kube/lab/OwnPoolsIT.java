@@ -2,7 +2,6 @@ package dev.starling.chaos.kube.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chaos.Bounds;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.Watch;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that has nothing of MetalLB, with every input of a Node that is a matter of choice. */
+@Tag("kubernetes")
 class OwnPoolsIT extends SpeakersCase {
   @Override
   void definePools() {
@@ -34,7 +34,7 @@ class OwnPoolsIT extends SpeakersCase {
 
     Watch watch = Watch.since(lab, lab.network().onSwitch(Network.cut(owner)));
     Steadiness.await(lab, Expected.of(without(owner)));
-    watch.oneOwner().takenOverWithin(owner, Bounds.SILENCE_MILLIS);
+    watch.oneOwner().takenOverWithoutGrace(owner);
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.kube.Helm;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.SpeakerImage;
 import dev.starling.chaos.observe.RequestClient;
@@ -14,20 +13,18 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** With the README's install on real kubelets, an operator's ordinary work fails no request. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kubernetes")
+@Tag("connections")
 class PlannedWorkIT {
   private @Nullable PlannedWork started;
-
-  @RegisterExtension
-  final KubeEvidence evidence =
-      new KubeEvidence(() -> started == null ? null : started.cluster().plane());
 
   private PlannedWork lab;
 

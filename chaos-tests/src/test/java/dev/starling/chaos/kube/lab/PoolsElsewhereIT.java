@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Speakers with only the chart's rights, whose pools are in another namespace. */
 @Tag("long")
+@Tag("kubernetes")
 class PoolsElsewhereIT extends SpeakersCase {
   @Override
   void definePools() throws IOException {

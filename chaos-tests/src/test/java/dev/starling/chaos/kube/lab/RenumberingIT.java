@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node loses its address. The test does what its kubelet would. */
 @Tag("long")
+@Tag("kubernetes")
 class RenumberingIT extends SpeakersCase {
   /** The watches die with the address, which shows after their 75 s of silence. */
   private static final Duration NOTICE_LIMIT = Duration.ofMinutes(3);

@@ -3,12 +3,10 @@ package dev.starling.chaos.kube.lab;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.Steadiness.Expected;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.ControlPlaneSetup;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.kube.MetalLbObjects;
@@ -30,8 +28,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests on a lab whose three speakers are plain processes, and read from a real API server on a
@@ -39,7 +35,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * is there: nodes, Pods and endpoints are objects that are made with kubectl.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(RaisedPriority.class)
 abstract class SpeakersCase {
   /** For what takes a moment of the API server and of the speakers. */
   static final Duration LIMIT = Duration.ofSeconds(20);
@@ -64,8 +59,6 @@ abstract class SpeakersCase {
   final List<Runnable> undo = new ArrayList<>();
 
   private @Nullable ControlPlane started;
-
-  @RegisterExtension final KubeEvidence evidence = new KubeEvidence(() -> started, () -> this.lab);
 
   /** The network with the speakers. */
   Lab lab;

@@ -3,11 +3,9 @@ package dev.starling.chaos.kube.lab;
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
 import dev.starling.chaos.Needs;
-import dev.starling.chaos.RaisedPriority;
 import dev.starling.chaos.Steadiness;
 import dev.starling.chaos.kube.ControlPlane;
 import dev.starling.chaos.kube.ControlPlaneSetup;
-import dev.starling.chaos.kube.KubeEvidence;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.KubeTools;
 import dev.starling.chaos.netns.Namespace;
@@ -20,17 +18,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A lab with MetalLB's controller and the Pods of both speakers, none of which runs yet. */
-@ExtendWith(RaisedPriority.class)
 abstract class SwapCase {
   static final Duration LIMIT = Duration.ofSeconds(40);
   private static final int CONTROL = 240;
 
   private @Nullable ControlPlane started;
-  @RegisterExtension final KubeEvidence evidence = new KubeEvidence(() -> started, () -> this.lab);
   Lab lab;
   Namespace control;
   ControlPlane plane;
