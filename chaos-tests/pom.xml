@@ -75,6 +75,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- A JVM has one lab at a time, and a shared lab ends only with its JVM. -->
+          <reuseForks>false</reuseForks>
           <systemPropertyVariables>
             <starling.home>${project.basedir}/..</starling.home>
             <logback.configurationFile>lab-logback.xml</logback.configurationFile>
@@ -83,42 +85,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The timed tests run one at a time. Those tagged parallel follow, two at a time. -->
-    <profile>
-      <id>system</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default</id>
-                <configuration>
-                  <groups>!parallel</groups>
-                </configuration>
-              </execution>
-              <execution>
-                <id>parallel</id>
-                <goals><goal>integration-test</goal><goal>verify</goal></goals>
-                <configuration>
-                  <groups>parallel</groups>
-                  <forkCount>2</forkCount>
-                  <!-- A lab's client may leave carriers of virtual threads in its namespace, where a
-                       later class's API client would find no server on loopback. -->
-                  <reuseForks>false</reuseForks>
-                  <argLine>${tests.jvm}</argLine>
-                  <!-- The slowest classes come early in this order. -->
-                  <runOrder>alphabetical</runOrder>
-                  <summaryFile>${project.build.directory}/failsafe-reports/parallel-summary.xml</summaryFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * times. Each case follows the remedy that the user is given.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("kubernetes")
 class RecoveryIT {
   private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/";
 

@@ -1,0 +1,93 @@
+# shellcheck shell=bash disable=SC2034,SC2154
+# Sourced by bin/test, whose options it reads: the steps of a run.
+tests_failed=
+
+has_option() { printf '%s\n' "${options[@]}" | grep -xE -- "$1" >/dev/null; }
+
+# Any option but a property of the tests may select modules, tests or goals.
+needs_maven() {
+  local plain='seeds?|histories|firstSeed|rounds|packages|update[A-Za-z]*'
+  printf '%s\n' "${options[@]}" |
+    grep -vxE -- "-D(($plain)=.*|skipFuzzSeeds|maven.test.failure.ignore)" >/dev/null
+}
+
+maven() { mvn --batch-mode --no-transfer-progress "$@" "${profiles[@]}" "${options[@]}"; }
+
+build() {
+  local goals=(package -DskipUnitTests -Daot.skip)
+  [[ $part != module ]] || goals=(test-compile -pl "$module" -am)
+  maven --threads 1C "${goals[@]}" "${write_test_classpath[@]}"
+}
+
+run_kinds() { # KIND ...
+  bin/lib/test-classes "$@" | awk -v module="${module:-}" 'module == "" || $2 == module' |
+    bin/lib/run-tests '!long' "${options[@]}"
+}
+
+adapter_tests() {
+  TRAIN_AOT_IF_STALE=1 bin/lib/train-aot
+  run_kinds adapters
+}
+
+system_tests() { bin/lib/test-classes system | bin/lib/system-tests '!long' "${options[@]}"; }
+
+family_tests() {
+  bin/lib/test-classes system adapters | grep -E ",(${family//,/|})," |
+    bin/lib/system-tests "${family//,/|}" "${options[@]}"
+}
+
+# The adapter tests mostly wait, and have a raised priority. So the simulations run beside them.
+adapter_tests_and_simulations() {
+  TRAIN_AOT_IF_STALE=1 bin/lib/train-aot
+  run_kinds adapters simulations
+}
+
+test_step() { step "$@" || tests_failed=yes; }
+
+run_steps() {
+  local unit=(unit)
+  # A search begins with the seeds.
+  [[ -n $fuzz ]] || has_option -DskipFuzzSeeds || unit+=(fuzz-seeds)
+  case $part in
+    module) test_step "Running the tests of $module" run_kinds unit ${simulate:+simulations} ;;
+    basic | quick | unit | all) test_step 'Running the unit tests' run_kinds "${unit[@]}" ;;
+  esac
+  [[ -z $fuzz ]] || test_step 'Fuzzing the parsers' bin/fuzz --built --seconds 5
+  case $part,$simulate in
+    basic,yes | all,yes)
+      test_step 'Running the simulations, the adapter tests and a lab' adapter_tests_and_simulations
+      ;;
+    basic, | all, | adapters,*) test_step 'Running the adapter tests and a lab' adapter_tests ;;
+    quick,yes | unit,yes | simulations,yes) test_step 'Running the simulations' run_kinds simulations ;;
+  esac
+  case $part in
+    all | system) test_step 'Running the system tests' system_tests ;;
+    family) test_step "Running the system tests of $family" family_tests ;;
+  esac
+}
+
+run_with_maven() {
+  local tests families first=(--threads 1C package -Daot.skip "${write_test_classpath[@]}")
+  [[ -n $simulate ]] || profiles+=(-Pno-simulations)
+  case $part in
+    module)
+      tests=$(find "$module/src/test/java" -name '*Test.java' ! -name '*FuzzTest.java' -printf '%P,')
+      maven --threads 1C test -pl "$module" -am "-Dtest=${tests%,}" -DskipFuzzSeeds \
+        -Dsurefire.failIfNoSpecifiedTests=false
+      ;;
+    quick) maven --threads 1C verify -DskipITs ;;
+    basic | unit | all) maven "${first[@]}" ;;
+    *) [[ -n $built ]] || build ;;
+  esac || return
+  [[ -z $fuzz ]] || bin/fuzz --seconds 5 || return
+  if [[ $part == all || $part == system ]]; then
+    mapfile -t families < <(bin/lib/test-classes --families | cut -d' ' -f1)
+    bin/lib/test-tools "${families[@]}" || return
+  fi
+  case $part in
+    simulations) maven test -Pbuilt,simulations -Dtests.jit=4 -Dmaven.resources.skip -Dexec.skip ;;
+    basic | adapters) maven verify -Pbuilt,basic ;;
+    system) maven verify -Pbuilt,system ;;
+    all) maven verify -Pbuilt ;;
+  esac
+}
