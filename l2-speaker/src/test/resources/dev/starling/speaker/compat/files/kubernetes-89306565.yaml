@@ -1,3 +1,8 @@
 # The settings for Kubernetes that 89306565 adds to kubernetes-e5bce61e.yaml.
 keyFile: /etc/starling-key/secretkey
-kubernetes: {externalIPs: true, cordonedLast: false, deadNodesAllServices: true, balance: true}
+kubernetes:
+  assign: true
+  externalIPs: true
+  cordonedLast: false
+  deadNodesAllServices: true
+  balance: true
