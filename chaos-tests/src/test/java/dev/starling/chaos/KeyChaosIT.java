@@ -3,15 +3,16 @@ package dev.starling.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.Steadiness.Expected;
+import dev.starling.chaos.history.judge.Round;
+import dev.starling.chaos.history.script.Kind;
+import dev.starling.chaos.history.stage.LabFaults;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.nodes.SpeakerFiles;
-import dev.starling.chaos.soak.Deed;
-import dev.starling.chaos.soak.Strike;
-import dev.starling.chaos.soak.Trouble;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,62 +123,62 @@ class KeyChaosIT extends ChaosCase {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"KILL", "SPLIT"})
-  void theKeyMayChangeBesideAFailure(Trouble failure) {
+  @EnumSource(names = {"CRASH", "SPLIT"})
+  void theKeyMayChangeBesideAFailure(Kind failure) {
     changeBeside(failure);
   }
 
   @ParameterizedTest
   @EnumSource(
       names = {
-        "POWER_OFF",
-        "LINK_DOWN",
+        "POWER",
+        "LINK",
         "MUTE",
         "DEAF",
         "DRAIN",
         "RELOADS",
         "PART",
         "DUPLICATES",
-        "FREEZE",
-        "CUT",
+        "STALL",
+        "CABLE",
         "LOSS",
-        "RESTART"
+        "STOP"
       })
   @Tag("long")
-  void theKeyMayChangeBesideAnyFailure(Trouble failure) {
+  void theKeyMayChangeBesideAnyFailure(Kind failure) {
     changeBeside(failure);
   }
 
   /** The owner is one of those that get the new key late. */
-  private void changeBeside(Trouble failure) {
-    Deed deed = new Deed(lab);
-    Strike strike = new Strike(failure, struckBy(failure), 0, FAILURE_MILLIS);
+  private void changeBeside(Kind failure) {
+    var faults = new LabFaults(lab.network(), lab.files(), lab::speaker);
     String next = SpeakerFiles.newKey();
     Watch watch = Watch.start(lab);
     keys.give(nodes.subList(0, 2), next);
-    deed.strike(strike);
+    LabFaults.Begun fault = faults.begin(failure, struckBy(failure));
     List<String> late = new ArrayList<>(nodes.subList(2, 5));
-    if (failure.endsProcess() || failure == Trouble.FREEZE) {
+    if (Set.of(Kind.CRASH, Kind.POWER, Kind.STOP, Kind.STALL).contains(failure)) {
       // It reads the file when it is back.
       late.remove(owner);
       lab.files().giveKeys(owner, List.of(next));
     }
     keys.give(late, next);
     switch (failure) {
-      case KILL, POWER_OFF, RESTART, FREEZE, CUT, LINK_DOWN, MUTE, DEAF, SPLIT -> {
-        Steadiness.await(lab, Expected.of(others(strike.nodes().toArray(String[]::new))));
+      case CRASH, POWER, STOP, STALL, CABLE, LINK, MUTE, DEAF, SPLIT -> {
+        Steadiness.await(lab, Expected.of(others(struckBy(failure).toArray(String[]::new))));
         watch.clientEndsAt(heir);
       }
       default -> Patience.pause(FAILURE_MILLIS);
     }
-    deed.undo(strike);
+    fault.undo().run();
     Steadiness.await(lab);
     keys.awaitOne();
 
-    (failure.togetherMillis() > 0 ? watch.briefOverlap() : watch.oneOwner()).clientEndsAt(owner);
+    (Round.overlapMillis(failure) > 0 ? watch.briefOverlap() : watch.oneOwner())
+        .clientEndsAt(owner);
   }
 
-  private List<String> struckBy(Trouble failure) {
+  private List<String> struckBy(Kind failure) {
     return switch (failure) {
       case SPLIT -> Injector.minority(lab.plan());
       case PART -> List.of(owner, heir);

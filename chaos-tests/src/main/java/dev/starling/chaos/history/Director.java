@@ -4,8 +4,7 @@ import dev.starling.chaos.history.judge.Episode;
 import dev.starling.chaos.history.judge.Sample;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Step;
-import dev.starling.chaos.history.stage.Faults;
-import dev.starling.chaos.history.stage.Stage;
+import dev.starling.chaos.history.stage.Cluster;
 import dev.starling.chaos.history.stage.Stopwatch;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Patience;
@@ -13,13 +12,12 @@ import dev.starling.chaos.netns.Plan;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
-/** Plays the steps of a history on a stage, at most two at a time, and records when they ran. */
+/** Plays the steps of a history on a cluster, at most two at a time, and records when they ran. */
 final class Director {
   private static final int FAULTS_AT_ONCE = 2;
   private static final Duration FAULT_LIMIT = Duration.ofSeconds(90);
@@ -27,17 +25,15 @@ final class Director {
   /** Without it two short faults of one target would add up to a long one. */
   private static final long RESPITE_MILLIS = 500;
 
-  private final Stage stage;
+  private final Cluster cluster;
   private final Stopwatch clock;
-  private final Faults faults;
   private final Set<String> busy = ConcurrentHashMap.newKeySet();
   private final List<Episode> episodes = new CopyOnWriteArrayList<>();
   private final List<RuntimeException> failures = new CopyOnWriteArrayList<>();
 
-  Director(Stage stage, Stopwatch clock) {
-    this.stage = stage;
+  Director(Cluster cluster, Stopwatch clock) {
+    this.cluster = cluster;
     this.clock = clock;
-    this.faults = new Faults(stage);
   }
 
   /** Returns when all faults are over. Throws if one could not be injected or undone. */
@@ -57,7 +53,8 @@ final class Director {
       }
       pauseSeconds = step.pauseSeconds();
     }
-    await(busy::isEmpty);
+    // No respite follows the last fault.
+    await(() -> busy.isEmpty() || episodes.size() == steps.size());
     if (!failures.isEmpty()) {
       throw new LabException("a fault failed", failures.getFirst());
     }
@@ -71,7 +68,7 @@ final class Director {
   private void inject(Step step, String target) {
     double from = clock.now();
     try {
-      faults.inject(step.kind(), target, duration(step.seconds()));
+      from = clock.at(cluster.inject(step.kind(), target, duration(step.seconds())));
     } catch (RuntimeException e) {
       failures.add(e);
     }
@@ -89,7 +86,7 @@ final class Director {
       return target;
     }
     String ip = Service.DB.ips().getFirst();
-    var seen = stage.observe(clock, List.of(), Map.of());
+    var seen = cluster.observe(clock, List.of());
     String primary =
         seen.requestsTo(ip).reversed().stream()
             .map(Sample::hosts)

@@ -11,17 +11,21 @@ import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.show.TextFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
-/** {@code bin/soak --histories} and {@code --script}; the script's help describes the options. */
+/** {@code bin/soak}: a soak, or histories; the script's help describes the options. */
 @Command(
     name = "bin/soak",
     sortOptions = false,
@@ -31,6 +35,15 @@ public final class HistoryCommand implements Callable<Integer> {
   private static final int HISTORIES_LIMIT = 1_000;
   private static final int JOBS_LIMIT = 16;
   private static final int SECONDS_LIMIT = 600;
+  private static final int MINUTES_LIMIT = 10_000;
+
+  @Spec private @Nullable CommandSpec spec;
+
+  @Option(names = "--minutes", paramLabel = "N")
+  private int minutes = 60;
+
+  @Option(names = "--nodes", paramLabel = "3..9")
+  private int nodes = 5;
 
   @Option(names = "--histories", paramLabel = "N")
   private int count;
@@ -66,7 +79,8 @@ public final class HistoryCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Path launcher = speaker == null ? home.resolve("bin/starling") : speaker.toAbsolutePath();
-    String mistake = mistake(launcher);
+    boolean soaks = !hasAny("--histories", "--script");
+    String mistake = soaks ? soakMistake() : mistake(launcher);
     if (mistake != null) {
       System.err.println(mistake + "; see bin/soak --help");
       return 2;
@@ -76,6 +90,9 @@ public final class HistoryCommand implements Callable<Integer> {
           "bin/soak --histories " + count + " --seed " + seed + " --seconds " + seconds);
     }
     Path folder = evidence == null ? home.resolve("target/soak") : evidence;
+    if (soaks) {
+      return soak(folder);
+    }
     try (Series series = new Series(home, launcher, folder, HistoryCommand::say)) {
       List<Outcome> outcomes = series.run(histories(), jobs);
       long passed = outcomes.stream().filter(Outcome::passed).count();
@@ -104,7 +121,39 @@ public final class HistoryCommand implements Callable<Integer> {
     return histories;
   }
 
+  private int soak(Path folder) {
+    say("bin/soak --minutes %s --nodes %s --seed %s".formatted(minutes, nodes, seed));
+    try {
+      Soak soak = new Soak(home, nodes, seed, folder, HistoryCommand::say);
+      SoakReport report = soak.run(Duration.ofMinutes(minutes));
+      if (json != null) {
+        TextFile.write(json, TextFile.json(report.tree()));
+      }
+      return report.passed() ? 0 : 1;
+    } catch (LabException e) {
+      System.err.println("bin/soak: " + e.getMessage());
+      return 1;
+    }
+  }
+
+  private boolean hasAny(String... options) {
+    var given = Objects.requireNonNull(spec).commandLine().getParseResult();
+    return Stream.of(options).anyMatch(given::hasMatchedOption);
+  }
+
+  private @Nullable String soakMistake() {
+    if (hasAny("--seconds", "--jobs", "--speaker")) {
+      return "--seconds, --jobs and --speaker need --histories or --script";
+    }
+    return nodes < 3 || nodes > 9 || minutes < 1 || minutes > MINUTES_LIMIT
+        ? "--nodes is from 3 to 9, and --minutes from 1 to " + MINUTES_LIMIT
+        : null;
+  }
+
   private @Nullable String mistake(Path launcher) {
+    if (hasAny("--minutes", "--nodes")) {
+      return "--minutes and --nodes do not go with --histories or --script";
+    }
     List<String> words = Stream.of(Scripted.values()).map(Scripted::word).toList();
     if (!scripts.stream().allMatch(name -> name.equals(ALL) || words.contains(name))) {
       return "--script is all or one of " + String.join(", ", words);

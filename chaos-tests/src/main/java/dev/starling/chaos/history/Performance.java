@@ -1,98 +1,49 @@
 package dev.starling.chaos.history;
 
-import dev.starling.chaos.history.judge.Calm;
-import dev.starling.chaos.history.judge.Episode;
+import dev.starling.chaos.history.judge.Excuse;
 import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.judge.Judge;
-import dev.starling.chaos.history.judge.Move;
 import dev.starling.chaos.history.judge.Observations;
 import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.Service;
-import dev.starling.chaos.history.stage.Stage;
+import dev.starling.chaos.history.stage.Cluster;
 import dev.starling.chaos.history.stage.Stopwatch;
 import dev.starling.chaos.netns.LabException;
-import dev.starling.chaos.netns.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** The course of one history: wait for calm, play the faults, wait for calm, and judge. */
 final class Performance {
-  private static final Duration START_LIMIT = Duration.ofSeconds(90);
-  private static final Duration HEAL_LIMIT = Duration.ofSeconds(25);
-  private static final long LOOK_MILLIS = 500;
-
-  /** Longer than a {@code failback} of 3 s and the delay of a rebalancing. */
-  private static final double QUIET_SECONDS = 4;
+  /** The outcome, and what it rests on. */
+  record Result(Outcome outcome, Observations seen, Map<Excuse, Integer> excuses) {}
 
   private final History history;
-  private final Stage stage;
+  private final Cluster cluster;
 
-  Performance(History history, Stage stage) {
+  Performance(History history, Cluster cluster) {
     this.history = history;
-    this.stage = stage;
+    this.cluster = cluster;
   }
 
-  Outcome run() {
+  Result run() {
     Stopwatch clock = new Stopwatch();
-    Director director = new Director(stage, clock);
+    Director director = new Director(cluster, clock);
     try {
-      awaitStart();
-      clock = new Stopwatch();
-      director = new Director(stage, clock);
-      stage.keepConnecting();
-      Patience.pause(LOOK_MILLIS);
+      clock = cluster.awaitStart();
+      director = new Director(cluster, clock);
       director.play(history.steps());
-      Observations seen = awaitHealing(clock, director.episodes());
-      return outcome(clock, seen, Judge.findings(seen), Optional.empty());
+      Observations seen = cluster.awaitHealing(clock, director.episodes());
+      Judge.Ruling ruling = Judge.rule(seen);
+      return new Result(
+          outcome(clock, seen, ruling.findings(), Optional.empty()), seen, ruling.excuses());
     } catch (LabException e) {
-      Observations seen = stage.observe(clock, director.episodes(), Map.of());
-      return outcome(clock, seen, List.of(), Optional.of(String.valueOf(e.getMessage())));
+      Observations seen = cluster.observe(clock, director.episodes());
+      Optional<String> error = Optional.of(String.valueOf(e.getMessage()));
+      return new Result(outcome(clock, seen, List.of(), error), seen, Map.of());
     }
-  }
-
-  /** The speakers start one after the other, so IPs still move when the first ones serve. */
-  private void awaitStart() {
-    Patience.await("warm speakers", START_LIMIT, stage::isWarm, () -> stage.verdicts().toString());
-    Stopwatch clock = new Stopwatch();
-    while (true) {
-      Observations seen = look(clock, List.of());
-      Optional<String> flaw = Calm.flaw(seen);
-      if (flaw.isEmpty() && seen.end() - lastMove(seen) >= QUIET_SECONDS) {
-        return;
-      }
-      if (seen.end() > START_LIMIT.toSeconds()) {
-        throw new LabException("no calm before the first fault: " + flaw.orElse("IPs keep moving"));
-      }
-    }
-  }
-
-  /** The first calm observations after a quiet time, or the last ones within the limit. */
-  private Observations awaitHealing(Stopwatch clock, List<Episode> episodes) {
-    Patience.pause(Math.round(QUIET_SECONDS * 1_000) - LOOK_MILLIS);
-    double deadline = clock.now() + HEAL_LIMIT.toSeconds();
-    Observations seen;
-    do {
-      seen = look(clock, episodes);
-    } while (Calm.flaw(seen).isPresent() && seen.end() < deadline);
-    return seen;
-  }
-
-  private Observations look(Stopwatch clock, List<Episode> episodes) {
-    Patience.pause(LOOK_MILLIS);
-    return stage.observe(clock, episodes, stage.verdicts());
-  }
-
-  private static double lastMove(Observations seen) {
-    return Service.allIps().stream()
-        .flatMap(ip -> Move.of(seen, ip).stream())
-        .mapToDouble(Move::at)
-        .max()
-        .orElse(0);
   }
 
   private Outcome outcome(
@@ -115,7 +66,7 @@ final class Performance {
   }
 
   private String settings() {
-    Path file = stage.files().configuration("n1");
+    Path file = cluster.files().configuration("n1");
     try {
       return Files.readString(file);
     } catch (IOException e) {

@@ -1,17 +1,21 @@
 package dev.starling.chaos.history;
 
+import dev.starling.chaos.history.judge.Excuse;
 import dev.starling.chaos.history.script.History;
 import dev.starling.chaos.history.script.Setup.Option;
 import dev.starling.chaos.history.stage.HostSettings;
 import dev.starling.chaos.history.stage.Stage;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Remains;
+import dev.starling.chaos.nodes.SpeakerFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +29,7 @@ public final class Series implements AutoCloseable {
   private final Path evidence;
   private final Consumer<String> say;
   private final Remains remains;
+  private final Map<Excuse, Integer> excuses = new ConcurrentHashMap<>();
 
   /**
    * Prepares a series.
@@ -32,7 +37,7 @@ public final class Series implements AutoCloseable {
    * @param home the project's folder
    * @param launcher the {@code bin/starling} of the build to judge
    * @param evidence gets a folder with the story and the logs of each history that has a finding
-   * @param say is told each result, and the story of each failed history
+   * @param say is told each result, the story of each failed history, and the excuses
    */
   public Series(Path home, Path launcher, Path evidence, Consumer<String> say) {
     this.launcher = launcher;
@@ -58,7 +63,9 @@ public final class Series implements AutoCloseable {
                       knowsBalance ? each : each.with(each.setup().without(Option.WEB_BALANCED)))
               .map(each -> CompletableFuture.supplyAsync(() -> run(each), pool))
               .toList();
-      return running.stream().map(CompletableFuture::join).toList();
+      List<Outcome> outcomes = running.stream().map(CompletableFuture::join).toList();
+      say.accept(Excuse.table(excuses));
+      return outcomes;
     }
   }
 
@@ -71,10 +78,12 @@ public final class Series implements AutoCloseable {
     Path folder = newFolder();
     try (Stage stage =
         new Stage(history.setup(), prefix + "-" + folder.getFileName(), folder, launcher)) {
-      Outcome outcome = new Performance(history, stage).run();
+      Performance.Result result = new Performance(history, stage).run();
+      result.excuses().forEach((excuse, count) -> excuses.merge(excuse, count, Integer::sum));
+      Outcome outcome = result.outcome();
       String report = outcome.summary();
       if (!outcome.passed() || !outcome.findings().isEmpty()) {
-        Path saved = save(outcome, stage);
+        Path saved = save(outcome, stage.files(), evidence.resolve("history-" + history.name()));
         report +=
             (outcome.passed() ? "" : "\n" + outcome.story()) + "  (story and logs: " + saved + ")";
       }
@@ -92,16 +101,14 @@ public final class Series implements AutoCloseable {
     }
   }
 
-  private Path save(Outcome outcome, Stage stage) {
-    Path folder = evidence.resolve("history-" + outcome.history().name());
+  /** Writes the story and the logs into {@code folder}, and returns it. */
+  static Path save(Outcome outcome, SpeakerFiles files, Path folder) {
     try {
       Files.createDirectories(folder);
       Files.writeString(folder.resolve("story"), outcome.summary() + "\n" + outcome.story());
       for (String host : outcome.history().setup().hosts()) {
         Files.copy(
-            stage.files().log(host),
-            folder.resolve(host + ".log"),
-            StandardCopyOption.REPLACE_EXISTING);
+            files.log(host), folder.resolve(host + ".log"), StandardCopyOption.REPLACE_EXISTING);
       }
       return folder;
     } catch (IOException e) {

@@ -37,6 +37,9 @@ class HistoryCommandTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "--nodes 2",
+        "--minutes 0",
+        "--jobs 2",
         "--histories 0",
         "--script none",
         "--histories 1 --jobs 0",

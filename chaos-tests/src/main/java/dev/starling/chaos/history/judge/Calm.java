@@ -17,6 +17,25 @@ public final class Calm {
 
   /** What is amiss in the newest observations; empty if the cluster is calm. */
   public static Optional<String> flaw(Observations seen) {
+    return flaw(seen, new Excuses(seen));
+  }
+
+  static Optional<String> flaw(Observations seen, Excuses excuses) {
+    var verdicts =
+        seen.verdicts().entrySet().stream().map(it -> it.getKey() + " says " + it.getValue());
+    return (seen.round().isPresent() ? silence(seen) : misplacement(seen, excuses))
+        .or(() -> verdicts.sorted().findFirst());
+  }
+
+  /** A round of a soak has waited for the expected owner. A deaf observer would miss a second. */
+  private static Optional<String> silence(Observations seen) {
+    return seen.ips().stream()
+        .filter(ip -> seen.repliesFor(ip).stream().allMatch(each -> each.hosts().isEmpty()))
+        .map(ip -> "the observer had no answer for " + ip)
+        .findFirst();
+  }
+
+  private static Optional<String> misplacement(Observations seen, Excuses excuses) {
     for (String ip : Service.allIps()) {
       Set<String> named = newest(seen.repliesFor(ip));
       boolean balanced = seen.setup().isBalanced(Service.of(ip));
@@ -36,24 +55,22 @@ public final class Calm {
     if (!promoted.equals(owner)) {
       return Optional.of("%s are promoted, and %s serves the database".formatted(promoted, owner));
     }
-    if (mustBeOnPreferred(seen) && !web.contains(seen.setup().prefer().getFirst())) {
+    if (lacksFailback(seen.setup(), web, excuses)) {
       return Optional.of(
           "web is on %s, and not on the preferred %s"
               .formatted(web, seen.setup().prefer().getFirst()));
     }
-    return seen.verdicts().entrySet().stream()
-        .map(verdict -> verdict.getKey() + " says " + verdict.getValue())
-        .sorted()
-        .findFirst();
+    return Optional.empty();
   }
 
   /** Damping delays the return to a host that has failed more than once. */
-  private static boolean mustBeOnPreferred(Observations seen) {
-    Setup setup = seen.setup();
+  private static boolean lacksFailback(Setup setup, Set<String> web, Excuses excuses) {
     return !setup.prefer().isEmpty()
         && setup.failsBack(Service.WEB)
-        && (setup.has(Option.NO_DAMPING)
-            || new Excuses(seen).failures(setup.prefer().getFirst()) <= 1);
+        && !web.contains(setup.prefer().getFirst())
+        && !excuses.grant(
+            Excuse.NO_FAILBACK_WHILE_DAMPED,
+            !setup.has(Option.NO_DAMPING) && excuses.failures(setup.prefer().getFirst()) > 1);
   }
 
   /** The hosts that the last requests have reached; empty if one of the requests has failed. */

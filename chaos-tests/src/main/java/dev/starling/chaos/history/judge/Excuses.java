@@ -4,8 +4,10 @@ import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup;
 import dev.starling.chaos.history.script.Step;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -28,16 +30,39 @@ final class Excuses {
   private static final Set<Kind> ENDED =
       EnumSet.of(Kind.POWER, Kind.STOP, Kind.CRASH, Kind.RESTART);
   private static final Set<Kind> UNHEARD =
-      EnumSet.of(Kind.CABLE, Kind.PORT, Kind.STALL, Kind.DATAGRAMS);
+      EnumSet.of(
+          Kind.CABLE,
+          Kind.PORT,
+          Kind.STALL,
+          Kind.DATAGRAMS,
+          Kind.LINK,
+          Kind.MUTE,
+          Kind.DEAF,
+          Kind.SPLIT);
 
   private final Setup setup;
   private final List<String> hosts;
   private final List<Episode> episodes;
+  private final boolean restartGrace;
+  private final Map<Excuse, Integer> counts = new EnumMap<>(Excuse.class);
 
   Excuses(Observations seen) {
     this.setup = seen.setup();
     this.hosts = setup.hosts();
     this.episodes = seen.episodes();
+    this.restartGrace = seen.round().isEmpty();
+  }
+
+  /** Returns {@code applies}, and counts the excuse if it does. */
+  boolean grant(Excuse excuse, boolean applies) {
+    if (applies) {
+      counts.merge(excuse, 1, Integer::sum);
+    }
+    return applies;
+  }
+
+  Map<Excuse, Integer> counts() {
+    return Map.copyOf(counts);
   }
 
   /** Whether the host's speaker ran and was in touch with the others all that time. */
@@ -71,7 +96,10 @@ final class Excuses {
 
   /** Whether a fault of the host itself, at some time in the span, may cost it the service. */
   boolean mayLose(String host, Service service, double from, double to) {
-    return of(host, from, to).anyMatch(each -> costs(each, service));
+    // A split cuts off the hosts of both sides.
+    return episodes.stream()
+        .filter(each -> each.touches(from, to) && (each.strikes(host) || each.kind() == Kind.SPLIT))
+        .anyMatch(each -> costs(each, service));
   }
 
   /** Whether some host may have lost an IP until then, or the list of IPs has changed. */
@@ -94,8 +122,7 @@ final class Excuses {
     return episodes.stream()
         .filter(
             each ->
-                each.kind() == Kind.SHARED
-                    || (each.host().equals(host) && each.kind() != Kind.FIREWALL))
+                each.kind() == Kind.SHARED || (each.strikes(host) && each.kind() != Kind.FIREWALL))
         .count();
   }
 
@@ -111,15 +138,18 @@ final class Excuses {
 
   private boolean costs(Episode episode, Service service) {
     return switch (episode.kind()) {
-      case POWER, CABLE, PORT, STOP -> true;
+      case POWER, CABLE, PORT, STOP, LINK, MUTE, DEAF, SPLIT, LOSS -> true;
+      // A third host relays, unless it has a fault of its own.
+      case PART -> episodes.size() > 1;
       case DRAIN, WEB, DB -> unfits(episode.kind(), service);
       // In a pair neither side is a majority, and the owner still answers on the segment.
       case DATAGRAMS -> hosts.size() > 2;
       case STALL -> episode.seconds() >= STALL_SECONDS || allOthersHad(ENDED, episode);
-      case CRASH -> episode.seconds() >= RESTART_SECONDS || allOthersHad(ENDED, episode);
+      case CRASH ->
+          !restartGrace || episode.seconds() >= RESTART_SECONDS || allOthersHad(ENDED, episode);
       // Speakers that restart together store the owners in a file.
       case RESTART -> episode.seconds() >= RESTART_SECONDS || allOthersHad(FORGOT, episode);
-      case FIREWALL, SWITCH, ROUTER, SHARED, EDIT, KEYS -> false;
+      case FIREWALL, SWITCH, ROUTER, SHARED, EDIT, KEYS, RELOADS, DUPLICATES -> false;
     };
   }
 
@@ -141,6 +171,6 @@ final class Excuses {
   }
 
   private Stream<Episode> of(String host, double from, double to) {
-    return episodes.stream().filter(each -> each.host().equals(host) && each.touches(from, to));
+    return episodes.stream().filter(each -> each.strikes(host) && each.touches(from, to));
   }
 }

@@ -4,20 +4,25 @@ import dev.starling.chaos.history.judge.Finding.Rule;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /** Applies all rules to a history that has ended. */
 public final class Judge {
   private Judge() {}
 
-  /** The findings, in the order of time. */
-  public static List<Finding> findings(Observations seen) {
+  /** The findings in the order of time, and how often each excuse prevented one. */
+  public record Ruling(List<Finding> findings, Map<Excuse, Integer> excuses) {}
+
+  /** Judges a history, or a round of a soak. */
+  public static Ruling rule(Observations seen) {
     Excuses excuses = new Excuses(seen);
     List<Finding> found = new ArrayList<>(PrimaryRules.check(seen, excuses));
     found.addAll(MoveRules.check(seen, excuses));
     found.addAll(ClientRules.check(seen, excuses));
-    Calm.flaw(seen).ifPresent(flaw -> found.add(new Finding(Rule.NOT_HEALED, seen.end(), flaw)));
+    Calm.flaw(seen, excuses)
+        .ifPresent(flaw -> found.add(new Finding(Rule.NOT_HEALED, seen.end(), flaw)));
     seen.crashes().forEach(crash -> found.add(new Finding(Rule.CRASH, seen.end(), crash)));
     found.sort(Comparator.comparingDouble(Finding::at));
-    return found;
+    return new Ruling(found, excuses.counts());
   }
 }

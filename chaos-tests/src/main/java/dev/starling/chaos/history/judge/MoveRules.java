@@ -25,7 +25,7 @@ final class MoveRules {
   static List<Finding> check(Observations seen, Excuses excuses) {
     MoveRules rules = new MoveRules(seen, excuses);
     List<Finding> found = new ArrayList<>();
-    for (String ip : Service.allIps()) {
+    for (String ip : seen.ips()) {
       List<Move> moves = Move.of(seen, ip);
       for (int i = 0; i < moves.size(); i++) {
         Move move = moves.get(i);
@@ -39,12 +39,18 @@ final class MoveRules {
   }
 
   private boolean hasCause(Move move, List<Move> earlier) {
-    Service service = Service.of(move.ip());
+    Service service = seen.serviceOf(move.ip());
     double since = move.lastServed() - Excuses.REACTION_SECONDS;
     double until = move.at() + REQUEST_SECONDS;
-    return excuses.mayLose(move.from(), service, since, until)
-        || (!earlier.isEmpty() && endsPartition(move, earlier.getLast()))
-        || (seen.setup().failsBack(service) && isFailback(move, earlier));
+    boolean failsBack = seen.setup().failsBack(service);
+    boolean uneven = seen.setup().has(Option.EVEN_SPREAD) && excuses.mayBeUneven(move.at());
+    return excuses.grant(
+            Excuse.MOVE_AFTER_A_FAULT, excuses.mayLose(move.from(), service, since, until))
+        || excuses.grant(Excuse.MOVE_AS_A_FAILBACK, failsBack && isFailback(move, earlier))
+        || excuses.grant(
+            Excuse.MOVE_AS_A_PARTITION_HEALS,
+            !earlier.isEmpty() && endsPartition(move, earlier.getLast()))
+        || excuses.grant(Excuse.MOVE_FOR_AN_EVEN_SPREAD, failsBack && uneven);
   }
 
   /** The host that was cut off has not yet heard of its successor. */
@@ -56,14 +62,12 @@ final class MoveRules {
 
   /** Damping may delay a return by any time, so only its direction is judged. */
   private boolean isFailback(Move move, List<Move> earlier) {
-    if (seen.setup().has(Option.EVEN_SPREAD) && excuses.mayBeUneven(move.at())) {
-      return true;
-    }
     if (earlier.isEmpty()) {
       return false;
     }
     String home = earlier.getFirst().from();
     return !move.from().equals(home)
-        && (move.to().equals(home) || excuses.wasAway(move.to(), Service.of(move.ip()), move.at()));
+        && (move.to().equals(home)
+            || excuses.wasAway(move.to(), seen.serviceOf(move.ip()), move.at()));
   }
 }

@@ -20,9 +20,13 @@ final class PrimaryRules {
   static List<Finding> check(Observations seen, Excuses excuses) {
     List<Finding> found = new ArrayList<>(needlessPromotions(seen, excuses));
     for (Spell two : Spell.of(promoted(seen), hosts -> hosts.size() > 1)) {
-      if (two.hasPart(
-          TWO_PRIMARIES_SECONDS,
-          (from, to) -> two.hosts().stream().allMatch(host -> excuses.isPresent(host, from, to)))) {
+      boolean inTouch =
+          two.hasPart(
+              TWO_PRIMARIES_SECONDS,
+              (from, to) ->
+                  two.hosts().stream().allMatch(host -> excuses.isPresent(host, from, to)));
+      if (!excuses.grant(Excuse.TWO_PRIMARIES_BRIEFLY, two.seconds() < TWO_PRIMARIES_SECONDS)
+          && !excuses.grant(Excuse.TWO_PRIMARIES_OUT_OF_TOUCH, !inTouch)) {
         String text = "%s were promoted %s".formatted(new TreeSet<>(two.hosts()), two.span());
         found.add(new Finding(Rule.TWO_PRIMARIES, two.from(), text));
       }
@@ -59,7 +63,9 @@ final class PrimaryRules {
           && primary != null
           && !primary.equals(run.host())
           && run.at() >= 0
-          && !excuses.mayLose(primary, Service.DB, fitSince(seen, primary, run.at()), run.at())) {
+          && !excuses.grant(
+              Excuse.PROMOTION_AFTER_A_FAULT,
+              excuses.mayLose(primary, Service.DB, fitSince(seen, primary, run.at()), run.at()))) {
         String text = "%s was promoted, although %s was fit".formatted(run.host(), primary);
         found.add(new Finding(Rule.NEEDLESS_PROMOTION, run.at(), text));
       }

@@ -58,6 +58,10 @@ record Spell(double from, double to, Set<String> hosts) {
     return false;
   }
 
+  double seconds() {
+    return to - from;
+  }
+
   /** When it was, for a sentence. */
   String span() {
     return "from " + Seconds.text(from) + " to " + Seconds.text(to) + " s";

@@ -82,7 +82,7 @@ final class Clients implements AutoCloseable {
     streams.forEach(StreamClient::close);
   }
 
-  private static Sample sample(double at, Optional<Probe.Answer> answer) {
+  static Sample sample(double at, Optional<Probe.Answer> answer) {
     return new Sample(at, answer.map(it -> Set.of(it.node())).orElse(Set.of()));
   }
 

@@ -27,7 +27,6 @@ import java.util.stream.Stream;
 /** One host: its applications, and its speaker with the environment of the packaged unit. */
 final class Host implements AutoCloseable {
   private static final ObjectMapper MAPPER = new ObjectMapper();
-  private static final Duration EXIT_LIMIT = Duration.ofSeconds(20);
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(45);
   private static final Duration UNDRAIN_LIMIT = Duration.ofSeconds(20);
 
@@ -69,15 +68,8 @@ final class Host implements AutoCloseable {
     servers.values().forEach(TcpServer::restart);
   }
 
-  /** Sends the signal, and waits for the speaker's end. */
-  void endSpeaker(int signal) {
-    speaker.end(signal);
-    speaker.awaitEnd(EXIT_LIMIT);
-  }
-
-  /** Starts the speaker again, and waits until it has settled. One that never does is not calm. */
-  void startSpeaker() {
-    speaker.startAgain();
+  /** Waits until a new speaker has settled. One that never does is not calm. */
+  void awaitSettled() {
     Patience.within(
         SETTLE_LIMIT,
         () -> {

@@ -1,11 +1,16 @@
 package dev.starling.chaos.history.stage;
 
+import dev.starling.chaos.history.judge.Calm;
 import dev.starling.chaos.history.judge.Episode;
+import dev.starling.chaos.history.judge.Move;
 import dev.starling.chaos.history.judge.Observations;
 import dev.starling.chaos.history.judge.Sample;
+import dev.starling.chaos.history.script.Kind;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Setup;
+import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Network;
+import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
 import dev.starling.chaos.nodes.SpeakerFiles;
 import dev.starling.chaos.observe.Asker;
@@ -18,12 +23,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** A switch, a router, hosts with speakers, a client and an observer of ARP and NDP. */
-public final class Stage implements AutoCloseable {
+public final class Stage implements Cluster, AutoCloseable {
   static final String ROUTER = "router";
 
   private static final int ROUTER_NUMBER = 254;
@@ -32,7 +38,15 @@ public final class Stage implements AutoCloseable {
   /** A speaker that resumes answers old questions, which no client waits for. */
   private static final long REPLY_LIMIT_NANOS = 200_000_000L;
 
+  private static final Duration START_LIMIT = Duration.ofSeconds(90);
+  private static final Duration HEAL_LIMIT = Duration.ofSeconds(25);
+  private static final long LOOK_MILLIS = 500;
+
+  /** Longer than a {@code failback} of 3 s and the delay of a rebalancing. */
+  private static final double QUIET_SECONDS = 4;
+
   private final Setup setup;
+  private final Faults faults;
   private final Network network;
   private final CommandLog commands;
   private final SpeakerFiles files;
@@ -58,6 +72,7 @@ public final class Stage implements AutoCloseable {
         new SpeakerFiles(
             folder, plan, HostSettings.of(setup, commands.command(), /* extraIp= */ false));
     this.network = Network.build(prefix, plan);
+    this.faults = new Faults(this);
     closers.push(network::remove);
     try {
       network.attach(ROUTER, ROUTER_NUMBER);
@@ -82,25 +97,74 @@ public final class Stage implements AutoCloseable {
   /**
    * Whether every speaker has finished the work that follows its start. Throws if one has ended.
    */
-  public boolean isWarm() {
+  private boolean isWarm() {
     hosts.values().forEach(host -> host.speaker().checkAlive());
     return hosts.values().stream().allMatch(host -> host.speaker().hasWarmedUp());
   }
 
-  /** Starts the long connections. */
-  public void keepConnecting() {
-    clients.keepConnecting(setup.isBalanced(Service.WEB) ? setup.hostCount() : 1);
+  /** The speakers start one after the other, so IPs still move when the first ones serve. */
+  @Override
+  public Stopwatch awaitStart() {
+    Patience.await("warm speakers", START_LIMIT, this::isWarm, () -> verdicts().toString());
+    Stopwatch clock = new Stopwatch();
+    while (true) {
+      Observations seen = look(clock, List.of());
+      Optional<String> flaw = Calm.flaw(seen);
+      if (flaw.isEmpty() && seen.end() - lastMove(seen) >= QUIET_SECONDS) {
+        Stopwatch started = new Stopwatch();
+        clients.keepConnecting(setup.isBalanced(Service.WEB) ? setup.hostCount() : 1);
+        Patience.pause(LOOK_MILLIS);
+        return started;
+      }
+      if (seen.end() > START_LIMIT.toSeconds()) {
+        throw new LabException("no calm before the first fault: " + flaw.orElse("IPs keep moving"));
+      }
+    }
+  }
+
+  /** The first calm observations after a quiet time, or the last ones within the limit. */
+  @Override
+  public Observations awaitHealing(Stopwatch clock, List<Episode> episodes) {
+    Patience.pause(Math.round(QUIET_SECONDS * 1_000) - LOOK_MILLIS);
+    double deadline = clock.now() + HEAL_LIMIT.toSeconds();
+    Observations seen;
+    do {
+      seen = look(clock, episodes);
+    } while (Calm.flaw(seen).isPresent() && seen.end() < deadline);
+    return seen;
+  }
+
+  private Observations look(Stopwatch clock, List<Episode> episodes) {
+    Patience.pause(LOOK_MILLIS);
+    return observe(clock, episodes, verdicts());
+  }
+
+  private static double lastMove(Observations seen) {
+    return Service.allIps().stream()
+        .flatMap(ip -> Move.of(seen, ip).stream())
+        .mapToDouble(Move::at)
+        .max()
+        .orElse(0);
+  }
+
+  @Override
+  public long inject(Kind kind, String target, Duration time) {
+    return faults.inject(kind, target, time);
   }
 
   /** Asks every host for its verdict; returns those that are not healthy. */
-  public Map<String, String> verdicts() {
+  private Map<String, String> verdicts() {
     Map<String, String> verdicts = new TreeMap<>();
     hosts.forEach((name, host) -> host.complaint().ifPresent(text -> verdicts.put(name, text)));
     return verdicts;
   }
 
-  /** What has been seen since the moment 0 of {@code clock}, and all commands. */
-  public Observations observe(
+  @Override
+  public Observations observe(Stopwatch clock, List<Episode> episodes) {
+    return observe(clock, episodes, Map.of());
+  }
+
+  private Observations observe(
       Stopwatch clock, List<Episode> episodes, Map<String, String> verdicts) {
     long complete = System.nanoTime() - REPLY_LIMIT_NANOS;
     Map<String, List<Sample>> replies =
@@ -121,10 +185,11 @@ public final class Stage implements AutoCloseable {
         clients.breaks(clock),
         verdicts,
         hosts.values().stream().flatMap(host -> host.crash().stream()).toList(),
-        clock.now());
+        clock.now(),
+        Optional.empty());
   }
 
-  /** The speakers' settings, keys and logs. */
+  @Override
   public SpeakerFiles files() {
     return files;
   }

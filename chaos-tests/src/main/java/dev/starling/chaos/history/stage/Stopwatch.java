@@ -14,7 +14,7 @@ public final class Stopwatch {
   }
 
   /** The moment that {@link System#nanoTime} gave. */
-  double at(long otherNanos) {
+  public double at(long otherNanos) {
     return (otherNanos - nanos) / 1e9;
   }
 

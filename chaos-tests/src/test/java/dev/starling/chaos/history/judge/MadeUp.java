@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -24,6 +25,7 @@ final class MadeUp {
   private final List<Break> breaks = new ArrayList<>();
   private final Map<String, String> verdicts = new TreeMap<>();
   private final List<String> crashes = new ArrayList<>();
+  private Optional<Round> round = Optional.empty();
 
   MadeUp(Setup setup) {
     this.setup = setup;
@@ -112,15 +114,24 @@ final class MadeUp {
     return this;
   }
 
+  MadeUp round(double steady, double coreWaitMillis) {
+    round = Optional.of(new Round(steady, List.of(), 0, coreWaitMillis));
+    return this;
+  }
+
+  Map<Excuse, Integer> excuses() {
+    return Judge.rule(seen()).excuses();
+  }
+
   Observations seen() {
     commands.sort(Comparator.comparingDouble(CommandRun::at));
     return new Observations(
-        setup, episodes, requests, replies, commands, breaks, verdicts, crashes, SECONDS);
+        setup, episodes, requests, replies, commands, breaks, verdicts, crashes, SECONDS, round);
   }
 
   /** The rules that the judge finds broken, each once. */
   List<Rule> broken() {
-    return Judge.findings(seen()).stream().map(Finding::rule).distinct().sorted().toList();
+    return Judge.rule(seen()).findings().stream().map(Finding::rule).distinct().sorted().toList();
   }
 
   private static void change(

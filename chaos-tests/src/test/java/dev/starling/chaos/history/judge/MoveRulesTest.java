@@ -23,7 +23,7 @@ class MoveRulesTest {
 
     even.move(Service.DNS, 10.4, "n2").move(Service.DNS, 11, "n1");
 
-    assertThat(Judge.findings(even.seen()))
+    assertThat(Judge.rule(even.seen()).findings())
         .hasSize(Service.DNS.ips().size())
         .allMatch(each -> each.rule() == Rule.NEEDLESS_MOVE && each.at() < 11);
   }

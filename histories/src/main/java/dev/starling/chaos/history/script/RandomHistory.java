@@ -72,7 +72,7 @@ public final class RandomHistory {
   }
 
   private List<Step> steps(Setup setup, int seconds) {
-    List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
+    List<Kind> kinds = new ArrayList<>(Kind.ofHistories());
     if (!setup.has(Option.SHARED_CHECK)) {
       kinds.remove(Kind.SHARED);
     }

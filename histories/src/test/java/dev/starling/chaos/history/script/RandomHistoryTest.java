@@ -25,7 +25,7 @@ class RandomHistoryTest {
   @Test
   void everyFaultAndEveryOptionOccurs() {
     assertThat(many.stream().flatMap(each -> each.steps().stream()).map(Step::kind))
-        .contains(Kind.values());
+        .containsAll(Kind.ofHistories());
     long fresh = RandomHistory.freshSeed();
     Stream<History> three =
         LongStream.range(fresh, fresh + 3).mapToObj(seed -> RandomHistory.of(seed, 40));

@@ -1,4 +1,4 @@
-package dev.starling.chaos.soak;
+package dev.starling.chaos.history;
 
 import dev.starling.chaos.measure.Distribution;
 import java.util.ArrayList;

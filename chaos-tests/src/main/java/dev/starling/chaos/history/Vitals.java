@@ -1,5 +1,6 @@
-package dev.starling.chaos.soak;
+package dev.starling.chaos.history;
 
+import dev.starling.chaos.Lab;
 import dev.starling.chaos.nodes.Speaker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,8 +22,12 @@ import java.util.stream.Stream;
  */
 public record Vitals(
     long nanos, String node, long process, long residentKib, int threads, int files, int sockets) {
-  /** Looks at the present life of {@code speaker}; empty if it is gone. */
-  static Optional<Vitals> of(Speaker speaker) {
+  /** Looks at each speaker of the lab that runs. */
+  static List<Vitals> of(Lab lab) {
+    return lab.plan().nodes().stream().flatMap(node -> of(lab.speaker(node)).stream()).toList();
+  }
+
+  private static Optional<Vitals> of(Speaker speaker) {
     long process = speaker.processId();
     Path folder = Path.of("/proc", Long.toString(process));
     try (Stream<Path> open = Files.list(folder.resolve("fd"))) {

@@ -1,4 +1,4 @@
-package dev.starling.chaos.soak;
+package dev.starling.chaos.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.starling.chaos.soak;
+package dev.starling.chaos.history.stage;
 
 import dev.starling.chaos.Lab;
 import java.io.IOException;
@@ -20,26 +20,25 @@ final class CoreWait {
   private record Count(long waitedNanos, long times) {}
 
   private final Lab lab;
-  private SortedMap<String, Count> last;
+  private final SortedMap<String, Count> first;
 
   CoreWait(Lab lab) {
     this.lab = lab;
-    this.last = look();
+    this.first = look();
   }
 
-  /** The mean wait since the last call in ms, of the threads that were there at both ends. */
+  /** The mean wait since its creation in ms, of the threads that were there at both ends. */
   double meanMillis() {
     SortedMap<String, Count> now = look();
     long waited = 0;
     long times = 0;
     for (var each : now.entrySet()) {
-      Count before = last.get(each.getKey());
+      Count before = first.get(each.getKey());
       if (before != null) {
         waited += each.getValue().waitedNanos() - before.waitedNanos();
         times += each.getValue().times() - before.times();
       }
     }
-    last = now;
     return times == 0 ? 0 : waited / 1e6 / times;
   }
 

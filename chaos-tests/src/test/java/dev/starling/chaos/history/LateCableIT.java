@@ -1,4 +1,4 @@
-package dev.starling.chaos.soak;
+package dev.starling.chaos.history;
 
 import dev.starling.chaos.Lab;
 import dev.starling.chaos.LabSetup;
