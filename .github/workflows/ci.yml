@@ -10,12 +10,12 @@ permissions:
 env:
   # The weekly run has the long parts instead.
   LONG: ${{ github.event_name == 'schedule' && '--long' || '' }}
-  # FRR 10 comes from Debian, and the runners have Ubuntu (docs/reference/image.md).
+  # Optional: other servers than Debian's own for FRR 10 and the guest kernels.
   DEBIAN_MIRROR: ${{ vars.DEBIAN_MIRROR }}
   DEBIAN_SECURITY_MIRROR: ${{ vars.DEBIAN_SECURITY_MIRROR }}
 jobs:
   parts:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 5
     outputs:
       names: ${{ steps.list.outputs.names }}
@@ -24,7 +24,7 @@ jobs:
       - id: list
         shell: bash
         run: |
-          names=$(.ci/run $LONG --list | jq --null-input --raw-input -c '[inputs | split(" ")[0]]')
+          names=$(.ci/run ${LONG:+"$LONG"} --list | jq --null-input --raw-input -c '[inputs | split(" ")[0]]')
           echo "names=$names" >>"$GITHUB_OUTPUT"
   test:
     needs: parts
@@ -32,7 +32,7 @@ jobs:
       fail-fast: false
       matrix:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     # This runner has no micromamba, so Go builds Kubernetes and MetalLB: 15 minutes or more without
     # the cache.
     timeout-minutes: 75
@@ -65,7 +65,7 @@ jobs:
         if: env.SYSTEM_TESTS == 'true'
         with:
           path: ~/.cache/starling
-          key: starling-${{ runner.arch }}-${{ matrix.part }}${{ env.LONG }}-${{ hashFiles('bin/lib/baseline', 'bin/lib/frr-*', 'chaos-tests/**', '!chaos-tests/src/**', '!chaos-tests/target/**') }}
+          key: starling-${{ runner.arch }}-${{ matrix.part }}${{ env.LONG }}-${{ hashFiles('bin/lib/baseline', 'bin/lib/debian.sh', 'bin/lib/frr-*', 'chaos-tests/**', '!chaos-tests/src/**', '!chaos-tests/target/**') }}
       # What the fuzz tests have learnt, so that each run goes on where the last one ended.
       - uses: actions/cache@v4
         if: matrix.part == 'fuzz'
@@ -75,19 +75,27 @@ jobs:
           restore-keys: fuzz-
       - if: env.SYSTEM_TESTS == 'true'
         run: chaos-tests/kube/build all metallb
-      # Namespaces and raw frames need root; -E hands the JDK's place over.
-      - run: sudo -E env "HOME=$HOME" .ci/run $LONG ${{ matrix.part }}
-      # The cache is saved without root.
-      - if: env.SYSTEM_TESTS == 'true'
-        run: sudo chown -R "$USER" ~/.cache/starling
+      # Namespaces and raw frames need root. sudo would take Go from the PATH, and Maven would use
+      # root's repository, which is not cached.
+      - run: >-
+          sudo -E env "HOME=$HOME" "PATH=$PATH" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository"
+          .ci/run ${LONG:+"$LONG"} ${{ matrix.part }}
+      # The caches and the logs are saved without root.
+      - if: always()
+        run: |
+          sudo mkdir -p ~/.cache/starling ~/.m2
+          sudo chown -R "$USER" ~/.cache/starling ~/.m2 .
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: chaos-${{ matrix.part }}
-          path: chaos-tests/target/chaos
+          path: |
+            chaos-tests/target/chaos
+            target/ci
+            target/logs
           if-no-files-found: ignore
   reproducible:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v4

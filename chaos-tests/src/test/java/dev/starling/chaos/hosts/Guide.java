@@ -32,7 +32,7 @@ final class Guide {
   Guide(String page, GuideLab lab) throws IOException {
     this.lab = lab;
     String text = Files.readString(Needs.home().resolve("docs/guides").resolve(page));
-    for (String section : text.split("\n## ", -1)) {
+    for (String section : lab.withOwnPostgresql(text).split("\n## ", -1)) {
       List<MatchResult> blocks = BLOCK.matcher(section).results().toList();
       if (!blocks.isEmpty()) {
         sections.put(section.lines().findFirst().orElseThrow(), blocks);

@@ -79,6 +79,14 @@ final class GuideLab implements AutoCloseable {
     return host;
   }
 
+  /**
+   * Puts the distribution's version of PostgreSQL in the place of Debian 12's, as a reader does.
+   */
+  String withOwnPostgresql(String text) {
+    String version = Shell.in(Path.of(servers)).run("ls -v usr/lib/postgresql | tail -n 1");
+    return text.replaceAll("(?<=postgresql/|cluster )15\\b", version);
+  }
+
   Network network() {
     return network;
   }

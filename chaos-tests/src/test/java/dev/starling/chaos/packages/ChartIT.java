@@ -354,7 +354,8 @@ final class ChartIT {
 
   private Outcome attempt(Helm helm, String values) throws IOException {
     Path file = Files.writeString(copy.resolve("values.yaml"), values);
-    return helm.template(List.of("--namespace=" + NAMESPACE, "--values=" + file));
+    return helm.template(
+        List.of("--namespace=" + NAMESPACE, "--kube-version=v1.30.0", "--values=" + file));
   }
 
   private List<JsonNode> render(Helm helm, String values) throws IOException {
