@@ -10,7 +10,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.chaos.netns.Network;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -29,7 +31,14 @@ class WorkedGuidesIT {
 
   @Test
   void theOtherResolverAnswersFromTheServiceIp() throws IOException {
-    try (var lab = new GuideLab(2)) {
+    // n1 stands for Ubuntu, where systemd-resolved listens on this address.
+    var stub = new InetSocketAddress("127.0.0.53", 53);
+    try (var lab = new GuideLab(2);
+        var _ = lab.network().node("n1").call(() -> new DatagramSocket(stub));
+        var _ =
+            lab.network()
+                .node("n1")
+                .call(() -> new ServerSocket(stub.getPort(), 1, stub.getAddress()))) {
       lab.boot();
       var guide = new Guide("resolvers.md", lab);
       guide.follow("Configure Unbound");
@@ -105,8 +114,9 @@ class WorkedGuidesIT {
     try (var lab = new GuideLab(3)) {
       lab.boot();
       // The package's installation creates and starts this cluster.
-      lab.on("n1").run("pg_createcluster 15 main --start -- --no-sync");
-      lab.on("n2").run("pg_createcluster 15 main --start -- --no-sync");
+      String create = lab.withOwnPostgresql("pg_createcluster 15 main --start -- --no-sync");
+      lab.on("n1").run(create);
+      lab.on("n2").run(create);
       var guide = new Guide("postgresql.md", lab);
       guide.follow("Prepare the hosts");
       guide.follow("Start the primary");
