@@ -30,92 +30,49 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bin/lab}: builds a lab, breaks things in it, and tells what the client noticed. */
-@Command(
-    name = "bin/lab",
-    sortOptions = false,
-    description = {
-      "Builds a small network on this machine, with a real speaker on each node and a client that"
-          + " asks both service IPs every 5 ms; then breaks things and tells how long the client"
-          + " had to wait.",
-      "Needs root (it asks for it) and leaves nothing behind."
-    },
-    footer = {
-      "",
-      "Also: bin/lab --down removes a lab that was kept, and whatever a killed one left.",
-      "Exit code: 0 all measured, 1 the lab failed or --hold, --stalls or --quota saw harm,"
-          + " 2 wrong options."
-    })
+@Command(name = "bin/lab")
 public final class LabCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int PAGES_MAX = 100;
 
-  @Option(
-      names = "--nodes",
-      defaultValue = "5",
-      paramLabel = "3..9",
-      description = "How many nodes (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--nodes", defaultValue = "5", paramLabel = "3..9")
   private int nodes;
 
-  @Option(
-      names = "--fault",
-      paramLabel = "FAULT",
-      description =
-          "What to do to the owner: kill, freeze, stall, cut, oneway, drain, split, restart, app,"
-              + " grace, firewall, switch or none (the control). Repeatable (default: all but grace).")
+  @Option(names = "--fault", paramLabel = "FAULT")
   private List<Fault> faults = new ArrayList<>();
 
-  @Option(
-      names = "--runs",
-      defaultValue = "1",
-      paramLabel = "N",
-      description = "How often each fault (default: ${DEFAULT-VALUE}); medians at the end.")
+  @Option(names = "--runs", defaultValue = "1", paramLabel = "N")
   private int runs;
 
-  @Option(
-      names = "--pages",
-      paramLabel = "N",
-      description = "Make the requests of N open status pages during the faults (default: 0).")
+  @Option(names = "--pages", paramLabel = "N")
   private int pages;
 
-  @Option(names = "--host-probe", description = "Run the speakers with detection.hostProbe.")
+  @Option(names = "--host-probe")
   private boolean hostProbe;
 
-  @Option(names = "--busy", description = "Run two busy loops for each core beside the speakers.")
+  @Option(names = "--busy")
   private boolean busy;
 
-  @Option(
-      names = "--hold",
-      paramLabel = "MINUTES",
-      description = "Break nothing for MINUTES, and count false failovers.")
+  @Option(names = "--hold", paramLabel = "MINUTES")
   private @Nullable Integer holdMinutes;
 
-  @Option(
-      names = "--stalls",
-      paramLabel = "N",
-      description = "Stop the owner's speaker N times for 0.1 to 2 s; count moves and resets.")
+  @Option(names = "--stalls", paramLabel = "N")
   private @Nullable Integer stalls;
 
-  @Option(
-      names = "--quota",
-      paramLabel = "MINUTES",
-      description = "Limit the owner's speaker to a tenth of a core; count moves and resets.")
+  @Option(names = "--quota", paramLabel = "MINUTES")
   private @Nullable Integer quotaMinutes;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write the figures to this file.")
+  @Option(names = "--json", paramLabel = "FILE")
   private @Nullable Path json;
 
-  @Option(names = "--keep", description = "Leave the cluster up and tell how to look around in it.")
+  @Option(names = "--keep")
   private boolean keep;
 
-  @Option(
-      names = "--speaker",
-      paramLabel = "PROGRAM",
-      description = "The speaker to measure (default: bin/starling of this folder).")
+  @Option(names = "--speaker", paramLabel = "PROGRAM")
   private @Nullable Path speaker;
 
   private final Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
@@ -125,10 +82,7 @@ public final class LabCommand implements Callable<Integer> {
 
   /** Runs the command; the exit code is the process's. */
   public static void main(String[] arguments) {
-    System.exit(
-        new CommandLine(new LabCommand())
-            .setCaseInsensitiveEnumValuesAllowed(true)
-            .execute(arguments));
+    System.exit(LabOptions.of(new LabCommand()).execute(arguments));
   }
 
   @Override

@@ -13,8 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class LabCommandTest {
-  private final CommandLine command =
-      new CommandLine(new LabCommand()).setCaseInsensitiveEnumValuesAllowed(true);
+  private final CommandLine command = LabOptions.of(new LabCommand());
 
   @Test
   void theLaunchersHelpNamesEveryOptionAndFault() throws IOException {

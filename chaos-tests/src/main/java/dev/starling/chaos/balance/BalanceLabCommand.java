@@ -1,10 +1,10 @@
 package dev.starling.chaos.balance;
 
+import dev.starling.chaos.LabOptions;
 import dev.starling.chaos.netns.LabException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -15,7 +15,7 @@ final class BalanceLabCommand implements Callable<Integer> {
   boolean selected;
 
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new BalanceLabCommand()).execute(arguments));
+    System.exit(LabOptions.of(new BalanceLabCommand()).execute(arguments));
   }
 
   @Override

@@ -1,10 +1,10 @@
 package dev.starling.chaos.bench;
 
+import dev.starling.chaos.LabOptions;
 import dev.starling.chaos.netns.LabException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,7 +17,7 @@ final class ConnectionsLabCommand implements Callable<Integer> {
   boolean selected;
 
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new ConnectionsLabCommand()).execute(arguments));
+    System.exit(LabOptions.of(new ConnectionsLabCommand()).execute(arguments));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.starling.chaos.bgp;
 
+import dev.starling.chaos.LabOptions;
 import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.bgp.router.Traffic;
 import dev.starling.chaos.netns.Command;
@@ -14,32 +15,25 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** {@code bin/lab --bgp}: three nodes announce to a router, and one of them fails in each way. */
-@CommandLine.Command(name = "bin/lab --bgp", sortOptions = false)
+@CommandLine.Command(name = "bin/lab --bgp")
 public final class BgpLabCommand implements Callable<Integer> {
   private static final int NODES = 3;
   private static final int INTERVAL_MILLIS = 10;
   private static final String VICTIM = "n1";
 
-  @Option(names = "--bgp", description = "Selects this lab.")
+  @Option(names = "--bgp")
   boolean selected;
 
-  @Option(
-      names = "--fault",
-      paramLabel = "FAULT",
-      description = "check, drain, stop, kill, freeze, bgpd or power. Repeatable (default: each).")
+  @Option(names = "--fault", paramLabel = "FAULT")
   private List<BgpFault> faults = new ArrayList<>();
 
-  @Option(
-      names = "--detection",
-      defaultValue = "bfd",
-      paramLabel = "bfd|fast|hold",
-      description = "How the router learns of a dead node (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--detection", defaultValue = "bfd", paramLabel = "bfd|fast|hold")
   private Detection detection = Detection.BFD;
 
-  @Option(names = "--runs", paramLabel = "N", description = "How often each fault (default: 1).")
+  @Option(names = "--runs", paramLabel = "N")
   private int runs = 1;
 
-  @Option(names = "--keep", description = "Leave the nodes and the router running.")
+  @Option(names = "--keep")
   private boolean keep;
 
   /** Runs the command. The exit code is 1 if the lab failed, and 2 for wrong options. */
@@ -48,7 +42,7 @@ public final class BgpLabCommand implements Callable<Integer> {
   }
 
   static CommandLine commandLine() {
-    return new CommandLine(new BgpLabCommand()).setCaseInsensitiveEnumValuesAllowed(true);
+    return LabOptions.of(new BgpLabCommand());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.starling.chaos.kube.lab;
 
+import dev.starling.chaos.LabOptions;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Posix;
@@ -14,52 +15,31 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bin/lab --kubernetes}: a whole cluster, a node without power, a new key, a rollout. */
-@Command(
-    name = "bin/lab --kubernetes",
-    sortOptions = false,
-    description = {
-      "Starts a real Kubernetes of three nodes on this machine, installs the speaker's image as a"
-          + " user does, and shows with a client that asks every 5 ms: a new Service answered, the"
-          + " power taken from its owner's node and given back, the key rotated, and every speaker"
-          + " replaced.",
-      "Needs root (it asks for it) and leaves nothing behind."
-    },
-    footer = {"", "Exit code: 0 all measured, 1 the lab failed, 2 wrong options."})
+@Command(name = "bin/lab --kubernetes")
 public final class KubeLabCommand implements Callable<Integer> {
-  @Option(names = "--kubernetes", required = true, description = "This lab, and not the small one.")
+  @Option(names = "--kubernetes", required = true)
   private boolean kubernetes;
 
-  @Option(
-      names = "--own-pools",
-      description = "Without MetalLB's kinds: the addresses are in the speakers' own settings.")
+  @Option(names = "--own-pools")
   private boolean ownPools;
 
-  @Option(
-      names = "--dead-node",
-      description =
-          "Instead: with Kubernetes' default timers and the README's install, measure the last"
-              + " failed connection after a power cut. At most three runs, each on another node.")
+  @Option(names = "--dead-node")
   private boolean deadNode;
 
-  @Option(names = "--metallb", description = "With --dead-node: measure MetalLB instead.")
+  @Option(names = "--metallb")
   private boolean metalLb;
 
-  @Option(
-      names = "--runs",
-      defaultValue = "1",
-      paramLabel = "N",
-      description = "How often the power, the key and the speakers (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--runs", defaultValue = "1", paramLabel = "N")
   private int runs;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write the figures to this file.")
+  @Option(names = "--json", paramLabel = "FILE")
   private @Nullable Path json;
 
-  @Option(names = "--keep", description = "Leave the cluster up and tell how to look around in it.")
+  @Option(names = "--keep")
   private boolean keep;
 
   private final Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
@@ -68,7 +48,7 @@ public final class KubeLabCommand implements Callable<Integer> {
 
   /** Runs the command; the exit code is the process's. */
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new KubeLabCommand()).execute(arguments));
+    System.exit(LabOptions.of(new KubeLabCommand()).execute(arguments));
   }
 
   @Override

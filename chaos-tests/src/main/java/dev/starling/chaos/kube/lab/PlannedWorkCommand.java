@@ -1,39 +1,27 @@
 package dev.starling.chaos.kube.lab;
 
+import dev.starling.chaos.LabOptions;
 import dev.starling.chaos.netns.LabException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bin/lab --kubernetes --planned}. */
-@Command(
-    name = "bin/lab --kubernetes --planned",
-    sortOptions = false,
-    description = {
-      "Counts the requests that fail during a rolling update of an application, a drain and reboot"
-          + " of each node, and a helm upgrade, on a real Kubernetes of three nodes.",
-      "Needs root (it asks for it) and leaves nothing behind."
-    },
-    footer = {"", "Exit code: 0 no request failed, 1 one did or the lab failed, 2 wrong options."})
+@Command(name = "bin/lab --kubernetes --planned")
 public final class PlannedWorkCommand implements Callable<Integer> {
-  @Option(names = "--kubernetes", required = true, description = "A lab on Kubernetes.")
+  @Option(names = "--kubernetes", required = true)
   private boolean kubernetes;
 
-  @Option(names = "--planned", required = true, description = "This lab.")
+  @Option(names = "--planned", required = true)
   private boolean planned;
 
-  @Option(
-      names = "--runs",
-      defaultValue = "1",
-      paramLabel = "N",
-      description = "How often all of it (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--runs", defaultValue = "1", paramLabel = "N")
   private int runs;
 
   /** Runs the command; the exit code is the process's. */
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new PlannedWorkCommand()).execute(arguments));
+    System.exit(LabOptions.of(new PlannedWorkCommand()).execute(arguments));
   }
 
   @Override
