@@ -54,6 +54,7 @@ class ParsersTest {
 
   private static final String ARP_NDP = "dev.starling.arpndp.";
   private static final String MEMBERSHIP = "dev.starling.membership.";
+  private static final String SCRIPT = "dev.starling.chaos.history.script.";
   private static final String SPEAKER = "dev.starling.speaker.";
 
   private static final Map<String, String> FUZZED =
@@ -152,10 +153,13 @@ class ParsersTest {
           Map.entry(SPEAKER + "report.overview.peers.OverviewMessage", "OverviewFuzzTest"),
           Map.entry(SPEAKER + "status.cluster.RouteTable", "OverviewFuzzTest"),
           Map.entry(SPEAKER + "status.cluster.Drain", "OverviewFuzzTest"),
+          Map.entry(SCRIPT + "Tokens", "ScriptFuzzTest"),
           Map.entry(SPEAKER + "host.Gateways", "GatewaysFuzzTest"));
 
   private static final Map<String, String> NEEDS_NONE =
       Map.ofEntries(
+          Map.entry(SCRIPT + "ScriptFile", "hands over to Script"),
+          Map.entry(SCRIPT + "Service", "splits the IPs that it has joined"),
           Map.entry(SPEAKER + "kube.model.Rules", "splits the classes that it has joined"),
           Map.entry(ARP_NDP + "link.InterfaceFiles", "one number of the kernel's in each file"),
           Map.entry(ARP_NDP + "link.Netlink", "one number of the kernel's in each sysctl"),

@@ -2,6 +2,8 @@ package dev.starling.chaos.history;
 
 import dev.starling.chaos.history.judge.Episode;
 import dev.starling.chaos.history.judge.Sample;
+import dev.starling.chaos.history.script.Kind;
+import dev.starling.chaos.history.script.Pace;
 import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.history.script.Step;
 import dev.starling.chaos.history.stage.Cluster;
@@ -17,10 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
-/** Plays the steps of a history on a cluster, at most two at a time, and records when they ran. */
+/** Plays the steps of a history on a cluster, and records when they ran. */
 final class Director {
   private static final int FAULTS_AT_ONCE = 2;
-  private static final Duration FAULT_LIMIT = Duration.ofSeconds(90);
+
+  /** A fault of a script lasts up to ten minutes. */
+  private static final Duration FAULT_LIMIT = Duration.ofMinutes(12);
 
   /** Without it two short faults of one target would add up to a long one. */
   private static final long RESPITE_MILLIS = 500;
@@ -37,17 +41,18 @@ final class Director {
   }
 
   /** Returns when all faults are over. Throws if one could not be injected or undone. */
-  void play(List<Step> steps) {
+  void play(List<Step> steps, Pace pace) {
     double pauseSeconds = 0;
     for (Step step : steps) {
       Patience.pause(duration(pauseSeconds).toMillis());
       String target = resolve(step.target());
-      await(() -> !busy.contains(target) && busy.size() < FAULTS_AT_ONCE);
+      String part = pace == Pace.EXACT ? part(step.kind()) + " of " + target : target;
+      await(() -> !busy.contains(part) && (pace == Pace.EXACT || busy.size() < FAULTS_AT_ONCE));
       if (!failures.isEmpty()) {
         break;
       }
-      busy.add(target);
-      Thread.ofPlatform().name("fault").daemon().start(() -> inject(step, target));
+      busy.add(part);
+      Thread.ofPlatform().name("fault").daemon().start(() -> inject(step, target, part));
       if (!step.overlaps()) {
         await(busy::isEmpty);
       }
@@ -65,7 +70,15 @@ final class Director {
     return episodes.stream().sorted(Comparator.comparingDouble(Episode::from)).toList();
   }
 
-  private void inject(Step step, String target) {
+  /** What a fault occupies on its host. Even at the exact pace, another must wait for that. */
+  private static String part(Kind kind) {
+    return switch (kind) {
+      case POWER, STOP, CRASH, RESTART, STALL -> "the speaker";
+      default -> kind.word();
+    };
+  }
+
+  private void inject(Step step, String target, String part) {
     double from = clock.now();
     try {
       from = clock.at(cluster.inject(step.kind(), target, duration(step.seconds())));
@@ -74,7 +87,7 @@ final class Director {
     }
     episodes.add(new Episode(step.kind(), target, from, clock.now()));
     Patience.pause(RESPITE_MILLIS);
-    busy.remove(target);
+    busy.remove(part);
   }
 
   private void await(BooleanSupplier condition) {

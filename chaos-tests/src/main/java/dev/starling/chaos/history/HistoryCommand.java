@@ -6,7 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.script.History;
 import dev.starling.chaos.history.script.RandomHistory;
-import dev.starling.chaos.history.script.Scripted;
+import dev.starling.chaos.history.script.ScriptException;
+import dev.starling.chaos.history.script.ScriptFile;
 import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.show.TextFile;
 import java.nio.file.Files;
@@ -31,7 +32,6 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     footer = {"", "Exit code: 0 all passed, 1 a history or the lab failed, 2 wrong options."})
 public final class HistoryCommand implements Callable<Integer> {
-  private static final String ALL = "all";
   private static final int HISTORIES_LIMIT = 1_000;
   private static final int JOBS_LIMIT = 16;
   private static final int SECONDS_LIMIT = 600;
@@ -48,7 +48,7 @@ public final class HistoryCommand implements Callable<Integer> {
   @Option(names = "--histories", paramLabel = "N")
   private int count;
 
-  @Option(names = "--script", paramLabel = "NAME")
+  @Option(names = "--script", paramLabel = "NAME|FILE")
   private List<String> scripts = new ArrayList<>();
 
   @Option(names = "--seed", paramLabel = "N")
@@ -69,11 +69,16 @@ public final class HistoryCommand implements Callable<Integer> {
   @Option(names = "--evidence", paramLabel = "FOLDER")
   private @Nullable Path evidence;
 
-  private final Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
+  private final Path home;
+
+  HistoryCommand(Path home) {
+    this.home = home;
+  }
 
   /** Runs the command; the exit code is the process's. */
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new HistoryCommand()).execute(arguments));
+    Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
+    System.exit(new CommandLine(new HistoryCommand(home)).execute(arguments));
   }
 
   @Override
@@ -85,6 +90,13 @@ public final class HistoryCommand implements Callable<Integer> {
       System.err.println(mistake + "; see bin/soak --help");
       return 2;
     }
+    List<History> histories;
+    try {
+      histories = histories();
+    } catch (ScriptException e) {
+      System.err.println("bin/soak: " + e.getMessage());
+      return 2;
+    }
     if (count > 0) {
       System.out.println(
           "bin/soak --histories " + count + " --seed " + seed + " --seconds " + seconds);
@@ -94,7 +106,7 @@ public final class HistoryCommand implements Callable<Integer> {
       return soak(folder);
     }
     try (Series series = new Series(home, launcher, folder, HistoryCommand::say)) {
-      List<Outcome> outcomes = series.run(histories(), jobs);
+      List<Outcome> outcomes = series.run(histories, jobs);
       long passed = outcomes.stream().filter(Outcome::passed).count();
       System.out.println(passed + " of " + outcomes.size() + " histories passed.");
       if (json != null) {
@@ -110,11 +122,10 @@ public final class HistoryCommand implements Callable<Integer> {
   /** The scripted histories that were named, and then the random ones. */
   List<History> histories() {
     List<History> histories = new ArrayList<>();
-    for (Scripted each : Scripted.values()) {
-      if (scripts.contains(ALL) || scripts.contains(each.word())) {
-        histories.add(each.history());
-      }
-    }
+    scripts.stream()
+        .flatMap(choice -> ScriptFile.select(home, choice).stream())
+        .distinct()
+        .forEach(file -> histories.add(file.history()));
     for (int i = 0; i < count; i++) {
       histories.add(RandomHistory.of(seed + i, seconds));
     }
@@ -153,10 +164,6 @@ public final class HistoryCommand implements Callable<Integer> {
   private @Nullable String mistake(Path launcher) {
     if (hasAny("--minutes", "--nodes")) {
       return "--minutes and --nodes do not go with --histories or --script";
-    }
-    List<String> words = Stream.of(Scripted.values()).map(Scripted::word).toList();
-    if (!scripts.stream().allMatch(name -> name.equals(ALL) || words.contains(name))) {
-      return "--script is all or one of " + String.join(", ", words);
     }
     if (count < (scripts.isEmpty() ? 1 : 0) || count > HISTORIES_LIMIT) {
       return "--histories is from 1 to " + HISTORIES_LIMIT;

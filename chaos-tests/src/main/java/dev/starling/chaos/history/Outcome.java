@@ -1,6 +1,7 @@
 package dev.starling.chaos.history;
 
 import dev.starling.chaos.history.judge.Finding;
+import dev.starling.chaos.history.script.Expected;
 import dev.starling.chaos.history.script.History;
 import java.util.List;
 import java.util.Optional;
@@ -19,9 +20,16 @@ public record Outcome(
     findings = List.copyOf(findings);
   }
 
-  /** Whether it ran to its end without a finding. */
+  /** Whether it ran to its end with no finding that its script does not expect. */
   public boolean passed() {
-    return error.isEmpty() && findings.isEmpty();
+    return error.isEmpty() && findings.stream().allMatch(each -> cause(each.rule()).isPresent());
+  }
+
+  private Optional<String> cause(Finding.Rule rule) {
+    return history.expected().stream()
+        .filter(each -> each.finding().equals(rule.words()))
+        .map(Expected::cause)
+        .findFirst();
   }
 
   /** One line with the number of findings of each rule. */
@@ -31,7 +39,13 @@ public record Outcome(
             .collect(Collectors.groupingBy(Finding::rule, Collectors.counting()))
             .entrySet()
             .stream()
-            .map(each -> each.getKey().words() + " (" + each.getValue() + ")")
+            .map(
+                each ->
+                    each.getKey().words()
+                        + " ("
+                        + each.getValue()
+                        + cause(each.getKey()).map(text -> ", expected: " + text).orElse("")
+                        + ")")
             .sorted()
             .collect(Collectors.joining(", "));
     return "%s %s: %s hosts, %s faults; %s"

@@ -5,7 +5,9 @@ import dev.starling.chaos.history.judge.Finding;
 import dev.starling.chaos.history.judge.Judge;
 import dev.starling.chaos.history.judge.Observations;
 import dev.starling.chaos.history.script.History;
+import dev.starling.chaos.history.script.Script;
 import dev.starling.chaos.history.stage.Cluster;
+import dev.starling.chaos.history.stage.Stage;
 import dev.starling.chaos.history.stage.Stopwatch;
 import dev.starling.chaos.netns.LabException;
 import java.io.IOException;
@@ -34,7 +36,7 @@ final class Performance {
     try {
       clock = cluster.awaitStart();
       director = new Director(cluster, clock);
-      director.play(history.steps());
+      director.play(history.steps(), history.pace());
       Observations seen = cluster.awaitHealing(clock, director.episodes());
       Judge.Ruling ruling = Judge.rule(seen);
       return new Result(
@@ -51,18 +53,27 @@ final class Performance {
     String story =
         """
         To run it again: bin/soak %s
-        The settings of n1:
+        %sThe settings of n1:
         %s
         Seconds since %s:
         %s
         %s"""
             .formatted(
                 history.replay(),
+                script(),
                 settings().indent(2).stripTrailing(),
                 clock.zero(),
                 Story.timeline(seen, findings),
                 error.map(text -> "Not played to its end: " + text + "\n").orElse(""));
     return new Outcome(history, findings, error, story);
+  }
+
+  /** A round of a soak has no script, because it runs in another lab and has further faults. */
+  private String script() {
+    return cluster instanceof Stage
+        ? "To keep it, store this script in histories/scripts:\n"
+            + Script.of(history).text().indent(2)
+        : "";
   }
 
   private String settings() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.history.script.History;
 import dev.starling.chaos.history.script.RandomHistory;
-import dev.starling.chaos.history.script.Scripted;
+import dev.starling.chaos.history.script.ScriptFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -17,16 +17,20 @@ import org.junit.jupiter.api.Test;
 @Tag("endurance")
 class HistoriesIT {
   private static final int JOBS = 2;
-  private static final int SHORT_SECONDS = 12;
   private static final int FRESH_HISTORIES = 10;
 
+  /** Their result depends on no race between a fault's end and a timeout of the speakers. */
+  private static final List<String> STEADY = List.of("firewall-reload", "shared-check");
+
   @Test
-  void theScriptedHistoriesAndTwoFixedSeedsPass() {
-    assertAllPass(
-        Stream.concat(
-                LongStream.of(10, 12).mapToObj(seed -> RandomHistory.of(seed, SHORT_SECONDS)),
-                Stream.of(Scripted.values()).map(Scripted::history))
-            .toList());
+  void theSteadyScriptsPass() {
+    assertAllPass(scripts().filter(each -> STEADY.contains(each.name())).toList());
+  }
+
+  @Test
+  @Tag("long")
+  void theOtherScriptsPass() {
+    assertAllPass(scripts().filter(each -> !STEADY.contains(each.name())).toList());
   }
 
   @Test
@@ -41,6 +45,10 @@ class HistoriesIT {
             .toList());
   }
 
+  private static Stream<History> scripts() {
+    return ScriptFile.select(Needs.home(), ScriptFile.ALL).stream().map(ScriptFile::history);
+  }
+
   private static void say(String text) {
     System.out.println(text);
   }
@@ -52,7 +60,7 @@ class HistoriesIT {
         new Series(home, home.resolve("bin/starling"), evidence, HistoriesIT::say)) {
       List<Outcome> outcomes = series.run(histories, JOBS);
 
-      assertThat(outcomes).hasSameSizeAs(histories);
+      assertThat(outcomes).isNotEmpty().hasSameSizeAs(histories);
       assertThat(outcomes.stream().filter(each -> !each.passed()).map(Outcome::summary))
           .as("failed histories; their stories and logs are in %s", evidence)
           .isEmpty();

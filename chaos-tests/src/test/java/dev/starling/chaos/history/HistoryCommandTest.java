@@ -2,27 +2,31 @@ package dev.starling.chaos.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.history.judge.Finding;
+import dev.starling.chaos.history.script.Expected;
 import dev.starling.chaos.history.script.History;
-import dev.starling.chaos.history.script.Scripted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class HistoryCommandTest {
-  private final HistoryCommand command = new HistoryCommand();
+  private final HistoryCommand command = new HistoryCommand(Path.of(".."));
   private final CommandLine line = new CommandLine(command);
 
   @Test
-  void theLaunchersHelpNamesEveryOptionAndScript() throws IOException {
+  void theLaunchersHelpNamesEveryOption() throws IOException {
     String help = Files.readString(Path.of("../bin/soak"));
 
     assertThat(line.getCommandSpec().optionsMap().keySet())
         .allSatisfy(name -> assertThat(help).contains("#   " + name));
-    assertThat(Scripted.values()).allSatisfy(each -> assertThat(help).contains(each.word()));
   }
 
   @Test
@@ -34,6 +38,42 @@ class HistoryCommandTest {
         .containsExactly("switch-pause", "seed-41", "seed-42");
   }
 
+  @Test
+  void allSelectsEachStoredScriptOnce() {
+    line.parseArgs("--script", "all", "--script", "switch-pause");
+    List<String> rules = Stream.of(Finding.Rule.values()).map(Finding.Rule::words).toList();
+
+    assertThat(command.histories())
+        .extracting(History::name)
+        .containsOnlyOnce(
+            "firewall-reload",
+            "shared-check",
+            "switch-pause",
+            "lost-datagrams",
+            "stalled-standby",
+            "absent-standbys");
+    assertThat(command.histories())
+        .flatMap(History::expected)
+        .map(Expected::finding)
+        .isSubsetOf(rules);
+  }
+
+  @Test
+  void aScriptPassesOnlyWithTheFindingsThatItExpectsInTheLab(@TempDir Path folder)
+      throws IOException {
+    Path file = folder.resolve("mine.txt");
+    Files.writeString(file, "hosts 2\nexpect lab outage: a cause\nexpect simulation crash: other");
+    line.parseArgs("--script", file.toString());
+
+    assertThat(outcome(Finding.Rule.OUTAGE).summary()).contains("passed mine", "expected: a cause");
+    assertThat(outcome(Finding.Rule.CRASH).passed()).isFalse();
+  }
+
+  private Outcome outcome(Finding.Rule rule) {
+    return new Outcome(
+        command.histories().getFirst(), List.of(new Finding(rule, 1, "")), Optional.empty(), "");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -42,6 +82,7 @@ class HistoryCommandTest {
         "--jobs 2",
         "--histories 0",
         "--script none",
+        "--script pom.xml",
         "--histories 1 --jobs 0",
         "--histories 1 --seconds 601",
         "--histories 1 --minutes 1",

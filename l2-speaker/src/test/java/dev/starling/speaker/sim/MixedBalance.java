@@ -50,20 +50,21 @@ final class MixedBalance {
     return promised.stream().map(Flow::connection).toList();
   }
 
-  void excuse(MixedHost host) {
-    promised.removeIf(it -> it.connection.host() == host.index);
+  /** Returns whether the host had promised connections. */
+  boolean excuse(MixedHost host) {
+    return promised.removeIf(it -> it.connection.host() == host.index);
   }
 
   /** Sends a packet of each connection. */
   void check() {
-    hosts.stream().filter(it -> it.sick).forEach(this::excuse);
     for (Flow flow : promised) {
       Connection each = flow.connection;
       int first = Objects.requireNonNull(tcp.neighbours.get(each.ip()));
       assertThat(tcp.open).as("connections that were not woken").contains(each);
       if (!cluster.addresses.has(each.host(), each.ip())
           || tcp.send(each, first, flow.bucket) == Fate.RESET) {
-        throw new AssertionError(flow + " is reset by way of " + hosts.get(first));
+        throw new AssertionError(
+            "broken connection: " + flow + " is reset by way of " + hosts.get(first));
       }
     }
   }

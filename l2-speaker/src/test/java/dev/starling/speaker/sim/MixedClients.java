@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The open connections of a mixed history, which only a failure may break. */
@@ -17,12 +18,15 @@ final class MixedClients {
   private final MixedSettings settings;
   private final List<MixedHost> hosts;
   private final SimConnections tcp;
+  private final MixedExcuses excuses;
   private final MixedBalance balance;
 
   /** The connections that no failure has touched. */
   private final Set<Connection> promised = new LinkedHashSet<>();
 
-  MixedClients(Cluster cluster, MixedSettings settings, List<MixedHost> hosts) {
+  MixedClients(
+      Cluster cluster, MixedSettings settings, List<MixedHost> hosts, MixedExcuses excuses) {
+    this.excuses = excuses;
     this.cluster = cluster;
     this.settings = settings;
     this.hosts = hosts;
@@ -46,24 +50,34 @@ final class MixedClients {
     tcp.open.addAll(balance.connect());
   }
 
-  void excuse(MixedHost host) {
-    promised.removeIf(it -> it.host() == host.index);
-    balance.excuse(host);
+  /** Withdraws the promise for the connections of {@code host}. */
+  void excuse(MixedHost host, String excuse) {
+    withdraw(it -> it.host() == host.index, excuse);
+    if (balance.excuse(host)) {
+      excuses.count("unchecked balanced connections", excuse);
+    }
   }
 
-  /** A stop runs {@code onRelease}. */
-  void excuseDatabase(MixedHost host) {
-    promised.removeIf(it -> it.host() == host.index && isDatabase(it));
+  /** The same for the database alone, whose {@code onRelease} ends its connections. */
+  void excuseDatabase(MixedHost host, String excuse) {
+    withdraw(it -> it.host() == host.index && isDatabase(it), excuse);
+  }
+
+  private void withdraw(Predicate<Connection> test, String excuse) {
+    if (promised.removeIf(test)) {
+      excuses.count("unchecked connections", excuse);
+    }
   }
 
   /** Sends a packet of each connection on each path. */
   void check() {
+    for (MixedHost host : hosts) {
+      if (host.sick) {
+        excuse(host, "its application ends");
+      }
+      withdraw(it -> isDatabase(it) && !host.ips.contains(it.ip()), "a file lacks the IP");
+    }
     balance.check();
-    promised.removeIf(
-        it ->
-            hosts.get(it.host()).sick
-                || (isDatabase(it)
-                    && !hosts.stream().allMatch(host -> host.ips.contains(it.ip()))));
     for (Connection each : promised) {
       require(tcp.open.contains(each), each, "was woken");
       require(cluster.addresses.has(each.host(), each.ip()), each, "lost its address");
@@ -107,7 +121,7 @@ final class MixedClients {
 
   private static void require(boolean kept, Connection connection, String fault) {
     if (!kept) {
-      throw new AssertionError(connection + " " + fault);
+      throw new AssertionError("broken connection: " + connection + " " + fault);
     }
   }
 }

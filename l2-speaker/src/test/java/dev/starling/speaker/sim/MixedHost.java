@@ -42,6 +42,7 @@ final class MixedHost {
   /** The IPs of the database in this host's file. */
   List<ServiceIp> ips;
 
+  boolean hasExtraIp;
   boolean drained;
   boolean sick;
 
@@ -124,6 +125,7 @@ final class MixedHost {
   /** Starts a speaker. Half of the first checks take seconds. */
   void start() {
     tested = false;
+    sharedCheckFails = sharedServerIsDown;
     restarting = false;
     keepsRoute = false;
     ownerCheck = newOwnerCheck();
@@ -171,7 +173,16 @@ final class MixedHost {
   /** The server that all hosts check fails or returns. The next regular run notices that. */
   void setSharedServerDown(boolean down) {
     sharedServerIsDown = down;
-    later(node(), random.nextLong(1_500) * MS, this::runSharedCheck);
+    later(node(), random.nextLong(1_500) * MS, this::runRegularSharedCheck);
+  }
+
+  /** The runs of a host that is cut off time out, so it notices a change after its return. */
+  private void runRegularSharedCheck() {
+    if (isConnected()) {
+      runSharedCheck();
+    } else {
+      later(node(), 2_000 * MS, this::runRegularSharedCheck);
+    }
   }
 
   private void runSharedCheck() {
@@ -237,6 +248,16 @@ final class MixedHost {
       cluster.say(name + " has the owner's check " + ownerCheck.verdict().state());
       postHealth();
     }
+  }
+
+  /** Whether both files give the database the same IPs, in any order. */
+  boolean hasIpsOf(MixedHost other) {
+    return ips.size() == other.ips.size() && ips.containsAll(other.ips);
+  }
+
+  void toggleExtraIp() {
+    hasExtraIp = !hasExtraIp;
+    save();
   }
 
   /** Writes the file. A speaker that runs reloads it. */

@@ -29,6 +29,9 @@ final class MixedInvariants {
 
   private static final long ROUTE_MILLIS = 700;
 
+  private static final String UNIQUE = "two answer for the unique IP";
+
+  private final MixedExcuses excuses;
   private final Cluster cluster;
   private final MixedSettings settings;
   private final List<MixedHost> hosts;
@@ -46,12 +49,14 @@ final class MixedInvariants {
   /** The host that must stay the primary; null while the database has a cause to move. */
   @Nullable MixedHost primary;
 
-  /** The only host that may be promoted during a disturbance. */
-  private @Nullable MixedHost kept;
+  /** The last primary, and why it may lose the database before the next rest. */
+  private record Release(MixedHost host, String excuse) {}
 
-  private final Map<MixedHost, Integer> promotionsBefore = new HashMap<>();
+  private @Nullable Release release;
 
-  MixedInvariants(Cluster cluster, MixedSettings settings, List<MixedHost> hosts) {
+  MixedInvariants(
+      Cluster cluster, MixedSettings settings, List<MixedHost> hosts, MixedExcuses excuses) {
+    this.excuses = excuses;
     this.cluster = cluster;
     this.settings = settings;
     this.hosts = hosts;
@@ -66,32 +71,48 @@ final class MixedInvariants {
     for (Answering.Entry entry : cluster.answering.now()) {
       most = Math.max(most, entry.nodes().size());
     }
-    boolean twice = most > 1 && hosts.stream().allMatch(it -> it.ips.equals(hosts.getFirst().ips));
+    boolean twice = most > 1;
     boolean drains = twice && hosts.stream().anyMatch(it -> it.drained || it.node().draining);
-    tolerate("two answer for the unique IP", twice, drains ? HANDOVER_MILLIS : -1);
+    if (drains && !brokenSinceNanos.containsKey(UNIQUE)) {
+      excuses.count(UNIQUE, "the handover of a drain");
+    }
+    tolerate(UNIQUE, twice, drains ? HANDOVER_MILLIS : -1);
   }
 
-  /** Begins a disturbance that must not replace {@code host}, or ends it. */
-  void keep(@Nullable MixedHost host) {
-    kept = host;
-    hosts.forEach(each -> promotionsBefore.put(each, each.promotions));
+  /** Sets the host that must stay the primary, and restarts all deadlines. */
+  void holdTo(@Nullable MixedHost host) {
+    primary = host;
     brokenSinceNanos.clear();
   }
 
-  /** Checks one moment of a disturbance. */
-  void checkKept() {
-    List<MixedHost> serving = serving(cluster.ips);
-    for (MixedHost host : hosts) {
-      int promotions = host.promotions - promotionsBefore.getOrDefault(host, 0);
-      if (host != kept && (promotions > 0 || serving.contains(host))) {
-        throw new AssertionError("%s has replaced the fit primary %s".formatted(host, kept));
+  /** Lets the database move until the next rest. */
+  void release(String excuse) {
+    if (primary != null) {
+      release = new Release(primary, excuse);
+      primary = null;
+    }
+  }
+
+  /** Checks what no overlap of faults excuses: speakers that are in touch agree on one primary. */
+  void checkExclusion() {
+    tolerate("two primaries", areTwoInTouch(where(this::isPrimary)), MOVE_MILLIS);
+    tolerate("two answer", areTwoInTouch(serving()), MOVE_MILLIS);
+  }
+
+  private boolean areTwoInTouch(List<MixedHost> some) {
+    for (MixedHost one : some) {
+      for (MixedHost other : some) {
+        if (one != other && one.isAwake() && other.isAwake() && canExchangeHealth(one, other)) {
+          return true;
+        }
       }
     }
+    return false;
   }
 
   /** Checks one moment. */
   void check() {
-    List<MixedHost> serving = serving(cluster.ips);
+    List<MixedHost> serving = serving();
     List<MixedHost> promoted =
         where(host -> isPrimary(host) && host.promotions != stale.getOrDefault(host, -1));
     MixedHost fixed = primary;
@@ -232,7 +253,7 @@ final class MixedInvariants {
     }
     List<MixedHost> addressed =
         where(host -> host.isAwake() && cluster.addresses.hasAny(host.node(), cluster.ips));
-    List<MixedHost> serving = serving(cluster.ips);
+    List<MixedHost> serving = serving();
     assertThat(addressed)
         .as("hosts with the address")
         .containsAll(serving)
@@ -248,6 +269,10 @@ final class MixedInvariants {
     stale.clear();
     where(host -> !host.isAwake()).forEach(host -> stale.put(host, host.promotions));
     primary = serving.stream().findFirst().orElse(null);
+    if (release != null && release.host != primary) {
+      excuses.count("move", release.excuse);
+    }
+    release = null;
   }
 
   /** Checks that each spread IP has one owner, and that equal hosts have equal shares. */
@@ -256,11 +281,13 @@ final class MixedInvariants {
     if (!settings.even() || able.isEmpty()) {
       return;
     }
-    List<MixedHost> owners = new ArrayList<>(serving(cluster.ips));
+    List<MixedHost> owners = new ArrayList<>(serving());
     for (ServiceIp ip : MixedSettings.OTHERS) {
       assertThat(serving(List.of(ip))).as("owners of " + ip).hasSize(1);
       owners.addAll(serving(List.of(ip)));
     }
+    owners.addAll(serving(List.of(MixedSettings.SHOP)));
+    owners.addAll(serving(List.of(MixedSettings.EXTRA)));
     if (hosts.stream().allMatch(host -> host.ips.equals(able.getFirst().ips))) {
       List<Integer> loads =
           able.stream()
@@ -284,7 +311,7 @@ final class MixedInvariants {
         fittest.isEmpty()
             || (settings.excludes() && healthy.isEmpty())
             || (settings.unique() && !quorum);
-    List<MixedHost> serving = serving(cluster.ips);
+    List<MixedHost> serving = serving();
     List<MixedHost> promoted = where(host -> isPrimary(host) && host.isAwake());
     if (serving.size() != (silent ? 0 : 1)
         || !fittest.containsAll(serving)
@@ -299,6 +326,11 @@ final class MixedInvariants {
       }
     }
     return "";
+  }
+
+  /** Returns the hosts that a new client of the database is sent to. */
+  List<MixedHost> serving() {
+    return serving(cluster.ips);
   }
 
   /** Returns the hosts that a new client is sent to. */

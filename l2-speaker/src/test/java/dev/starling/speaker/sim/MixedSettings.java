@@ -1,18 +1,27 @@
 package dev.starling.speaker.sim;
 
+import dev.starling.chaos.history.script.FaultKind;
+import dev.starling.chaos.history.script.Kind;
+import dev.starling.chaos.history.script.Script;
+import dev.starling.chaos.history.script.Service;
+import dev.starling.chaos.history.script.Setup;
+import dev.starling.chaos.history.script.Setup.Option;
+import dev.starling.chaos.history.script.SimulatedKind;
+import dev.starling.chaos.history.script.Simulation;
+import dev.starling.chaos.history.script.Simulation.Feature;
 import dev.starling.election.ServiceIp;
 import dev.starling.speaker.Configs;
 import dev.starling.speaker.config.SpeakerSettings;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
  * The settings that all hosts of one history share. The database {@code db} has one owner, which
  * its commands promote. Every healthy host announces {@code web} by BGP.
  *
+ * @param services the lab's services whose settings and faults {@code db} has
  * @param minorCheckFails whether a check of little weight fails on all hosts
  * @param connections whether the top of the file has that section
  * @param drains whether the database asks for a drain, which it does not inherit
@@ -21,6 +30,7 @@ import java.util.stream.IntStream;
  * @param balanced whether all fit hosts serve {@code shop}
  */
 record MixedSettings(
+    Set<Service> services,
     int size,
     List<String> prefer,
     String failback,
@@ -39,38 +49,41 @@ record MixedSettings(
       IntStream.range(231, 236).mapToObj(i -> ServiceIp.of("192.0.2." + i)).toList();
   static final ServiceIp WEB = ServiceIp.of("203.0.113.1");
   static final ServiceIp SHOP = ServiceIp.of("192.0.2.240");
+  static final ServiceIp EXTRA = ServiceIp.of("192.0.2.241");
+  static final Set<Service> BOTH = Set.of(Service.DB, Service.WEB);
   static final long GRACE_MILLIS = 15_000;
   static final long STALL_MILLIS = 3_000;
 
-  static MixedSettings draw(SplittableRandom random, long seed) {
-    int size = List.of(2, 2, 3, 3, 4).get(random.nextInt(5));
-    List<String> names =
-        new ArrayList<>(IntStream.range(0, size).mapToObj(SimNode::nameOf).toList());
-    Collections.shuffle(names, random);
-    boolean unique = size > 2 && random.nextInt(4) == 0;
-    List<String> prefer = names.subList(0, random.nextInt(size + 1));
-    String failback = List.of("0s", "2s", "never", "never").get(random.nextInt(4));
-    boolean excludes = random.nextInt(4) == 0;
-    boolean routed = random.nextBoolean();
-    boolean graceful = random.nextInt(4) > 0;
-    boolean minorCheckFails = random.nextInt(4) == 0;
-    boolean onCard = !unique && random.nextInt(3) == 0;
-    boolean connections = seed % 4 < 2;
+  /** Reads a script's settings. {@code db} stands for each of the lab's {@code services}. */
+  static MixedSettings of(Script script, Set<Service> services) {
+    Setup setup = script.setup();
+    Simulation simulation = script.simulation();
+    boolean web = services.contains(Service.WEB);
+    boolean db = services.contains(Service.DB);
+    boolean drains = web && setup.has(Option.WEB_DRAINS);
+    boolean balanced = web && setup.has(Option.WEB_BALANCED);
     return new MixedSettings(
-        size,
-        prefer,
-        failback,
-        unique,
-        excludes,
-        routed,
-        graceful,
-        minorCheckFails,
-        onCard ? "link" : "owner",
-        connections,
-        connections && seed % 16 > 0 && !unique && !onCard,
-        seed % 6 == 5,
-        seed % 5 < 3,
-        connections && seed % 6 != 5 && List.of(2L, 3L, 5L).contains(seed % 7));
+        services,
+        setup.hostCount(),
+        web ? setup.prefer() : List.of(),
+        setup.failback(web ? Service.WEB : Service.DB),
+        db && setup.has(Option.DB_UNIQUE),
+        db && setup.has(Option.DB_EXCLUDES),
+        simulation.has(Feature.BGP),
+        !simulation.has(Feature.NO_GRACEFUL_RESTART),
+        simulation.has(Feature.FAILING_MINOR_CHECK),
+        simulation.has(Feature.LINK_ADDRESS) ? "link" : "owner",
+        simulation.has(Feature.CONNECTIONS) || drains || balanced,
+        drains,
+        setup.has(Option.EVEN_SPREAD),
+        !setup.has(Option.NO_DAMPING),
+        balanced);
+  }
+
+  boolean failsTheCheck(FaultKind kind) {
+    return kind == SimulatedKind.APPS
+        || (kind == Kind.WEB && services.contains(Service.WEB))
+        || (kind == Kind.DB && services.contains(Service.DB));
   }
 
   boolean failsBack() {
@@ -117,6 +130,11 @@ record MixedSettings(
                 unique ? "unique" : "available",
                 drains ? "drain: 1h" : "",
                 excludes ? "exclude" : "demote");
+    return Configs.extended(withOtherServices(text, host));
+  }
+
+  private String withOtherServices(String start, MixedHost host) {
+    String text = start;
     String routes =
         """
           - {name: web, ips: [%s], announce: [bgp], address: healthy, checks: [{tcp: 80}]}
@@ -133,7 +151,12 @@ record MixedSettings(
           "  - {name: shop, ips: [%s], interfaces: [eth0], checks: [{tcp: 80}], balance: true}\n"
               .formatted(SHOP.text());
     }
+    if (host.hasExtraIp) {
+      text +=
+          "  - {name: extra, ips: [%s], interfaces: [eth0], address: owner}\n"
+              .formatted(EXTRA.text());
+    }
     text = damping ? text : "failbackDamping: false\n" + text;
-    return Configs.extended(routed ? text + routes : text);
+    return routed ? text + routes : text;
   }
 }

@@ -1,19 +1,34 @@
 package dev.starling.speaker.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.chaos.history.script.Script;
+import dev.starling.chaos.history.script.ScriptFile;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * All features of hosts in one simulation, from real settings files to the verdict. {@link
  * MixedHistory} has the operations, and {@link MixedInvariants} the promises.
  */
 class MixedSimTest {
+  private static final MixedExcuses EXCUSES = new MixedExcuses();
+
+  @AfterAll
+  static void printExcuses() {
+    System.out.print("How often each excuse applied in the mixed simulation:\n" + EXCUSES);
+  }
+
   @Test
   void thereIsOnePrimaryWhateverTheOperatorDoes() {
-    assertThat(Histories.firstFailure(Math.max(4, Histories.COUNT / 10), MixedHistory::run))
+    assertThat(
+            Histories.firstFailure(
+                Math.max(4, Histories.COUNT / 10), seed -> new MixedHistory(seed, EXCUSES).run()))
         .isEmpty();
   }
 
@@ -21,53 +36,55 @@ class MixedSimTest {
   void aFitPrimaryStaysThroughOverlappingFaults() {
     assertThat(
             Histories.firstFailure(
-                Math.max(4, Histories.COUNT / 20), MixedHistory::runDisturbances))
+                Math.max(4, Histories.COUNT / 20),
+                seed -> new MixedHistory(seed, EXCUSES).runDisturbances()))
         .isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      longs = {
-        382, // a merge of files that differ
-        598, // the restart of a holder
-        631, // a late return during a grace
-        47, // a share with an IP that the owner lacks
-        305, // a restart of all hosts, of which one owns nothing
-        741, // a sick owner beside a draining host
-        53, // a partition between files that differ
-        42, // a shared check between files that differ
-        540, // a service whose IPs wait for their probes
-        85, // an outage of the successor during a drain
-        720201, // a host that recovers while its speaker restarts
-        830001, // a sick host that returns as the link to a draining one
-        830120, // a reboot during a restart
-        830241, // an idle primary with a slow first check
-        900106, // a merge of a fit primary with sick standbys
-        900152, // a view that arrives while a speaker inherits a drain
-        900239, // a rebalancing while a minor check fails on all hosts
-        900368, // the rules of a late host expire while it links to a restarting one
-        900390, // a merge just after the stall graces have expired, and then a sick primary
-        900521, // a sick primary that ends its inherited drain before it claims
-      })
-  void rareHistoriesKeepTheInvariants(long seed) {
-    MixedHistory.run(seed);
+  /** {@code -Dscript=NAME} or {@code -Dscript=FILE} selects one. */
+  static List<ScriptFile> scripts() {
+    return ScriptFile.select(Path.of(".."), System.getProperty("script", ScriptFile.ALL));
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      longs = {
-        1295, // a host whose first check ends just after its peers have formed the group
-        710030, // a deaf standby that has lost one peer before the other
-        710043, // a switch pause during a restart, without a witness
-        710801, // a review of the spread that is due while new IPs wait
-        710874, // a preferred host that restarts beside a stalled one
-        710327, // a stalled proxy of a restarting host
-        900282, // two standbys that each take the other for the successor of a stalled primary
-        900285, // the death of a standby that has won the IP of a restarting primary
-        900308, // a standby that returns from a crash while the primary restarts
-        710660, // a view of a deaf standby that arrives late
-      })
-  void rareDisturbancesKeepTheInvariants(long seed) {
-    MixedHistory.runDisturbances(seed);
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("scripts")
+  void eachScriptHasItsExpectedResult(ScriptFile file) {
+    try {
+      MixedScripts.check(file.script(), EXCUSES);
+    } catch (AssertionError e) {
+      throw new AssertionError("replay with -Dscript=" + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Test
+  void thePrintedScriptRepeatsARandomHistoryExactly() {
+    var history = new MixedHistory(1, new MixedExcuses());
+    history.run();
+    Script printed = Script.parse("printed", history.player.played().text());
+
+    MixedPlayer again = MixedScripts.players(printed, new MixedExcuses()).getFirst();
+    again.run();
+
+    assertThat(again.cluster.story()).contains("== ").isEqualTo(history.player.cluster.story());
+  }
+
+  @Test
+  void aFailurePrintsItsScript() {
+    assertThatThrownBy(() -> check("power primary for 1s\ncheck\n"))
+        .hasMessageContainingAll("at rest", "hosts 2\n", "timing 0\n\npower primary for 1s\ncheck");
+  }
+
+  @Test
+  void anExpectedFailureMustOccurAndExcusesNoOther() {
+    String expect = "expect simulation needless move: a cause\n";
+
+    assertThatThrownBy(() -> check(expect)).hasMessageContaining("did not occur");
+    assertThatThrownBy(() -> check(expect + "power primary for 1s\ncheck"))
+        .hasMessageContaining("at rest");
+  }
+
+  private static void check(String lines) {
+    MixedScripts.check(
+        Script.parse("test", "hosts 2\nsimulate one-service\n" + lines), new MixedExcuses());
   }
 }

@@ -5,6 +5,8 @@ import dev.starling.chaos.history.script.Service;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.observe.TcpServer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -13,6 +15,9 @@ final class Faults {
   private final LabFaults common;
   private final Stage stage;
   private final AtomicBoolean extraIp = new AtomicBoolean();
+
+  /** The servers that a fault keeps down, also through a reboot. */
+  private final List<TcpServer> stopped = Collections.synchronizedList(new ArrayList<>());
 
   Faults(Stage stage) {
     this.stage = stage;
@@ -49,12 +54,15 @@ final class Faults {
     Patience.pause(time.toMillis());
 
     host.startServers();
+    stopped.forEach(TcpServer::close);
     cut.undo().run();
     host.awaitSettled();
   }
 
-  private static void stopServer(TcpServer server, Duration time) {
-    LabFaults.Begun.of(server::close, server::restart).hold(time);
+  private void stopServer(TcpServer server, Duration time) {
+    stopped.add(server);
+    LabFaults.Begun.of(server::close, () -> stopped.remove(server)).hold(time);
+    server.restart();
   }
 
   private void edit(Duration time) {

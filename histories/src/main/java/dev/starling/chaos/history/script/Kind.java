@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** A kind of fault, with the range of its duration in a random history. */
-public enum Kind {
+public enum Kind implements FaultKind {
   POWER("has no power", 3, 7),
   CABLE("has no cable", 0.3, 5),
   PORT("has a switch port that passes nothing", 0.1, 4),
@@ -52,7 +52,7 @@ public enum Kind {
     return List.copyOf(EnumSet.range(POWER, KEYS));
   }
 
-  /** Whether it strikes one host, and not all alike. */
+  @Override
   public boolean strikesOneHost() {
     return switch (this) {
       case SWITCH, ROUTER, SHARED, EDIT, KEYS -> false;
@@ -65,7 +65,7 @@ public enum Kind {
     return strikesOneHost() ? host + " " + story : story;
   }
 
-  /** Its name in a report. */
+  @Override
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -1,8 +1,7 @@
 package dev.starling.chaos.history.script;
 
 /**
- * One fault of a history. It waits until its target has no other fault, and at most one other fault
- * is under way.
+ * One fault of a history. The history's {@link Pace} says what it waits for.
  *
  * @param target a host, {@link #ALL}, or a role that is resolved when the step begins
  * @param seconds how long the fault lasts
@@ -22,11 +21,7 @@ public record Step(
   public static final String STANDBY = "standby";
 
   /** The host that the hash ranks last among the others. */
-  public static final String LAST_STANDBY = "last standby";
-
-  static Step alone(Kind kind, String target, double seconds, double pauseSeconds) {
-    return new Step(kind, target, seconds, /* overlaps= */ false, pauseSeconds);
-  }
+  public static final String LAST_STANDBY = "last-standby";
 
   static Step overlapping(Kind kind, String target, double seconds, double pauseSeconds) {
     return new Step(kind, target, seconds, /* overlaps= */ true, pauseSeconds);

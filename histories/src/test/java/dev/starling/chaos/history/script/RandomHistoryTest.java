@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.chaos.history.script.Setup.Option;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,21 +33,12 @@ class RandomHistoryTest {
   }
 
   @Test
-  void theSeedsOfTheSystemTestKeepTheirHistories() {
-    assertThat(outline(10))
-        .isEqualTo("[HOST_PROBE, DB_EXCLUDES] stall:n2 crash:n2 port:n1 switch:all db:n1");
-    assertThat(outline(12))
-        .isEqualTo(
-            "[HOST_PROBE, WEB_ON_HEALTHY, WEB_DRAINS, DB_UNIQUE, DB_EXCLUDES] switch:all"
-                + " datagrams:n1 keys:all switch:all cable:n2 edit:all firewall:n2");
-  }
+  void itsScriptRepeatsAHistory() {
+    for (History history : many) {
+      Script read = Script.parse("printed", Script.of(history).text());
 
-  private static String outline(long seed) {
-    History history = RandomHistory.of(seed, 12);
-    return history.setup().options().stream().sorted().toList()
-        + history.steps().stream()
-            .map(step -> " " + step.kind().word() + ":" + step.target())
-            .collect(Collectors.joining());
+      assertThat(read.history(history.name(), history.replay())).isEqualTo(history);
+    }
   }
 
   @Test

@@ -1,0 +1,20 @@
+package dev.starling.speaker.sim;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Counts how often the judges of many histories let something pass, and why. Thread-safe. */
+final class MixedExcuses {
+  private final Map<String, Integer> counts = new TreeMap<>();
+
+  synchronized void count(String what, String excuse) {
+    counts.merge(what + ": " + excuse, 1, Integer::sum);
+  }
+
+  @Override
+  public synchronized String toString() {
+    StringBuilder table = new StringBuilder();
+    counts.forEach((excuse, count) -> table.append("%7s  %s\n".formatted(count, excuse)));
+    return table.toString();
+  }
+}

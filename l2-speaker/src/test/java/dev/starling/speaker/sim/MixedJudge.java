@@ -1,0 +1,164 @@
+package dev.starling.speaker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.chaos.history.script.Kind;
+import dev.starling.chaos.history.script.Line.Limit;
+import dev.starling.chaos.history.script.Line.Mark;
+import dev.starling.chaos.history.script.SimulatedKind;
+import dev.starling.chaos.history.script.Words;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which invariants apply at each moment of a mixed history, and what a fault excuses. */
+final class MixedJudge {
+  private static final int VERDICT_TICKS = 20;
+
+  final MixedInvariants invariants;
+  final MixedClients clients;
+
+  private final MixedSettings settings;
+  private final List<MixedHost> hosts;
+  private final MixedFaults faults;
+  private final MixedExcuses excuses;
+
+  /** Present under {@link Mark#OVERLAPPING}. */
+  private @Nullable MixedMoves moves;
+
+  /** Whether all invariants apply: under {@link Mark#STRICT}, and in each rest. */
+  private boolean strict = true;
+
+  private long ticks;
+
+  MixedJudge(
+      Cluster cluster,
+      MixedSettings settings,
+      List<MixedHost> hosts,
+      MixedFaults faults,
+      MixedExcuses excuses) {
+    this.settings = settings;
+    this.hosts = hosts;
+    this.faults = faults;
+    this.excuses = excuses;
+    invariants = new MixedInvariants(cluster, settings, hosts, excuses);
+    clients = new MixedClients(cluster, settings, hosts, excuses);
+  }
+
+  boolean isStrict() {
+    return strict;
+  }
+
+  @Nullable MixedHost primary() {
+    return moves == null ? invariants.primary : moves.primary;
+  }
+
+  void expectOverlaps() {
+    moves = new MixedMoves(settings, hosts, faults, excuses, primary());
+    strict = false;
+    invariants.holdTo(null);
+  }
+
+  void expectOperations() {
+    beginRest();
+    moves = null;
+  }
+
+  void allow(Limit limit) {
+    excuses.count("waiver", "allow " + Words.of(limit));
+    invariants.release("allow " + Words.of(limit));
+    if (moves != null) {
+      moves.allow(limit);
+    }
+  }
+
+  void begins(MixedFault fault) {
+    MixedHost host = fault.host;
+    if (strict && fault.isolates()) {
+      hosts.forEach(each -> clients.excuse(each, "a partition"));
+      if (fault.kind != SimulatedKind.ROUTE) {
+        invariants.release("a partition");
+      }
+    }
+    if (fault.isOutage() && hosts.size() == 2 && primary() == null) {
+      // A lone host without the IP cannot rule out another primary, and so ends its drain.
+      hosts.forEach(each -> clients.excuseDatabase(each, "a lone host ends its drain"));
+    }
+    if (fault.kind == Kind.STOP || fault.kind == SimulatedKind.OWNER_CHECK) {
+      clients.excuseDatabase(host, "its application ends");
+    } else if (fault.isOutage() || fault.isolates()) {
+      clients.excuse(host, "an outage of its host");
+    }
+    if (worsens(fault) && host == invariants.primary) {
+      invariants.release("a fault of the primary");
+    }
+  }
+
+  void ends(MixedFault fault) {
+    MixedHost primary = invariants.primary;
+    if (primary == null || !worsens(fault)) {
+      return;
+    }
+    if (fault.host != primary && (settings.failsBack() || primary.sick)) {
+      invariants.release("a better host is back");
+    } else if (fault.isolates() && hosts.size() == 2) {
+      // When a partition of equal sides heals, either may keep the IPs.
+      invariants.release("a partition");
+    }
+  }
+
+  private boolean worsens(MixedFault fault) {
+    return fault.isOutage() || fault.isolates() || fault.demotes(settings);
+  }
+
+  /** A rebalancing waits for files that agree. */
+  void fileChanges() {
+    if (settings.even() && settings.failsBack()) {
+      invariants.release("a rebalancing");
+    }
+  }
+
+  /** Checks one moment. */
+  void check() {
+    if (moves != null) {
+      moves.check(invariants.serving());
+    }
+    if (strict) {
+      invariants.check();
+    } else {
+      invariants.checkExclusion();
+    }
+    clients.check();
+    if (strict && ++ticks % VERDICT_TICKS == 0) {
+      invariants.checkVerdicts();
+    }
+  }
+
+  void beginRest() {
+    strict = true;
+    if (moves != null) {
+      invariants.holdTo(moves.kept());
+    }
+  }
+
+  void endRest() {
+    checkState();
+    if (!faults.any(MixedFault::isolates)) {
+      invariants.checkSpread();
+      clients.checkAtRest();
+    }
+    if (moves != null) {
+      expectOverlaps();
+    }
+  }
+
+  void checkState() {
+    invariants.checkAtRest();
+    for (MixedHost host : hosts) {
+      boolean unfit =
+          host.crashed || faults.any(it -> it.strikes(host) && it.kind == SimulatedKind.ROUTE);
+      if (unfit && hosts.stream().noneMatch(each -> each.sick || each.drained)) {
+        assertThat(invariants.primary).as("the primary").isNotNull().isNotEqualTo(host);
+      }
+    }
+  }
+}
