@@ -37,7 +37,8 @@ step() {
     else
       step_offset=$(wc --bytes <"$step_log")
       [[ ! -t 2 ]] || printf '%s ... ' "$step_title" >&2
-      step_run "$@" >>"$step_log" 2>&1 || step_status=$?
+      # In this shell, the redirection would also catch the caller's traps after Ctrl-C.
+      (step_run "$@" >>"$step_log" 2>&1) || step_status=$?
       [[ ! -t 2 ]] || printf '\r' >&2
     fi
   fi
