@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The JDK that {@code bin/setup} gives Debian 12 follows Debian 13's updates. */
+@Tag("packages")
 @Tag("long")
 class DebianJdkIT {
   @Test
