@@ -94,7 +94,7 @@ final class MixedDisturbance {
       List<MixedHost> victims = new ArrayList<>(hosts);
       victims.removeIf(host -> host == primary && choice.sparesThePrimary());
       MixedHost host = victims.get(random.nextInt(victims.size()));
-      while (open.size() > 1) {
+      while (open.size() > 1 || prolongsAStall(choice, host)) {
         pass(100);
       }
       inject(choice, host);
@@ -105,13 +105,21 @@ final class MixedDisturbance {
     }
   }
 
+  /** Two stalls of one speaker are no overlap, but one stall that may outlast the grace. */
+  private boolean prolongsAStall(Choice choice, MixedHost host) {
+    return choice.kind() == Kind.STALL
+        && open.stream().anyMatch(it -> it.fault.kind == Kind.STALL && it.fault.strikes(host));
+  }
+
   private void inject(Choice choice, MixedHost host) {
     String target = choice.kind().strikesOneHost() ? host.name : Step.ALL;
     long millis = random.nextLong(choice.minMillis, choice.maxMillis);
     player.play(new Line.Fault(choice.kind(), target, millis));
     var next = new Drawn(choice, player.faults.all.getLast());
     for (Drawn other : open) {
-      allowIf(other.fault.ended && other.choice.splitsTheGroup(), Limit.UNFINISHED_MERGE);
+      boolean joins = other.fault.endsTheSpeaker() && next.fault.strikes(other.fault.host);
+      allowIf(
+          other.fault.ended && (joins || other.choice.splitsTheGroup()), Limit.UNFINISHED_MERGE);
       allowOverlap(next, other);
       allowOverlap(other, next);
     }
@@ -125,6 +133,11 @@ final class MixedDisturbance {
               && one.fault.host != other.fault.host
               && other.choice.blindsAStandby(),
           Limit.LOST_LEASE);
+      allowIf(
+          one.fault.kind == Kind.STALL
+              && other.fault.strikes(one.fault.host)
+              && !other.fault.hitsTheSpeaker(),
+          Limit.MISSED_PROBES);
     } else if (one.fault.hitsTheSpeaker()) {
       allowIf(
           other.choice.blindsAStandby()

@@ -97,9 +97,6 @@ final class MixedHistory {
       operate();
       player.play(Mark.REST);
     }
-    // A server that all hosts check fails and returns. That is no cause for a move.
-    player.play(new Line.Fault(Kind.SHARED, Step.ALL, random.nextLong(200, 3_000)));
-    player.play(Mark.REST);
     player.play(Mark.OVERLAPPING);
     disturb();
     if (settings.drains()) {
@@ -114,7 +111,7 @@ final class MixedHistory {
       player.play(Mark.CONNECT);
     }
     MixedHost host = primary != null && random.nextInt(3) == 0 ? primary : any(hosts);
-    switch (random.nextInt(18)) {
+    switch (random.nextInt(20)) {
       case 0, 1, 2 -> toggle(SimulatedKind.APPS, host);
       case 3 -> toggle(Kind.DRAIN, host);
       case 4, 5, 6 -> edit(host);
@@ -124,8 +121,14 @@ final class MixedHistory {
       case 12 -> partition(host);
       case 13 -> failOwnerCheck(primary == null ? host : primary);
       case 14 -> loseRoute(host);
+      case 15, 16 -> failSharedServer();
       default -> outage(host);
     }
+  }
+
+  /** A server that all hosts check fails and returns. That is no cause for a move. */
+  private void failSharedServer() {
+    player.play(new Line.Fault(Kind.SHARED, Step.ALL, random.nextLong(200, 3_000)));
   }
 
   private void toggle(FaultKind kind, MixedHost host) {
@@ -223,8 +226,8 @@ final class MixedHistory {
     MixedHost primary = player.judge.primary();
     if (primary != null) {
       new MixedDisturbance(player, primary, random).run();
+      player.play(Mark.REST);
     }
-    player.play(Mark.REST);
   }
 
   /** Takes a host out for longer than any grace, and brings it back. */

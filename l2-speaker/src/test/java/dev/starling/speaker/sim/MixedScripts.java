@@ -59,14 +59,14 @@ final class MixedScripts {
    */
   private static Stream<MixedPlayer> players(
       Script script, Set<Service> services, MixedExcuses excuses) {
-    long first = script.simulation().timing().orElse(0);
+    Service first = services.contains(Service.DB) ? Service.DB : Service.WEB;
+    long own = script.simulation().timing().orElse(0);
     List<String> ranking =
-        services.equals(MixedSettings.BOTH)
-            ? new MixedPlayer(script, services, first, excuses).ranking()
-            : Rendezvous.order(
-                ServiceIp.of(services.iterator().next().ips().getFirst()), script.setup().hosts());
+        services.equals(MixedSettings.BOTH) && script.simulation().timing().isPresent()
+            ? new MixedPlayer(script, services, own, excuses).ranking()
+            : Rendezvous.order(ServiceIp.of(first.ips().getFirst()), script.setup().hosts());
     int places = Math.min(3, ranking.size());
-    return LongStream.iterate(first, timing -> timing + 1)
+    return LongStream.iterate(own, timing -> timing + 1)
         .mapToObj(timing -> new MixedPlayer(script, services, timing, excuses))
         .filter(player -> player.ranking().subList(0, places).equals(ranking.subList(0, places)))
         .limit(TIMINGS);

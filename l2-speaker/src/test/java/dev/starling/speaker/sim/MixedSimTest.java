@@ -85,6 +85,7 @@ class MixedSimTest {
 
   private static void check(String lines) {
     MixedScripts.check(
-        Script.parse("test", "hosts 2\nsimulate one-service\n" + lines), new MixedExcuses());
+        Script.parse("test", "hosts 2\nsimulate one-service\ntiming 0\n" + lines),
+        new MixedExcuses());
   }
 }
