@@ -64,6 +64,8 @@
     <seed/>
     <!-- -Daot.skip leaves the AOT caches out, and the time of their training. -->
     <aot.skip>false</aot.skip>
+    <!-- bin/test sets "none": no test reads that list, and all modules would wait for it. -->
+    <aggregateBom.phase>package</aggregateBom.phase>
   </properties>
 
   <dependencyManagement>
@@ -486,7 +488,10 @@
         <artifactId>cyclonedx-maven-plugin</artifactId>
         <inherited>false</inherited>
         <executions>
-          <execution><phase>package</phase><goals><goal>makeAggregateBom</goal></goals></execution>
+          <execution>
+            <phase>${aggregateBom.phase}</phase>
+            <goals><goal>makeAggregateBom</goal></goals>
+          </execution>
         </executions>
       </plugin>
     </plugins>

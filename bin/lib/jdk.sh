@@ -6,7 +6,7 @@ find_jdk() {
   for jdk in "${JAVA_HOME:-}" /usr/lib/jvm/*25* "$own_jdk"; do
     # Without JAVA_HOME this would try /bin/javac, which may well be of 25.
     [[ -n $jdk ]] || continue
-    if [[ -x "$jdk/bin/javac" && "$("$jdk/bin/javac" -version 2>&1)" == "javac 25"* ]]; then
+    if [[ -x "$jdk/bin/javac" && "$("$jdk/bin/javac" -version 2>&1)" == *"javac 25"* ]]; then
       export JAVA_HOME="$jdk"
       return 0
     fi

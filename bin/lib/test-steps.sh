@@ -14,7 +14,7 @@ needs_maven() {
 maven() { mvn --batch-mode --no-transfer-progress "$@" "${profiles[@]}" "${options[@]}"; }
 
 build() {
-  local goals=(package -DskipUnitTests -Daot.skip)
+  local goals=(package -DskipUnitTests -Daot.skip -DaggregateBom.phase=none)
   [[ $part != module ]] || goals=(test-compile -pl "$module" -am)
   maven --threads 1C "${goals[@]}" "${write_test_classpath[@]}"
 }

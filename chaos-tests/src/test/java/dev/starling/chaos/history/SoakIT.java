@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Half a minute of {@code bin/soak}; the seed is in every message, and -Dseed=N repeats it. */
 @Tag("endurance")
+@Tag("alone")
 class SoakIT {
   private static final long SEED = 20_261_130;
 
