@@ -24,11 +24,6 @@ run_kinds() { # KIND ...
     bin/lib/run-tests '!long' "${options[@]}"
 }
 
-adapter_tests() {
-  TRAIN_AOT_IF_STALE=1 bin/lib/train-aot
-  run_kinds adapters
-}
-
 system_tests() { bin/lib/test-classes system | bin/lib/system-tests '!long' "${options[@]}"; }
 
 family_tests() {
@@ -36,30 +31,23 @@ family_tests() {
     bin/lib/system-tests "${family//,/|}" "${options[@]}"
 }
 
-# The adapter tests mostly wait, and have a raised priority. So the simulations run beside them.
-adapter_tests_and_simulations() {
-  TRAIN_AOT_IF_STALE=1 bin/lib/train-aot
-  run_kinds adapters simulations
-}
-
 test_step() { step "$@" || tests_failed=yes; }
 
 run_steps() {
-  local unit=(unit)
+  local kinds=(${simulate:+simulations} unit) title="Running unit tests${simulate:+, simulations}"
   # A search begins with the seeds.
-  [[ -n $fuzz ]] || has_option -DskipFuzzSeeds || unit+=(fuzz-seeds)
+  [[ -n $fuzz ]] || has_option -DskipFuzzSeeds || kinds+=(fuzz-seeds)
+  [[ ! $part =~ ^(basic|all|adapters)$ ]] ||
+    step 'Training the start-up cache' env TRAIN_AOT_IF_STALE=1 bin/lib/train-aot
   case $part in
-    module) test_step "Running the tests of $module" run_kinds unit ${simulate:+simulations} ;;
-    basic | quick | unit | all) test_step 'Running the unit tests' run_kinds "${unit[@]}" ;;
+    module) test_step "Running the tests of $module" run_kinds ${simulate:+simulations} unit ;;
+    quick | unit) test_step "${title/,/ and}" run_kinds "${kinds[@]}" ;;
+    simulations) test_step 'Running simulations' run_kinds simulations ;;
+    adapters) test_step 'Running adapter tests and a lab' run_kinds adapters ;;
+    # The adapter tests mostly wait, and have a raised priority. So the others run beside them.
+    basic | all) test_step "$title, adapter tests and a lab" run_kinds adapters "${kinds[@]}" ;;
   esac
   [[ -z $fuzz ]] || test_step 'Fuzzing the parsers' bin/fuzz --built --seconds 5
-  case $part,$simulate in
-    basic,yes | all,yes)
-      test_step 'Running the simulations, the adapter tests and a lab' adapter_tests_and_simulations
-      ;;
-    basic, | all, | adapters,*) test_step 'Running the adapter tests and a lab' adapter_tests ;;
-    quick,yes | unit,yes | simulations,yes) test_step 'Running the simulations' run_kinds simulations ;;
-  esac
   case $part in
     all | system) test_step 'Running the system tests' system_tests ;;
     family) test_step "Running the system tests of $family" family_tests ;;
