@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The wall clock of a speaker is wrong by an hour, or is set while it runs. */
 @Tag("hosts")
+@Tag("long")
 class ClockChaosIT extends ChaosCase {
   private static final int SECONDS_AN_HOUR = 3_600;
 
@@ -96,7 +97,6 @@ class ClockChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void theOwnersWallClockMayBeSetBackFirst() {
     theOwnersWallClockMayBeSetWhileItRuns(-SECONDS_AN_HOUR);
   }
@@ -113,7 +113,6 @@ class ClockChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void aFailoverWorksWhileTheHeirsWallClockIsAhead() {
     aFailoverWorksWhileTheHeirsWallClockIsWrong(SECONDS_AN_HOUR);
   }

@@ -160,6 +160,7 @@ class ClusterSizeChaosIT {
 
   /** The kernel keeps what is sent to them, and charges it to the socket: see Healing. */
   @Test
+  @Tag("long")
   void fifteenOthersWithoutPowerHoldUpNothing() {
     try (Lab lab = new Lab(LabSetup.of(20, Needs.lab()).withObserver())) {
       List<String> live = lab.plan().nodes().subList(0, 5);

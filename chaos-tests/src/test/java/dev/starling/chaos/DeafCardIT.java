@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes with a gateway on their first card, and a second card that has none to ask. */
 @Tag("links")
+@Tag("long")
 class DeafCardIT {
   @Test
   void theCarrierOfOneCardDoesNotSpeakForAnotherThatHearsNothing() {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A host whose name server does not answer, and one that has no address at all. */
 @Tag("hosts")
+@Tag("long")
 class NamelessHostIT {
   private static final String ADDRESS = "127.0.78.53";
 

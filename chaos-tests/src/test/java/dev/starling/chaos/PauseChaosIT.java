@@ -42,6 +42,7 @@ class PauseChaosIT extends ChaosCase {
 
   @Test
   @Tag("alone")
+  @Tag("long")
   void aBusyMachineMovesNothing() {
     keepBusyFor(10, false, 0);
   }

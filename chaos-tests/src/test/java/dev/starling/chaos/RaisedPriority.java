@@ -5,13 +5,16 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Gives every {@code *IT} of this module the same raised {@link Priority}, so that neither another
- * test nor other work on the machine starves its speakers. JUnit loads it as a service.
+ * Runs each {@code *IT} of this module at a raised {@link Priority}, so that other work on the
+ * machine does not starve its speakers. Labs that run side by side keep the ordinary priority: a
+ * daemon that starts a session loses the raised one, and the other lab would starve it.
  */
 public final class RaisedPriority implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
-    if (context.getRequiredTestClass().getName().endsWith("IT") && !Priority.raise()) {
+    if (context.getRequiredTestClass().getName().endsWith("IT")
+        && !Priority.hasNeighbour()
+        && !Priority.raise()) {
       System.out.println("no CAP_SYS_NICE: other work on this machine may starve the speakers");
     }
   }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * first; the speakers talk on the second.
  */
 @Tag("links")
+@Tag("long")
 class SeveralCardsIT extends ChaosCase {
   @Override
   protected LabSetup setup() {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * a third one on the second.
  */
 @Tag("links")
+@Tag("long")
 class TwoLinksChaosIT extends ChaosCase {
   private static final long LATE_NANOS = 100_000_000L;
   private static final Duration HEARD_LIMIT = Duration.ofSeconds(5);
@@ -55,7 +56,6 @@ class TwoLinksChaosIT extends ChaosCase {
   }
 
   @Test
-  @Tag("long")
   void aLinkMayLoseItsCarrierDuringARotation() {
     keys.rotateAround(this::cutAndMendTheFirstLink);
   }

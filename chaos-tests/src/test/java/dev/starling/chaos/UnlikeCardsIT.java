@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Hosts whose cards have different names, and a service that names none: the one with `bind`. */
 @Tag("links")
+@Tag("long")
 class UnlikeCardsIT {
   private static final List<String> CARDS = List.of("eth0", "ens3", "enp1s0");
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * The speakers' talk has a network of its own, which fails; the segment of the clients does not.
  */
 @Tag("hosts")
+@Tag("long")
 class WireCheckChaosIT extends ChaosCase {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("security")
 @Tag("alone")
+@Tag("long")
 class FloodAttackIT extends AttackCase {
   private static final int FLOOD_PER_SECOND = 20_000;
   private static final int RUNS = Integer.getInteger("starling.attack.runs", 3);
@@ -58,7 +59,6 @@ class FloodAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   @Tag("speed")
   void aFloodAtOneSpeakerOrAtAllHoldsUpNoFailover() {
     Runs quiet = run("quiet", Flooding.NONE);
@@ -107,7 +107,6 @@ class FloodAttackIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void aSpeakerMayComeBackDuringAFlood() {
     String node = Plan.order(nodes, lab.plan().ipv4()).getLast();
     try (Flood flood = flood(overheard)) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Floods of ARP and neighbour solicitations at the answering path, three speakers. */
 @Tag("security")
 @Tag("alone")
+@Tag("long")
 class NeighbourFloodIT extends AttackCase {
   private static final int FLOOD_PER_SECOND = 50_000;
   private static final long FLOOD_MILLIS = 3_000;
@@ -47,7 +48,6 @@ class NeighbourFloodIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   void questionsForOtherAddressesDoNotReachTheSpeaker() {
     Ledger before = Ledger.of(lab, owner);
     Outcome outcome =
@@ -100,7 +100,6 @@ class NeighbourFloodIT extends AttackCase {
   }
 
   @Test
-  @Tag("long")
   @Tag("speed")
   void aFloodOfQuestionsHoldsUpNoFailover() {
     double quiet = medianFailoverMillis();

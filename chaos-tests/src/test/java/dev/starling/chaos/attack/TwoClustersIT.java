@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two speakers that are no members of one cluster are told to own the same service IPs. */
 @Tag("security")
+@Tag("long")
 class TwoClustersIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long WATCH_MILLIS = 25_500;
@@ -32,7 +33,6 @@ class TwoClustersIT {
   private static final int LINES_MAX = 4;
 
   @Test
-  @Tag("long")
   void twoDefendersOfOneAddressDoNotStorm() throws IOException {
     try (Lab lab = new Lab(LabSetup.of(2, Needs.lab()))) {
       for (String node : lab.plan().nodes()) {

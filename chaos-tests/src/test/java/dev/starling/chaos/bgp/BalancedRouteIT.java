@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /** A balanced IP whose one route leads to its owner, with the clients behind the router. */
 @Tag("bgp")
 @Tag("connections")
+@Tag("long")
 class BalancedRouteIT extends BgpCase {
   private static final String SETTINGS =
       """

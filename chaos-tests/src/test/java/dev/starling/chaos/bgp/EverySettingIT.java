@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * n2 has FRR 10. Each route must serve a client, and no session may be reset afterwards.
  */
 @Tag("bgp")
+@Tag("long")
 class EverySettingIT extends BgpCase {
   /** Longer than the shortest hold time, and than a loop of resets. */
   private static final int STAY_MILLIS = 5_000;
@@ -79,19 +80,16 @@ class EverySettingIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void externalRoutesStay() throws IOException {
     check(Trait.BOTH_FAMILIES);
   }
 
   @Test
-  @Tag("long")
   void internalRoutesOfBothFamiliesStay() throws IOException {
     check(Trait.INTERNAL, Trait.BOTH_FAMILIES);
   }
 
   @Test
-  @Tag("long")
   void internalRoutesStayWhereZebraCannotRun() throws IOException {
     check(Trait.INTERNAL, Trait.BOTH_FAMILIES, Trait.ZEBRA_BLOCKED);
   }

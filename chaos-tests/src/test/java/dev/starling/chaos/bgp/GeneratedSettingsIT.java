@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the settings of {@code starling manifest} with BGP. No API server ever exists. */
 @Tag("bgp")
+@Tag("long")
 class GeneratedSettingsIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String API = "198.51.100.10";

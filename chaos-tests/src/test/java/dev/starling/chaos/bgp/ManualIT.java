@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * addresses.
  */
 @Tag("bgp")
+@Tag("long")
 class ManualIT extends BgpCase {
   private static final List<String> IPV4 = List.of(BgpLab.IPV4);
 
@@ -45,7 +46,6 @@ class ManualIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void birdAsTheRouterTakesANodeBackSoonAfterBfdDroppedIt() throws IOException {
     build(2, Router::bird, IPV4);
     lab.router().configure(block("bird", "protocol bgp"));
@@ -57,7 +57,6 @@ class ManualIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void staticBfdWorksWithoutAnyBgpPeer() throws IOException {
     build(2, Router::bird, IPV4);
     String common = block("bird", "protocol bgp").split("template bgp", 2)[0];

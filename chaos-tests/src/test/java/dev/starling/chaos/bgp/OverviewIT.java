@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /** One speaker shows the whole cluster, and predicts a failure that then happens. */
 @Tag("bgp")
 @Tag("status")
+@Tag("long")
 class OverviewIT extends BgpCase {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String SETTINGS =

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Other networks and sessions than three nodes with eBGP on one switch. */
 @Tag("bgp")
+@Tag("long")
 class TopologyIT extends BgpCase {
   private static final List<String> IPV4 = List.of(BgpLab.IPV4);
   private static final List<String> ONE = List.of("n1");
@@ -58,7 +59,6 @@ class TopologyIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void aGracefulRestartKeepsTheRouteOfAKilledBgpdButNotOfAKilledSpeaker() {
     startOneNode(
         Neighbor.of("10.77.0.1", 65001).with(Neighbor.Option.GRACEFUL_RESTART),
@@ -78,7 +78,6 @@ class TopologyIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void aStopWaitsForARestartedBgpdToEndAGracefulRestart() {
     startOneNode(
         Neighbor.of("10.77.0.1", 65001).with(Neighbor.Option.GRACEFUL_RESTART),
@@ -95,7 +94,6 @@ class TopologyIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void anInternalPeerGetsAnAggregateWithItsLocalPreference() {
     startOneNode(
         Neighbor.of("10.77.0.1", 65000),
@@ -109,7 +107,6 @@ class TopologyIT extends BgpCase {
   }
 
   @Test
-  @Tag("long")
   void oneSessionCarriesBothFamilies() {
     startOneNode(
         Neighbor.of("10.77.0.1", 65001).with(Neighbor.Option.DUAL_STACK),

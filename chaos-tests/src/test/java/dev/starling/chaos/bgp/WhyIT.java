@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("bgp")
 @Tag("status")
+@Tag("long")
 class WhyIT extends BgpCase {
   private static final String SETTINGS =
       """

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Bonds that carry a VLAN, on the real drivers. */
 @Tag("links")
+@Tag("long")
 class BondIT extends GuestCase {
   @Test
   void activeBackupKeepsItsIpsUntilBothPortsFail() {
@@ -39,7 +40,6 @@ class BondIT extends GuestCase {
   }
 
   @Test
-  @Tag("long")
   void aNewVlanGetsItsIpv6AddressOnlyAfterDuplicateAddressDetection() {
     rack.bond("active-backup");
     serveOn("bond0");
@@ -57,7 +57,6 @@ class BondIT extends GuestCase {
   }
 
   @Test
-  @Tag("long")
   void clientsFollowABondThatChangesItsMacAddressAlsoDuringARestart() {
     rack.bond("active-backup fail_over_mac active");
     serveOn("bond0");
@@ -71,7 +70,6 @@ class BondIT extends GuestCase {
   }
 
   @Test
-  @Tag("long")
   void thePortsOfBalanceAlbAreNoStrangersToTheSpeakerOrItsPeer() {
     rack.bond("balance-alb");
     serveOn("bond0");
@@ -89,7 +87,6 @@ class BondIT extends GuestCase {
   }
 
   @Test
-  @Tag("long")
   void theIpsLeaveAVlanAwareBridgeWhoseBondHasNoPortLeft() {
     rack.bond("active-backup");
     guest.sh(
@@ -110,7 +107,6 @@ class BondIT extends GuestCase {
   }
 
   @Test
-  @Tag("long")
   void delayAndReorderingMoveNoIpAndTotalLossDoes() {
     rack.bond("active-backup");
     serveOn("bond0");

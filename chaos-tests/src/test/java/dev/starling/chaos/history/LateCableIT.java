@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A machine that boots faster than its switch port: found by a soak, after a power-off. */
 @Tag("endurance")
+@Tag("long")
 class LateCableIT {
   private static final Duration START_LIMIT = Duration.ofSeconds(20);
 

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 /** Half a minute of {@code bin/soak}; the seed is in every message, and -Dseed=N repeats it. */
 @Tag("endurance")
 @Tag("alone")
+@Tag("long")
 class SoakIT {
   private static final long SEED = 20_261_130;
 
   @Test
-  @Tag("long")
   void halfAMinuteOfFailuresLeavesOneOwnerAllTheTime() {
     long seed = Long.getLong("seed", SEED);
     StringBuilder story = new StringBuilder(String.format(Locale.ROOT, "seed %d", seed));

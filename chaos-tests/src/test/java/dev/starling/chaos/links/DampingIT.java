@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A pair of real speakers with the default of {@code failbackDamping}, and a loose cable. */
 @Tag("hosts")
+@Tag("long")
 class DampingIT extends ServedCase {
   @TempDir static Path folder;
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Two masquerading gateways with one outer address, set up as docs/guides/gateways.md says. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("links")
+@Tag("long")
 class GatewayPairIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Plan PLAN = Plan.of(2);
@@ -128,7 +129,6 @@ class GatewayPairIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("long")
   void soDoesOneWhosePortKeepsItsCarrier(boolean inner) {
     failPort(inner, "nomaster", inner ? "master br0" : "master back0");
   }
@@ -165,7 +165,6 @@ class GatewayPairIT {
   }
 
   @Test
-  @Tag("long")
   void theKernelOfAKilledSpeakerForwardsUntilThePeerTakesOver() {
     end(Posix.SIGKILL);
     try {
@@ -177,7 +176,6 @@ class GatewayPairIT {
   }
 
   @Test
-  @Tag("long")
   void theLossOfTheStandbyLeavesTheAddressesInPlace() {
     lab.network().onSwitch("link set n2 down\n");
     try {
@@ -190,7 +188,6 @@ class GatewayPairIT {
   }
 
   @Test
-  @Tag("long")
   void aStallAndARestartWithinTheirGracesMoveNothing() {
     PLAN.nodes().forEach(node -> configure(node, settings -> settings.with("restartGrace", "60s")));
     try {

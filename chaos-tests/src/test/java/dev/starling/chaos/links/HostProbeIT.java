@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three speakers with {@code detection.hostProbe}. The IPv4 address is {@code unique}. */
 @Tag("hosts")
+@Tag("long")
 class HostProbeIT extends ServedCase {
   private static final Duration LIMIT = Duration.ofSeconds(15);
   private static final String ANSWERING = "starling_host_probe_hosts{state=\"answers\"}";

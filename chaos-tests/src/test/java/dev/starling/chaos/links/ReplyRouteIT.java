@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** A pair whose owner gets the clients' packets, while its kernel cannot send the replies. */
 @Tag("links")
+@Tag("long")
 class ReplyRouteIT extends ServedCase {
   private static final String CAUSE = "link_no_route";
 
@@ -33,14 +34,12 @@ class ReplyRouteIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   void theIpsLeaveAHostThatRoutesRepliesToADeadPath() {
     withSecondCard(
         () -> lab.network().rule(Network.island(List.of(owner))), "where no neighbour answers");
   }
 
   @Test
-  @Tag("long")
   void theIpsLeaveAHostThatHasLostTheRouteOfItsSubnet() {
     Namespace host = lab.network().node(owner);
     host.ip("route del fd77::/64 dev eth0\n");

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Stalls among three speakers. */
 @Tag("hosts")
+@Tag("long")
 class StallIT extends StallCase {
   @Override
   protected LabSetup setup() {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** A pair on one network, whose witness is a router of its own. */
 @Tag("links")
+@Tag("long")
 class UntidyPairIT extends ServedCase {
   private static final String ROUTER = "router";
   private static final int ROUTER_NUMBER = 249;
@@ -92,7 +93,6 @@ class UntidyPairIT extends ServedCase {
   }
 
   @Test
-  @Tag("long")
   @Tag("speed")
   void measureFailovers() {
     measure("address lost in a pair", () -> loseAddresses(owner), () -> restoreAddresses(owner));

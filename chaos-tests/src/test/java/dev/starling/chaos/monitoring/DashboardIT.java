@@ -34,6 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 @Tag("status")
+@Tag("long")
 final class DashboardIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int STEP = 2;

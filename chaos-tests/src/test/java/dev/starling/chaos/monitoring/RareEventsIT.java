@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Prometheus' engine counts failovers in series that {@code increase} gets wrong. */
 @Tag("status")
+@Tag("long")
 final class RareEventsIT {
   private static final String LABELS = "job='j', instance='i'";
 

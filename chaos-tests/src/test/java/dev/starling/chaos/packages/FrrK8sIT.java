@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("packages")
 @Tag("bgp")
+@Tag("long")
 final class FrrK8sIT {
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final String PREFIX = "198.51.100.1/32";

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** The component generate-key on a real API server, with the speakers' token and start-up code. */
 @Tag("packages")
+@Tag("long")
 class KeyGenerationIT extends PackageCase {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String HERE = "--namespace=" + NAMESPACE;

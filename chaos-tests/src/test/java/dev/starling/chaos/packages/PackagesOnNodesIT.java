@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Steps
 @Tag("packages")
+@Tag("long")
 final class PackagesOnNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final int NODES = 2;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Many speakers, and a thousand service IPs: the bounds are three times the goals. */
 @Tag("scale")
 @Tag("speed")
+@Tag("long")
 class ScaleIT {
   private static final double ANSWER_RATIO = 3 * 3;
   private static final double ALL_ANNOUNCED_MILLIS = 3 * 150;
@@ -26,7 +27,6 @@ class ScaleIT {
 
   /** Twenty; nine on two cores, where more starve one another as they start. */
   @Test
-  @Tag("long")
   void manySpeakersFailOverLikeFive() {
     int many = Runtime.getRuntime().availableProcessors() > 2 ? 20 : 9;
     try (Crowd crowd = new Crowd(LabSetup.of(many, Needs.lab()), Duration.ofSeconds(60))) {
@@ -42,7 +42,6 @@ class ScaleIT {
   }
 
   @Test
-  @Tag("long")
   void anAnswerTakesHardlyLongerThanTheKernels() {
     Answers answers = Answers.measure(LabSetup.of(3, Needs.lab()), 100);
 
@@ -57,7 +56,6 @@ class ScaleIT {
    * time, on two processors.
    */
   @Test
-  @Tag("long")
   void aThousandServiceIpsMoveAtOnce() {
     LabSetup five = LabSetup.of(5, Needs.lab());
     try (ManyIps many = new ManyIps(five, plan -> Ips.ofBothOwners(plan, 1_000))) {
@@ -74,7 +72,6 @@ class ScaleIT {
   }
 
   @Test
-  @Tag("long")
   void aThousandServiceIpsMoveDuringARotation() {
     LabSetup five = LabSetup.of(5, Needs.lab());
     try (ManyIps many = new ManyIps(five, plan -> Ips.ofBothOwners(plan, 1_000))) {
@@ -85,7 +82,6 @@ class ScaleIT {
   }
 
   @Test
-  @Tag("long")
   void aThousandBalancedIpsMoveAtOnce() {
     LabSetup three = LabSetup.of(3, Needs.lab());
     try (ManyIps many =

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("migration")
 @Tag("kubernetes")
+@Tag("long")
 class MetalLbDifferentialIT {
   private static final long SHORT_SEED = 1;
   private static final int SHORT_STEPS = 80;
@@ -71,7 +72,6 @@ class MetalLbDifferentialIT {
     assertEverythingWasReached(comparison.reached());
   }
 
-  @Tag("long")
   @Test
   void randomHistoriesAloneReachEveryRuleAndHaveTheSameResults() throws IOException {
     Comparison withoutClass = start("");

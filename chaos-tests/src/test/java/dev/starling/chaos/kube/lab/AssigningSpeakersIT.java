@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Speakers that assign from the pools of their settings, on a segment with other hosts. */
 @Tag("kubernetes")
+@Tag("long")
 class AssigningSpeakersIT extends SpeakersCase {
   private static final int PRINTER = 220;
   private static final String SHARED_RANGES =

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 @Steps
 @Tag("kubernetes")
 @Tag("bgp")
+@Tag("long")
 class BgpPodsIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String IP = "198.51.100.100";

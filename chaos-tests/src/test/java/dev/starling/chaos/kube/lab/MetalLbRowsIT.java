@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("migration")
 @Tag("kubernetes")
+@Tag("long")
 class MetalLbRowsIT extends SpeakersCase {
   private static final String EXCLUDE = "node.kubernetes.io/exclude-from-external-load-balancers";
 
@@ -58,7 +59,6 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
-  @Tag("long")
   void anAdvertisementMaySelectOneNode() {
     for (String node : lab.plan().nodes()) {
       cluster.advertise("{ipAddressPools: [lab], nodeSelectors: [%s]}".formatted(host(node)));
@@ -67,7 +67,6 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
-  @Tag("long")
   void ofSeveralNodeSelectorsOneIsEnough() {
     List<String> two = without(owner);
 
@@ -145,7 +144,6 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
-  @Tag("long")
   void twoAdvertisementsAddTheirInterfacesUp() {
     cluster.advertise("{ipAddressPools: [lab], interfaces: [eth9]}");
     awaitSilence();
@@ -192,7 +190,6 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
-  @Tag("long")
   void interfacesCountOnTheNodesThatTheirAdvertisementSelects() {
     cluster.advertise("{ipAddressPools: [lab], interfaces: [eth9]}");
     cluster.advertise("second", on(heir, "interfaces: [eth0]"));
@@ -200,7 +197,6 @@ class MetalLbRowsIT extends SpeakersCase {
   }
 
   @Test
-  @Tag("long")
   void aServiceOfTcpAndUdpIsAnnouncedByOneNodeOfTheAdvertisementsThatSelectIt() {
     List<String> order = Plan.order(lab.plan().nodes(), lab.plan().ipv4());
     cluster.service(
@@ -217,7 +213,6 @@ class MetalLbRowsIT extends SpeakersCase {
 
   /** Each step has another owner than the one before, so none passes before it has arrived. */
   @Test
-  @Tag("long")
   void aPreferenceCountsOnlyWhereAllElseAllowsTheNode() {
     String last = Plan.order(lab.plan().nodes(), lab.plan().ipv4()).getLast();
     cluster.advertise("{%s}".formatted(prefer(last)));

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster that has nothing of MetalLB, with every input of a Node that is a matter of choice. */
 @Tag("kubernetes")
+@Tag("long")
 class OwnPoolsIT extends SpeakersCase {
   @Override
   void definePools() {
@@ -120,7 +121,6 @@ class OwnPoolsIT extends SpeakersCase {
 
   /** The namespace comes before all others in a list. */
   @Test
-  @Tag("long")
   void aTenantWithDeepAndLargeObjectsKeepsNoSpeakerFromTheIpsOfOthers() {
     undo.add(() -> plane.kubectl().run("delete", "services", "--all", "--namespace=aaa"));
     plane.kubectl().run("create", "namespace", "aaa");
