@@ -91,6 +91,7 @@ jobs:
           name: chaos-${{ matrix.part }}
           path: |
             chaos-tests/target/chaos
+            */target/junit-reports
             target/ci
             target/logs
           if-no-files-found: ignore

@@ -13,7 +13,7 @@ public final class RaisedPriority implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
     if (context.getRequiredTestClass().getName().endsWith("IT")
-        && !Priority.hasNeighbour()
+        && !Boolean.getBoolean("starling.sideBySide")
         && !Priority.raise()) {
       System.out.println("no CAP_SYS_NICE: other work on this machine may starve the speakers");
     }

@@ -165,6 +165,13 @@ public final class Stranger implements AutoCloseable {
     port.close();
   }
 
+  /** Closes it and removes its machine, so that the lab can get another stranger. */
+  public void detach() {
+    close();
+    lab.network().rule("add table netdev mirror\ndelete table netdev mirror\n");
+    lab.network().detach(MACHINE);
+  }
+
   private void take(byte[] frame, long nanos) {
     Datagram.read(frame)
         .ifPresent(

@@ -29,9 +29,9 @@ final class CpuWeights {
     return "starling-" + plane.folder().path().getFileName();
   }
 
-  /** Lets the nodes of a test keep up with raised programs, and with another lab. */
+  /** Lets the nodes of a raised lab keep up with its other programs. */
   static void followPriority(ControlPlane plane) {
-    if (Priority.weight() > 1 || Priority.hasNeighbour()) {
+    if (Priority.weight() > 1) {
       // The node's script makes the cgroup.
       Patience.within(Duration.ofSeconds(5), () -> Files.exists(weightFile(cgroupOf(plane))));
       set(cgroupOf(plane), NODES * Priority.weight());

@@ -12,7 +12,7 @@ import java.util.Locale;
  * happens within a millisecond or two of {@link #fire} and not after its start.
  */
 public final class Command implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final List<String> words;
   private final Process process;

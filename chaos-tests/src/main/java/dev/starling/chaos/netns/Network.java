@@ -344,6 +344,13 @@ public final class Network {
     return namespace;
   }
 
+  /** Undoes {@link #attach}. */
+  public void detach(String machine) {
+    onSwitch("link del " + machine + "\n");
+    namespaces.removeIf(each -> each.name().equals(node(machine).name()));
+    Command.run(List.of("ip", "netns", "del", node(machine).name()));
+  }
+
   /** Attaches a machine to the network behind; its only card is {@link #CARD} all the same. */
   public Namespace attachBehind(String machine, int number) {
     Namespace namespace = addNamespace(machine);

@@ -45,11 +45,6 @@ public final class Priority {
     return true;
   }
 
-  /** Whether another lab may run beside this JVM's, as under {@code bin/lib/run-tests}. */
-  public static boolean hasNeighbour() {
-    return Boolean.getBoolean("starling.sideBySide");
-  }
-
   /** Returns the CPU weight of the lab's sessions, as a multiple of an ordinary one's. */
   public static synchronized int weight() {
     return raised ? 9 : 1;

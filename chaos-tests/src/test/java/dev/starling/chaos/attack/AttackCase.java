@@ -74,7 +74,7 @@ abstract class AttackCase extends ChaosCase {
   @AfterAll
   void detachStranger() {
     if (stranger != null) {
-      stranger.close();
+      stranger.detach();
     }
   }
 

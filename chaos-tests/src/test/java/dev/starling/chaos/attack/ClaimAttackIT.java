@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A stranger says that the service IPs are his, two speakers. */
 @Tag("long")
 @Tag("security")
+@Tag("alone")
 class ClaimAttackIT extends AttackCase {
   /** A speaker defends an address once in ten seconds: RFC 5227, section 2.4. */
   private static final long DEFENCE_MILLIS = 10_000;

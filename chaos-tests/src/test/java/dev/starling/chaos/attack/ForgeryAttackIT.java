@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 @SharedLab("attacked")
 @Tag("security")
+@Tag("alone")
 class ForgeryAttackIT extends AttackCase {
   private String sender;
   private String receiver;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /** What a speaker opens to its host and to the network, and what can be done there. */
 @SharedLab("attacked")
 @Tag("security")
+@Tag("alone")
 class HostAttackIT extends AttackCase {
   private static final int CONNECTIONS = 300;
   private static final long HINTS_MILLIS = 4_000;

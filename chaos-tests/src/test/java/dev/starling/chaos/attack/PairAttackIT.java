@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Two speakers, of which one is gone: the other trusts its witness, and nobody else. */
 @Tag("security")
 @Tag("long")
+@Tag("alone")
 class PairAttackIT extends AttackCase {
   private static final long SILENCE_MILLIS = 1_500;
 

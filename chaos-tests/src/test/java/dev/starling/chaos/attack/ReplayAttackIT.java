@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Honest datagrams, overheard by a stranger and said again, three speakers. */
 @SharedLab("attacked")
 @Tag("security")
+@Tag("alone")
 class ReplayAttackIT extends AttackCase {
   private static final long RECORD_MILLIS = 1_500;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Drains across a bond and its VLAN, on Debian's kernel. */
 @Tag("long")
 @Tag("connections")
+@Tag("alone")
 class BondConnectionsIT extends GuestCase {
   private static final int PORT = 7782;
   private static final int LIMIT_MILLIS = 30_000;

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 /** A bond with {@code miimon 100} against the default detection, which needs a quiet machine. */
 @Tag("long")
 @Tag("links")
+@Tag("alone")
 class BondDefaultTimeoutIT extends GuestCase {
   @Override
   String detection() {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Bonds that carry a VLAN, on the real drivers. */
 @Tag("links")
 @Tag("long")
+@Tag("alone")
 class BondIT extends GuestCase {
   @Test
   void activeBackupKeepsItsIpsUntilBothPortsFail() {

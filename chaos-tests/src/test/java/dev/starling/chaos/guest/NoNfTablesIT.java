@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 /** The setting {@code connections} on a kernel without nf_tables. */
 @Tag("long")
 @Tag("connections")
+@Tag("alone")
 class NoNfTablesIT extends GuestCase {
   @Override
   SpeakerSettings settings(String address) {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Service links in a VRF. The application accepts connections from every VRF. */
 @Tag("long")
 @Tag("links")
+@Tag("alone")
 class VrfIT extends GuestCase {
   @BeforeEach
   void addVrf() {

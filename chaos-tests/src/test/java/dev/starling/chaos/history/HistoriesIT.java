@@ -29,12 +29,14 @@ class HistoriesIT {
 
   @Test
   @Tag("long")
+  @Tag("alone")
   void theOtherScriptsPass() {
     assertAllPass(scripts().filter(each -> !STEADY.contains(each.name())).toList());
   }
 
   @Test
   @Tag("long")
+  @Tag("alone")
   void freshSeedsPass() {
     long first = RandomHistory.freshSeed();
     System.out.println("bin/soak --histories " + FRESH_HISTORIES + " --seed " + first);

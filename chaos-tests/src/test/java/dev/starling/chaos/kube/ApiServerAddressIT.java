@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The life of a control plane behind the static Pod. Each test continues the one before. */
 @Steps
 @Tag("control-plane")
+@Tag("alone")
 class ApiServerAddressIT {
   /** Last by the hash, so each node that joins would take the IP if nothing held it back. */
   private static final String FIRST = RANKED.getLast();

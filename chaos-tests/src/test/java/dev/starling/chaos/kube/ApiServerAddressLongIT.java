@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The static Pod beside the DaemonSet, and the time that kubectl loses in a failover. */
 @Tag("long")
 @Tag("control-plane")
+@Tag("alone")
 class ApiServerAddressLongIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 5);
   private static final List<String> GET_NODES = List.of("get", "nodes");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 @Tag("control-plane")
+@Tag("alone")
 class KubeNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String IMAGE = "starling.test/busybox:1";

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The steps of docs/guides/api-server.md, with kubeadm's own static Pods and a stacked etcd. */
 @Tag("long")
 @Tag("control-plane")
+@Tag("alone")
 class KubeadmIT {
   private static final String TOKEN = "abcdef.0123456789abcdef";
   private static final String CERTIFICATE_KEY = "0123456789abcdef".repeat(4);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("control-plane")
 @Tag("bgp")
+@Tag("alone")
 class StaticPodBgpIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int API_PORT = 6443;

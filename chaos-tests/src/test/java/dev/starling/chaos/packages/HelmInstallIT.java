@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The README's commands with a registry, Helm and Pods, the plugin, an upgrade and the removal. */
 @Tag("packages")
+@Tag("alone")
 final class HelmInstallIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int NODES = 2;

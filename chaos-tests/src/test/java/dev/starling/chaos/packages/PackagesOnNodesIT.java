@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Steps
 @Tag("packages")
 @Tag("long")
+@Tag("alone")
 final class PackagesOnNodesIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final int NODES = 2;

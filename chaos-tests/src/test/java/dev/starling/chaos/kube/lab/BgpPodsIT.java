@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 @Tag("kubernetes")
 @Tag("bgp")
 @Tag("long")
+@Tag("alone")
 class BgpPodsIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String IP = "198.51.100.100";

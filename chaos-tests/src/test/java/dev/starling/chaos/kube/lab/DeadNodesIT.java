@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 @Steps
 @Tag("kubernetes")
+@Tag("alone")
 class DeadNodesIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String ACCOUNT =

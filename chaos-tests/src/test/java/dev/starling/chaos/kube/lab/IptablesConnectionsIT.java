@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kubernetes")
 @Tag("connections")
+@Tag("alone")
 class IptablesConnectionsIT {
   private @Nullable KubeLab started;
 

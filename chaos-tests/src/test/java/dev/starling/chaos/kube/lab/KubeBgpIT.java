@@ -1,6 +1,7 @@
 package dev.starling.chaos.kube.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.attack.Ledger;
@@ -60,6 +61,7 @@ class KubeBgpIT extends SpeakersCase {
     awaitStatus("n1", "\"reason\":\"unreadable\"");
     Path overlay = plane.setup().tools().home().resolve("kustomize/overlays/bgp");
     plane.kubectl().apply(plane.kubectl().kustomize(overlay));
+    ALL.forEach(this::awaitRights);
     rack.createObjects(NAMESPACE, N1_AND_N2);
     cluster.addService("routed", BgpRack.IP);
     rack.awaitRoute(List.of("n1", "n2"));
@@ -93,6 +95,18 @@ class KubeBgpIT extends SpeakersCase {
         .isBlank();
 
     restartWithoutApiServer(sessions);
+  }
+
+  /** A speaker asks again after a backoff. Until then a Warning about a new Service is right. */
+  private void awaitRights(String node) {
+    for (String kind : List.of("bgppeers", "bgpadvertisements", "bfdprofiles", "communities")) {
+      Patience.await(
+          node + " may read " + kind,
+          BgpRack.LIMIT,
+          () ->
+              contentOf(lab.files().log(node).toFile()).contains("refuses " + kind + " no longer"),
+          () -> status(node));
+    }
   }
 
   private void followEndpointsAndTheOwner() {

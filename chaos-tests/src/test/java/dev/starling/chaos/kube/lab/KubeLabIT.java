@@ -36,6 +36,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kubernetes")
 @Tag("connections")
+@Tag("alone")
 class KubeLabIT {
 
   /** The speakers watch the Secret. The kubelet would need about a minute to update the file. */

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kubernetes")
 @Tag("connections")
+@Tag("alone")
 class PlannedWorkIT {
   private @Nullable PlannedWork started;
 
