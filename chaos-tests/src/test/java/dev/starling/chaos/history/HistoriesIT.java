@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The histories of {@code bin/soak}, two at a time. The output has the story of a failed one. */
 @Tag("endurance")
+@Tag("alone")
 class HistoriesIT {
   private static final int JOBS = 2;
   private static final int FRESH_HISTORIES = 10;
@@ -29,14 +30,12 @@ class HistoriesIT {
 
   @Test
   @Tag("long")
-  @Tag("alone")
   void theOtherScriptsPass() {
     assertAllPass(scripts().filter(each -> !STEADY.contains(each.name())).toList());
   }
 
   @Test
   @Tag("long")
-  @Tag("alone")
   void freshSeedsPass() {
     long first = RandomHistory.freshSeed();
     System.out.println("bin/soak --histories " + FRESH_HISTORIES + " --seed " + first);

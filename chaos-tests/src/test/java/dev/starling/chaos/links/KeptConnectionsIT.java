@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** What open TCP connections see of a move, on hosts whose speakers manage the addresses. */
 @Tag("connections")
+@Tag("alone")
 class KeptConnectionsIT extends ConnectionsCase {
   private static final String FIREWALL =
       """

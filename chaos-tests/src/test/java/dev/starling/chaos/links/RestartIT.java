@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three hosts with {@code restartGrace}, managed addresses and commands. */
 @Tag("hosts")
+@Tag("alone")
 class RestartIT extends ServedCase {
   private static final int NODES = 3;
   private static final int CONNECTIONS = 100;
