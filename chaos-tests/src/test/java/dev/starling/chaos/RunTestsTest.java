@@ -37,7 +37,7 @@ class RunTestsTest {
     assertThat(outcome.isSuccess()).isFalse();
     assertThat(outcome.output())
         .contains("exit code of the run: 1", "the speaker's last line", "Skipped: no router")
-        .contains("Tests: 1 passed, 1 failed, 1 skipped");
+        .contains("\n  as intended\nTests: 1 passed, 1 failed, 1 skipped");
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.starling.chaos.bgp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.chaos.Processes;
 import dev.starling.chaos.Steps;
 import dev.starling.chaos.bgp.router.Router;
 import dev.starling.chaos.netns.Patience;
@@ -52,6 +53,11 @@ class DrainIT extends BgpCase {
     }
     start(SETTINGS);
     lab.awaitRoutes(ROUTED, lab.nodes());
+    // The router has a route before its speaker knows of the session. A drain is refused till then.
+    List<String> forecast =
+        List.of(lab.home().resolve("bin/starling").toString(), "simulate", "--down=n1", "--drain");
+    var command = new ProcessBuilder(lab.network().node("n1").command(forecast));
+    await("a standby for each IP", () -> Processes.run(command, BgpLab.LIMIT).isSuccess());
   }
 
   @Test

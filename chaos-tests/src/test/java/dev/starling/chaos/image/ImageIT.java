@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What bin/image makes: built twice, the second time without the AOT cache. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("packages")
+@Tag("light")
 class ImageIT {
   private static final Duration BUILD_LIMIT = Duration.ofMinutes(8);
   private static final long UNPACKED_BYTES_GOAL = 125_000_000;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Forwarding, counting and probing on real kernels, without speakers. */
 @Tag("connections")
+@Tag("light")
 class KernelWorkerIT extends KernelCase {
   @Test
   void aRingFindsEachConnectionThroughRenewalsAndResetsAnUnknownOne() throws IOException {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a path probe finds on real kernels, in both families, without speakers. */
 @Tag("connections")
+@Tag("light")
 class PathProbeIT {
   private static final String OUTPUT =
       """

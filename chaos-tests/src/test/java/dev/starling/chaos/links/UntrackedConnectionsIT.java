@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drains of the connections that conntrack alone would lose, on real kernels. */
 @Tag("connections")
+@Tag("light")
 class UntrackedConnectionsIT extends KernelCase {
   private static final String NOTRACK =
       """

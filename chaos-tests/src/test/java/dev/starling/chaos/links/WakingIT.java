@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** The threads that wake clients, against real kernels. The test stands in for core and group. */
 @Tag("connections")
+@Tag("light")
 class WakingIT {
   private static final int PORT = 7_100;
   private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** The sweeper, on a lab whose JVM cannot exist: no process has a number that large. */
 @Tag("hosts")
+@Tag("light")
 class RemainsIT {
   private static final String PREFIX = "stl99999999";
   private static final Path FOLDER = Path.of("/run/starling-lab", PREFIX);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("connections")
+@Tag("light")
 class RequestClientIT {
   private static final Plan PLAN = Plan.of(2);
   private static final int POD_PORT = 8080;

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("connections")
+@Tag("light")
 class StreamClientIT {
   private static final Plan PLAN = Plan.of(2);
 

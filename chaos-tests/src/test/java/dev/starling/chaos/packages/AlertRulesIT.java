@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Prometheus' own engine evaluates the alert rules on the series in {@code alert-cases.yaml}. */
 @Tag("packages")
+@Tag("light")
 final class AlertRulesIT {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 

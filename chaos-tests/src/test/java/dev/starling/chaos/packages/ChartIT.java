@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What Helm renders from the chart, without a cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("packages")
+@Tag("light")
 final class ChartIT {
   private static final String NAMESPACE = "mine";
   private static final String DIGEST = "starling.dev/restart-settings";

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The values that most charts have, rendered without a cluster as Argo CD does. */
 @Tag("packages")
+@Tag("light")
 final class ChartValuesIT {
   static final Path USUAL =
       PackageFiles.HOME.resolve("chaos-tests/src/test/resources/packages/usual-values.yaml");

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The kustomize components combine, and none replaces the user's settings file. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("packages")
+@Tag("light")
 final class ComponentsIT {
   private static final String SETTINGS =
       """

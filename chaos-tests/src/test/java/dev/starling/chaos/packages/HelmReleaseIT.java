@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Releases of the chart on a real API server with controllers, but without kubelets. */
 @Tag("packages")
 @Tag("upgrade")
+@Tag("light")
 final class HelmReleaseIT extends PackageCase {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 

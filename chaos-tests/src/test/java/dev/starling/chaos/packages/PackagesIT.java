@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the Kubernetes pages tell a user to apply and to type, on a real API server. */
 @Tag("packages")
+@Tag("light")
 final class PackagesIT extends PackageCase {
   private static final String PATCHES = "patches:\n";
   private static final Pattern PATCH =

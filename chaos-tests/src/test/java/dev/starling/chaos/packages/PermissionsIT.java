@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /** What the speaker's ServiceAccount and Pod may do, asked of a real API server. */
 @Tag("packages")
 @Tag("security")
+@Tag("light")
 final class PermissionsIT extends PackageCase {
   private static final String USER = "system:serviceaccount:" + NAMESPACE + ":starling-speaker";
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The rule for a settings file with commands, on mounts that only root can make. */
 @Tag("packages")
+@Tag("light")
 class SettingsAccessIT {
   private static final String SCRIPT =
       """

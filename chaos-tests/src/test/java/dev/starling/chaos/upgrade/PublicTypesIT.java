@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("upgrade")
+@Tag("light")
 class PublicTypesIT {
   @Test
   void theNewestBaselinesPublicTypesStayBinaryAndSourceCompatible() throws Exception {

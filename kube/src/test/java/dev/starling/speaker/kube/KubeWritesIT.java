@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a speaker writes, on a real API server with the rights that it has there. */
 @Tag("kubernetes")
+@Tag("light")
 class KubeWritesIT {
   private static final KubeTimes TIMES =
       new KubeTimes(5_000, 5_000, 20_000, 4_000, 300_000, 50, 500, 60_000, 300, 2_000, 20);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Against a real API server. */
 @Tag("kubernetes")
+@Tag("light")
 class RealApiIT {
   private static final KubeTimes TIMES =
       new KubeTimes(5_000, 5_000, 20_000, 4_000, 300_000, 50, 500, 60_000, 300, 2_000, 20);

@@ -64,8 +64,11 @@ import org.jspecify.annotations.Nullable;
  * first real one. It counts, logs and sends nothing.
  */
 final class FailoverWarmUp {
-  /** Each passes the hot places dozens of times; the JVM compiles what has run 200 times. */
-  private static final int ROUNDS = 30;
+  /**
+   * Each passes the hot places dozens of times; the JVM compiles what has run 200 times. Tests that
+   * judge no time take fewer.
+   */
+  private static final int ROUNDS = Integer.getInteger("starling.warmUpRounds", 30);
 
   private static final long STEP_NANOS = 50_000_000;
   private static final long SETTLE_NANOS = 1_000_000_000;

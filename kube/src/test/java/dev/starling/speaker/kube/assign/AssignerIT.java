@@ -58,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The allocator on a real API server, with the rights that the manifests give it. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kubernetes")
+@Tag("light")
 class AssignerIT {
   private static final String PODS = "/api/v1/namespaces/kube-system/pods";
   private static final String SHARED = "'metallb.io/allow-shared-ip':'web'";

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kubernetes")
+@Tag("light")
 class RecoveryIT {
   private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/";
 
