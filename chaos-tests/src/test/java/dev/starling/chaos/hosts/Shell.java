@@ -33,6 +33,9 @@ record Shell(Path folder, List<String> prefix) {
         """
         git init -q; git config user.name test; git config user.email test@example.com
         cp -r "$1"/{bin,charts,manifests,LICENSE,.gitattributes} .
+        # A source archive has these placeholders filled in.
+        sed -i "s/^archived=.*/archived='\\$Format:%H\\$'/" bin/lib/commit
+        sed -i "s/^archived=.*/archived='\\$Format:%ct %H\\$'/" bin/lib/version
         printf '<project>\\n  <version>1.2.0-SNAPSHOT</version>\\n</project>\\n' >pom.xml
         git add .; GIT_COMMITTER_DATE='1800000000 +0000' git commit -qm first
         """,

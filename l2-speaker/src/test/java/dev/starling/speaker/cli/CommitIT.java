@@ -21,6 +21,9 @@ class CommitIT {
   void commitTheScript() throws IOException, InterruptedException {
     Path script = Files.createDirectories(folder.resolve("bin/lib")).resolve("commit");
     Files.copy(Path.of("../bin/lib/commit"), script, StandardCopyOption.COPY_ATTRIBUTES);
+    // A source archive has the placeholder filled in.
+    Files.writeString(
+        script, Files.readString(script).replaceFirst("'[0-9a-f]{40}'", "'\\$Format:%H\\$'"));
     Files.copy(Path.of("../.gitattributes"), folder.resolve(".gitattributes"));
     shell("git init -q && git add . && git -c user.name=t -c user.email=t@t commit -qm first");
     commit = shell("git rev-parse HEAD");

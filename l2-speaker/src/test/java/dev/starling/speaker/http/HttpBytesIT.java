@@ -38,7 +38,7 @@ class HttpBytesIT {
     "DELETE /%00 HTTP/1.1, 405"
   })
   void aBadRequestIsTheClientsFault(String line, String code) {
-    assertThat(CHECK.check((line + "\r\n\r\n").getBytes(ISO_8859_1)))
+    assertThat(CHECK.check((line + "\r\nHost: localhost\r\n\r\n").getBytes(ISO_8859_1)))
         .startsWith("HTTP/1.1 " + code + " ");
   }
 
