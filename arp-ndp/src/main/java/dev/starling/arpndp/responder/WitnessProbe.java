@@ -50,18 +50,28 @@ public final class WitnessProbe {
   @Internal
   public static Optional<byte[]> unicastFrame(
       InetAddress witness, MacAddress to, MacAddress mac, Collection<? extends InetAddress> own) {
-    return frame(witness, mac, own)
-        .map(
-            frame -> {
-              int payload = Ethernet.payloadOffset(frame);
-              Ethernet.write(frame, to.value(), mac.value(), Ethernet.typeAt(frame, payload));
-              if (witness instanceof Inet6Address) {
-                System.arraycopy(
-                    frame, payload + Icmpv6.TARGET, frame, payload + Icmpv6.DESTINATION, 16);
-                Icmpv6.seal(frame, payload);
-              }
-              return frame;
-            });
+    return frame(witness, mac, own).map(frame -> unicast(frame, witness, to, mac));
+  }
+
+  /** Returns a unicast probe from which the router learns that {@code source} has {@code mac}. */
+  @Internal
+  public static byte[] unicastFrom(
+      InetAddress source, InetAddress router, MacAddress to, MacAddress mac) {
+    byte[] frame =
+        router instanceof Inet6Address v6
+            ? solicitation(v6, mac, (Inet6Address) source)
+            : request((Inet4Address) router, mac, List.of(source));
+    return unicast(frame, router, to, mac);
+  }
+
+  private static byte[] unicast(byte[] frame, InetAddress witness, MacAddress to, MacAddress mac) {
+    int payload = Ethernet.payloadOffset(frame);
+    Ethernet.write(frame, to.value(), mac.value(), Ethernet.typeAt(frame, payload));
+    if (witness instanceof Inet6Address) {
+      System.arraycopy(frame, payload + Icmpv6.TARGET, frame, payload + Icmpv6.DESTINATION, 16);
+      Icmpv6.seal(frame, payload);
+    }
+    return frame;
   }
 
   private static byte[] request(

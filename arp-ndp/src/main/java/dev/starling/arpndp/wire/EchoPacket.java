@@ -1,5 +1,6 @@
 package dev.starling.arpndp.wire;
 
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import org.jetbrains.annotations.ApiStatus.Internal;
@@ -15,6 +16,11 @@ public record EchoPacket(boolean ipv6, long token) {
   private static final int HEADER_BYTES = 8;
   private static final int BYTES = HEADER_BYTES + 2 * Long.BYTES;
   private static final int CHECKSUM = 2;
+  private static final int IPV4 = 0x0800;
+  private static final int IPV4_CHECKSUM = 10;
+  private static final byte ICMP = 1;
+  private static final byte ICMPV6 = 58;
+  private static final byte HOP_LIMIT = 64;
   private static final int IPV4_HEADER_BYTES_MIN = 20;
 
   /** Returns the ICMP type of a reply. */
@@ -37,6 +43,30 @@ public record EchoPacket(boolean ipv6, long token) {
       request.putShort(CHECKSUM, (short) ~sum(request, 0));
     }
     return request.array();
+  }
+
+  /** Returns a request as a whole frame, whose source need not be an address of this host. */
+  public byte[] frame(Ethernet ethernet, InetAddress from, InetAddress to) {
+    int headerBytes = ipv6 ? 40 : IPV4_HEADER_BYTES_MIN;
+    ByteBuffer out = ByteBuffer.allocate(Ethernet.HEADER + headerBytes + BYTES);
+    Ethernet.write(
+        out.array(),
+        ethernet.destination().value(),
+        ethernet.source().value(),
+        ipv6 ? Ethernet.IPV6 : IPV4);
+    out.position(Ethernet.HEADER);
+    if (ipv6) {
+      out.putInt(6 << 28).putChar((char) BYTES).put(ICMPV6).put(HOP_LIMIT);
+      out.put(from.getAddress()).put(to.getAddress()).put(request(0));
+      Icmpv6.seal(out.array(), Ethernet.HEADER);
+    } else {
+      out.putInt(0x45 << 24 | (headerBytes + BYTES)).putInt(0).put(HOP_LIMIT).put(ICMP);
+      out.putChar((char) 0).put(from.getAddress()).put(to.getAddress());
+      // The bytes after the header are still zero.
+      out.putShort(Ethernet.HEADER + IPV4_CHECKSUM, (short) ~sum(out, Ethernet.HEADER))
+          .put(request(0));
+    }
+    return out.array();
   }
 
   /**

@@ -54,6 +54,7 @@ public final class Port {
   private volatile LinkAddresses addresses = LinkAddresses.NONE;
   private volatile LinkInfo info;
   private volatile List<InetAddress> witnesses = List.of();
+  private volatile List<InetAddress> routers = List.of();
   private volatile @Nullable AnnouncementFrames announcementFrames;
   private volatile @Nullable Link link;
   private volatile String refusal = "";
@@ -352,16 +353,35 @@ public final class Port {
     MacAddress mac = now.mac();
     if (open != null && mac != null) {
       responder().expectReply(target);
-      // Never probe from a service IP: the neighbour would send that IP's traffic to this node.
-      SortedSet<ServiceIp> serviceIps = addresses.ips();
-      List<InetAddress> own =
-          now.addresses().stream().filter(ip -> !serviceIps.contains(new ServiceIp(ip))).toList();
-      List<InetAddress> from = sources(now, own);
+      List<InetAddress> from = probeSources(now);
       (to == null
               ? WitnessProbe.frame(target, mac, from)
               : WitnessProbe.unicastFrame(target, to, mac, from))
           .ifPresent(frame -> open.send(frame, frame.length));
     }
+  }
+
+  /** Excludes the service IPs: the neighbour would send such an IP's traffic to this node. */
+  List<InetAddress> probeSources(LinkInfo now) {
+    SortedSet<ServiceIp> serviceIps = addresses.ips();
+    return sources(
+        now,
+        now.addresses().stream().filter(ip -> !serviceIps.contains(new ServiceIp(ip))).toList());
+  }
+
+  void send(byte[] frame) {
+    Link open = link;
+    if (open != null) {
+      open.send(frame, frame.length);
+    }
+  }
+
+  List<InetAddress> routers() {
+    return routers;
+  }
+
+  void routers(List<InetAddress> next) {
+    routers = next;
   }
 
   void defer(Deferral next) {

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -31,7 +32,8 @@ public final class PortTable implements LinkOutput {
   private final SortedMap<String, Port> ports = new ConcurrentSkipListMap<>();
   private final LongSupplier clock;
   private final LongSupplier leaseUntilNanos;
-  private SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
+  private BiConsumer<Port, List<AnnouncementSchedule.Due<ServiceIp>>> announced = (_, _) -> {};
+  private volatile SortedMap<String, SortedSet<ServiceIp>> answers = Collections.emptySortedMap();
   private Deferral deferral = Deferral.NONE;
   private Map<String, Map<ServiceIp, MacAddress>> proxies = Map.of();
   private Runnable proxiesChanged = () -> {};
@@ -105,7 +107,26 @@ public final class PortTable implements LinkOutput {
   @Override
   public boolean announce(String link, List<AnnouncementSchedule.Due<ServiceIp>> items) {
     Port port = ports.get(link);
-    return port != null && port.announce(items, this::maySend);
+    if (port == null || !port.announce(items, this::maySend)) {
+      return false;
+    }
+    announced.accept(port, items);
+    return true;
+  }
+
+  /** Sets a listener that runs on the loop's thread after announcements. It must not block. */
+  void onAnnounced(BiConsumer<Port, List<AnnouncementSchedule.Due<ServiceIp>>> listener) {
+    announced = listener;
+  }
+
+  /** Whether this node may speak for an IP on a link now. Any thread may call it. */
+  boolean answers(String link, ServiceIp ip) {
+    Port port = ports.get(link);
+    return port != null
+        && port.addresses().ips().contains(ip)
+        && answers.getOrDefault(link, Collections.emptySortedSet()).contains(ip)
+        && !silent
+        && hasLease();
   }
 
   @Override
@@ -181,9 +202,13 @@ public final class PortTable implements LinkOutput {
     ports.values().forEach(port -> port.defer(deferral));
   }
 
-  private boolean maySend() {
+  private boolean hasLease() {
     long until = leaseUntilNanos.getAsLong();
-    boolean valid = until == Long.MAX_VALUE || until - clock.getAsLong() > 0;
+    return until == Long.MAX_VALUE || until - clock.getAsLong() > 0;
+  }
+
+  private boolean maySend() {
+    boolean valid = hasLease();
     leaseLapsed |= !valid;
     return valid && !silent;
   }

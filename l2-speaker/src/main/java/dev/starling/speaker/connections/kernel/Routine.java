@@ -7,15 +7,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** A thread that repeats a task, after the rest that the task asks for or when it is woken. */
-final class Routine {
-  static final long UNTIL_WOKEN = Long.MAX_VALUE;
+public final class Routine {
+  public static final long UNTIL_WOKEN = Long.MAX_VALUE;
 
   private final Semaphore wakeUps = new Semaphore(0);
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean stopping;
 
   /** Starts the thread. The task returns its rest in nanoseconds. */
-  void start(String name, LongSupplier task, Runnable cleanUp) {
+  public void start(String name, LongSupplier task, Runnable cleanUp) {
     Thread.ofPlatform().daemon().name(name).start(() -> run(task, cleanUp));
   }
 
@@ -33,16 +33,16 @@ final class Routine {
     ended.countDown();
   }
 
-  void wake() {
+  public void wake() {
     wakeUps.release();
   }
 
-  void stop() {
+  public void stop() {
     stopping = true;
     wake();
   }
 
-  boolean awaitEnd(Duration limit) throws InterruptedException {
+  public boolean awaitEnd(Duration limit) throws InterruptedException {
     return ended.await(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

@@ -17,6 +17,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,6 +206,18 @@ public final class LinkPlan {
     if (!policy.witnesses().isEmpty()) {
       return outsiders(policy.witnesses(), ips);
     }
+    return foreignGateways(gateways, ips);
+  }
+
+  /** Returns the neighbours that must learn of a claim: the gateways and the witnesses. */
+  @Internal
+  public List<InetAddress> routers(List<InetAddress> gateways, SortedSet<ServiceIp> ips) {
+    return Stream.concat(foreignGateways(gateways, ips).stream(), witnesses(gateways, ips).stream())
+        .distinct()
+        .toList();
+  }
+
+  private List<InetAddress> foreignGateways(List<InetAddress> gateways, SortedSet<ServiceIp> ips) {
     List<InetAddress> outsiders = outsiders(gateways, ips);
     if (outsiders.size() == gateways.size()) {
       return outsiders;
