@@ -33,6 +33,7 @@ restartGrace: 30s
 connections:
   # Keep open connections for 5m when their IP moves, and reset those of a dead node
   # (docs/guides/connections.md). The speakers get NET_ADMIN. `settings.connections` overrides both.
+  # Each node also avoids the Pods of a dead node (docs/guides/dead-nodes.md).
   enabled: false
 
 balance:
@@ -46,6 +47,9 @@ deadNodes:
   # Mark them as not ready, for every Service that Starling serves and that does not opt out. The
   # speakers get the right to do that in all namespaces. It needs Kubernetes 1.30.
   enabled: false
+  # With `enabled`: also mark the backends of ingress controllers and gateways, which means the Pods
+  # of every Service with a cluster IP. It needs no further right.
+  backends: false
   # Without `enabled`: ignore, log or mark, for Services that opt in. `mark` needs Kubernetes 1.30.
   # With `enabled`: `log` only logs, and grants no right.
   mode: ignore

@@ -113,6 +113,7 @@
   "kubernetes.autoRotate" "key.autoRotate"
   "kubernetes.deadNodes" "deadNodes.mode"
   "kubernetes.deadNodesAllServices" "deadNodes.enabled"
+  "kubernetes.deadNodesBackends" "deadNodes.backends"
   "kubernetes.generateKey" "key.existingSecret"
   "kubernetes.loadBalancerClass" "loadBalancerClass"
   "kubernetes.loadBalancerClasses" "loadBalancerClasses"
@@ -152,6 +153,9 @@
 
 {{/* Without its admission policy, the right to mark would let the speakers change any Pod's labels and IPs. */}}
 {{- define "starling.checkDeadNodes" -}}
+{{- if and (.Values.deadNodes).backends (not .Values.deadNodes.enabled) }}
+  {{- fail "deadNodes.backends needs deadNodes.enabled=true, which grants the right to mark Pods." }}
+{{- end }}
 {{- if (.Values.deadNodes).enabled }}
   {{- if .Values.deadNodes.namespaces }}
     {{- fail "deadNodes.enabled covers all namespaces. Remove deadNodes.namespaces, or use it with deadNodes.mode=mark instead." }}

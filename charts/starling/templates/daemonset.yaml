@@ -70,6 +70,9 @@ spec:
             {{- if (.Values.deadNodes).enabled }}
             - {name: STARLING_DEAD_NODES_ALL_SERVICES, value: "true"}
             {{- end }}
+            {{- if (.Values.deadNodes).backends }}
+            - {name: STARLING_DEAD_NODES_BACKENDS, value: "true"}
+            {{- end }}
             {{- if (.Values.connections).enabled }}
             - {name: STARLING_CONNECTIONS_DRAIN, value: 5m}
             - {name: STARLING_CONNECTIONS_RESET, value: "true"}

@@ -50,6 +50,12 @@ public final class ServiceIp implements Comparable<ServiceIp> {
     ipv6 = address instanceof Inet6Address;
   }
 
+  /** Returns a copy of the 4 or 16 bytes. */
+  @Internal
+  public byte[] toBytes() {
+    return address.getAddress();
+  }
+
   /** The address, without a scope. */
   public InetAddress address() {
     return address;

@@ -281,6 +281,7 @@ final class ModuleRulesTest {
           "dev.starling.speaker.kube.inputs..",
           "dev.starling.speaker.kube.inputs..",
           "dev.starling.speaker.kube.model..",
+          "dev.starling.election",
           "dev.starling.speaker.json",
           "com.fasterxml.jackson.core..",
           "java.io",

@@ -209,6 +209,7 @@ class ParsersTest {
           Map.entry(SPEAKER + "status.why.SharedCheck", "splits a check's name from its error"),
           Map.entry(SPEAKER + "host.Sysctls", "one number of the kernel's in each file"),
           Map.entry(SPEAKER + "host.ReplyRoutes", "reads an address in its own source"),
+          Map.entry(SPEAKER + "kube.inputs.CountedSlice", "reads what it has packed"),
           Map.entry(SPEAKER + "kube.ChunkStream", "buffers"),
           Map.entry(SPEAKER + "kube.deadnode.PodRequests", "hands over to the readers"),
           Map.entry(SPEAKER + "kube.Reflector", "hands over to the readers of each kind"),

@@ -31,6 +31,8 @@ final class Batch {
   static final int LIST_ELEMENT = 1;
   static final int DATA_VALUE = 1;
   static final int PREROUTING = 0;
+  static final int INPUT = 1;
+  static final int FORWARD = 2;
   static final int OUTPUT = 3;
 
   private static final int CHAIN_HOOK = 4;

@@ -52,6 +52,7 @@ public final class Conntrack implements AutoCloseable {
   private static final int IPS_SEEN_REPLY = 0x2;
   private static final int IPS_ASSURED = 0x4;
   private static final int IPS_CONFIRMED = 0x8;
+  private static final int IPS_DST_NAT = 0x20;
   private static final byte TCP_ESTABLISHED = 3;
   private static final byte BE_LIBERAL = 0x8;
   private static final byte TCP = 6;
@@ -91,18 +92,23 @@ public final class Conntrack implements AutoCloseable {
 
   /** Names an entry in a request. The ID spares a new connection with the same ports. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Key(boolean ipv6, byte[] tuple, int zone, int id) {
+  private record Key(boolean ipv6, int direction, byte[] tuple, int zone, int id) {
     static Key of(Connection connection, Reply entry) throws IOException {
+      return of(connection, entry, CTA_TUPLE_ORIG);
+    }
+
+    static Key of(Connection connection, Reply entry, int direction) throws IOException {
       return new Key(
           connection.service.isIpv6(),
-          entry.bytes(entry.find(CTA_TUPLE_ORIG)),
+          direction,
+          entry.bytes(entry.find(direction)),
           entry.number(entry.find(CTA_ZONE)),
           entry.number(entry.find(CTA_ID)));
     }
 
     Request request(int type) {
       Request out = new Request().message(type, 0, Request.family(ipv6));
-      out.bytes(CTA_TUPLE_ORIG, tuple).u32(CTA_ID, id);
+      out.bytes(direction, tuple).u32(CTA_ID, id);
       return zone == 0 ? out : out.u16(CTA_ZONE, zone);
     }
   }
@@ -254,6 +260,50 @@ public final class Conntrack implements AutoCloseable {
     change(closed, key -> key.request(CT_DELETE));
   }
 
+  /**
+   * Deletes the entries that a DNAT leads to one of the {@code endpoints}, so that their next
+   * packet is translated anew. Of the open TCP connections it deletes, and returns, those that
+   * {@code ends} accepts.
+   */
+  public List<Connection> deleteLeadingTo(Set<ServiceIp> endpoints, Predicate<Connection> ends)
+      throws IOException {
+    int[] suffixes = suffixes(endpoints);
+    List<Key> keys = new ArrayList<>();
+    List<Connection> ended = new ArrayList<>();
+    for (boolean ipv6 : endpoints.stream().map(ServiceIp::isIpv6).distinct().toList()) {
+      Reply.Reader reader =
+          entry -> {
+            int reply = entry.find(entry.find(CTA_TUPLE_REPLY), CTA_TUPLE_IP);
+            int endpoint = entry.find(reply, ipv6 ? CTA_IP_V6_SRC : CTA_IP_V4_SRC);
+            if (Arrays.binarySearch(suffixes, entry.number(endpoint)) < 0
+                || (entry.number(entry.find(CTA_STATUS)) & IPS_DST_NAT) == 0
+                || !endpoints.contains(ServiceIp.ofBytes(entry.address(endpoint)))) {
+              return true;
+            }
+            Connection flow = connection(entry, entry.find(CTA_TUPLE_ORIG), ipv6, stateOf(entry));
+            int ports = entry.find(entry.find(CTA_TUPLE_ORIG), CTA_TUPLE_PROTO);
+            int protocol = entry.number(entry.find(ports, CTA_PROTO_NUM));
+            if (flow.state.isOpen()
+                ? ends.test(flow) && ended.add(flow)
+                : protocol == TCP || protocol == Rule.UDP) {
+              // The reply names the endpoint, so the key cannot fit a flow that was drawn again.
+              keys.add(Key.of(flow, entry, CTA_TUPLE_REPLY));
+            }
+            return keys.size() < CHANGES_MAX;
+          };
+      netlink.exchange(new Request().message(CT_GET, Request.DUMP, Request.family(ipv6)), reader);
+    }
+    change(keys, key -> key.request(CT_DELETE));
+    return ended;
+  }
+
+  /** Returns {@link State#NONE} for a state that is not known, and for another protocol. */
+  private static State stateOf(Reply entry) throws IOException {
+    int tcp = entry.find(entry.find(CTA_PROTOINFO), CTA_PROTOINFO_TCP);
+    int state = entry.number(entry.find(tcp, CTA_PROTOINFO_TCP_STATE)) & 0xff;
+    return state < STATES.size() ? STATES.get(state) : State.NONE;
+  }
+
   /** Passes over the entries that have come or gone since they were listed. */
   @SuppressWarnings("ThreadPriorityCheck")
   private <T> void change(List<T> entries, Function<T, Request> request) throws IOException {
@@ -313,12 +363,11 @@ public final class Conntrack implements AutoCloseable {
       if (Arrays.binarySearch(suffixes, entry.number(service)) < 0) {
         return true;
       }
-      int tcp = entry.find(entry.find(CTA_PROTOINFO), CTA_PROTOINFO_TCP);
-      int state = entry.number(entry.find(tcp, CTA_PROTOINFO_TCP_STATE)) & 0xff;
-      if (state >= STATES.size() || !states.test(STATES.get(state))) {
+      State state = stateOf(entry);
+      if (!states.test(state)) {
         return true;
       }
-      Connection connection = connection(entry, tuple, ipv6, STATES.get(state));
+      Connection connection = connection(entry, tuple, ipv6, state);
       return !ips.contains(connection.service)
           || connection.client.isIpv6() != ipv6
           || visitor.visit(connection, entry);

@@ -50,6 +50,10 @@ public enum Obstacle {
     return code;
   }
 
+  public String cause() {
+    return cause;
+  }
+
   public String message() {
     if (this == NO_SOCKET_LIST) {
       return "connections are not counted reliably: " + cause;

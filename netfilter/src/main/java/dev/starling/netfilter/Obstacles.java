@@ -100,6 +100,13 @@ public final class Obstacles {
     return replaced ? Optional.of(Obstacle.CILIUM) : Optional.empty();
   }
 
+  /** Whether kube-proxy or kube-router serves Services through IPVS, which is no DNAT. */
+  public static boolean usesIpvs() throws IOException {
+    return new Netlink()
+        .devices().stream()
+            .anyMatch(it -> it.name().equals("kube-ipvs0") || it.name().equals("kube-dummy-if"));
+  }
+
   /** OVN-Kubernetes has this chain only in its local gateway mode. */
   private static boolean hasLocalGateway() throws IOException {
     try (var netlink = NetlinkChannel.netfilter()) {

@@ -26,6 +26,7 @@ final class Rule {
   private static final int FIRST_WORD_REGISTER = 8;
   private static final int NETWORK_HEADER = 1;
   private static final int TRANSPORT_HEADER = 2;
+  private static final int META_PRIORITY = 2;
   private static final int META_IIF = 4;
   private static final int META_IIFNAME = 6;
   private static final int META_OIFNAME = 7;
@@ -33,7 +34,17 @@ final class Rule {
   private static final int META_L4PROTO = 16;
   private static final int CT_STATE = 0;
   private static final int CT_STATUS = 2;
+  private static final int CT_SOURCE_PORT = 11;
+  private static final int CT_DESTINATION_PORT = 12;
+  private static final int CT_ZONE = 17;
+  private static final int CT_SOURCE_IPV4 = 19;
+  private static final int CT_SOURCE_IPV6 = 21;
+  private static final byte CT_ORIGINAL = 0;
+  private static final byte CT_REPLY = 1;
+  private static final int IPS_CONFIRMED = 0x8;
+  private static final int IPS_DST_NAT = 0x20;
   private static final int IPS_NAT = 0x30;
+  private static final int CHECKSUM_OF_TRANSPORT = 1;
   private static final int DYNSET_UPDATE = 1;
   private static final int DYNSET_DELETE = 2;
   private static final int LOOKUP_INVERTED = 1;
@@ -45,6 +56,8 @@ final class Rule {
   private static final int JUMP = -3;
   private static final int CHECKSUM_INET = 1;
   private static final int IPV4_CHECKSUM = 10;
+  private static final int UDP_CHECKSUM = 6;
+  private static final int TCP_CHECKSUM = 16;
   private static final int TCP_FLAGS = 13;
   private static final int TCP_WINDOW = 14;
   private static final int HASH_SEED = 1;
@@ -73,6 +86,65 @@ final class Rule {
   Rule withoutNat() {
     end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
     return mask(Request.hostOrder(IPS_NAT)).compare(EQUAL, new byte[4]);
+  }
+
+  /** Matches the first packet of a flow after a DNAT, while conntrack can still forget it. */
+  Rule justTranslated() {
+    translated();
+    end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
+    return mask(Request.hostOrder(IPS_CONFIRMED)).compare(EQUAL, new byte[4]);
+  }
+
+  Rule translated() {
+    end(expression("ct").u32(1, REGISTER).u32(2, CT_STATUS));
+    return mask(Request.hostOrder(IPS_DST_NAT)).compare(UNEQUAL, new byte[4]);
+  }
+
+  /** Gives the packet the destination that it had before its DNAT. Follows {@link #transport}. */
+  Rule undoDnat(boolean udp) {
+    return setDestination(CT_ORIGINAL, ctSource() + 1, CT_DESTINATION_PORT, udp);
+  }
+
+  Rule redoDnat(boolean udp) {
+    return setDestination(CT_REPLY, ctSource(), CT_SOURCE_PORT, udp);
+  }
+
+  private int ctSource() {
+    return family == Family.IPV4 ? CT_SOURCE_IPV4 : CT_SOURCE_IPV6;
+  }
+
+  private Rule setDestination(byte direction, int address, int port, boolean udp) {
+    end(expression("ct").u32(1, REGISTER).u32(2, address).bytes(3, direction));
+    storeInIpHeader(family.destination, family.addressBytes);
+    end(out.u32(8, CHECKSUM_OF_TRANSPORT));
+    end(expression("ct").u32(1, REGISTER).u32(2, port).bytes(3, direction));
+    store(TRANSPORT_HEADER, 2, 2).u32(6, CHECKSUM_INET);
+    return end(out.u32(7, udp ? UDP_CHECKSUM : TCP_CHECKSUM));
+  }
+
+  /** Matches a UDP datagram whose sender has left the checksum out, as IPv4 allows. */
+  Rule withoutChecksum() {
+    return transport(true).carries(UDP_CHECKSUM, new byte[2]);
+  }
+
+  Rule clearChecksum() {
+    immediate(REGISTER, new byte[2]);
+    return end(store(TRANSPORT_HEADER, UDP_CHECKSUM, 2));
+  }
+
+  /** Lets conntrack see a copy, which is untracked. */
+  Rule track() {
+    immediate(REGISTER, new byte[2]);
+    return end(expression("ct").u32(4, REGISTER).u32(2, CT_ZONE));
+  }
+
+  Rule priority(int value) {
+    return meta(META_PRIORITY).compare(EQUAL, Request.hostOrder(value));
+  }
+
+  Rule setPriority(int value) {
+    immediate(REGISTER, Request.hostOrder(value));
+    return end(expression("meta").u32(3, REGISTER).u32(2, META_PRIORITY));
   }
 
   Rule tcpWithoutSyn() {
@@ -194,8 +266,16 @@ final class Rule {
 
   Rule setTtl(int ttl) {
     immediate(REGISTER, (byte) ttl);
-    expression("payload").u32(5, REGISTER).u32(2, NETWORK_HEADER).u32(3, family.ttl).u32(4, 1);
-    return end(family == Family.IPV4 ? out.u32(6, CHECKSUM_INET).u32(7, IPV4_CHECKSUM) : out);
+    return end(storeInIpHeader(family.ttl, 1));
+  }
+
+  private Request storeInIpHeader(int offset, int bytes) {
+    store(NETWORK_HEADER, offset, bytes);
+    return family == Family.IPV4 ? out.u32(6, CHECKSUM_INET).u32(7, IPV4_CHECKSUM) : out;
+  }
+
+  private Request store(int header, int offset, int bytes) {
+    return expression("payload").u32(5, REGISTER).u32(2, header).u32(3, offset).u32(4, bytes);
   }
 
   /** Sends a copy to a neighbour on the link on which the packet has arrived. */

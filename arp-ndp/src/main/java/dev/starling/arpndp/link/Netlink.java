@@ -94,6 +94,16 @@ public final class Netlink implements HostNetwork {
         != NetlinkException.EPERM;
   }
 
+  /** Lets the kernel route an IPv4 packet from {@code lo}, whatever link its source belongs to. */
+  public void forwardFromLoopback() throws IOException {
+    if (sysctl("ipv4/conf/lo/accept_local") == 0) {
+      change(NetlinkRequests.acceptLocal(LOOPBACK), 0);
+    }
+    if (Math.max(sysctl("ipv4/conf/all/rp_filter"), sysctl("ipv4/conf/lo/rp_filter")) == 1) {
+      change(NetlinkRequests.looseReversePath(LOOPBACK), 0);
+    }
+  }
+
   @Override
   public void setArp(int device, Arp arp) throws IOException {
     change(NetlinkRequests.setArp(device, arp), NetlinkException.ENODEV);

@@ -42,7 +42,9 @@ final class NetlinkRequests {
   private static final int RTM_GETRULE = 34;
   private static final int IFLA_EXT_MASK = 29;
   private static final int RTEXT_FILTER_SKIP_STATS = 0x8;
+  private static final int IPV4_DEVCONF_RP_FILTER = 8;
   private static final int IPV4_DEVCONF_PROMOTE_SECONDARIES = 20;
+  private static final int IPV4_DEVCONF_ACCEPT_LOCAL = 23;
   private static final int IFA_F_NODAD = 0x2;
   private static final int RTA_DST = 1;
   private static final int RTA_SRC = 2;
@@ -96,6 +98,14 @@ final class NetlinkRequests {
 
   static Request promoteSecondaries(int device) {
     return sysctls(device, out -> out.hostInt(IPV4_DEVCONF_PROMOTE_SECONDARIES, 1));
+  }
+
+  static Request acceptLocal(int device) {
+    return sysctls(device, out -> out.hostInt(IPV4_DEVCONF_ACCEPT_LOCAL, 1));
+  }
+
+  static Request looseReversePath(int device) {
+    return sysctls(device, out -> out.hostInt(IPV4_DEVCONF_RP_FILTER, 2));
   }
 
   static Request setArp(int device, HostNetwork.Arp arp) {

@@ -222,6 +222,19 @@ final class ChartIT {
   }
 
   @Test
+  void markingTheBackendsNeedsTheRightForAllNamespaces() {
+    String backends = "--set=deadNodes.backends=true";
+
+    assertThat(helm4.template(List.of(backends)).error()).contains("needs deadNodes.enabled=true");
+    assertThat(
+            helm4
+                .template(
+                    List.of(backends, "--set=deadNodes.enabled=true", "--kube-version=v1.30.0"))
+                .output())
+        .contains("STARLING_DEAD_NODES_BACKENDS, value: \"true\"");
+  }
+
+  @Test
   void theDashboardGoesWhereGrafanaLooksOrIsLeftOut() throws IOException {
     String values = "{monitoring: {enabled: true, dashboard: {%s}}}";
     String elsewhere = "namespace: grafana, labels: {board: 'yes'}, annotations: {folder: Network}";

@@ -8,11 +8,13 @@ import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.BalanceTable;
 import dev.starling.netfilter.ConntrackSettings;
 import dev.starling.netfilter.ForwardingTable;
+import dev.starling.netfilter.RedrawTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,7 +58,8 @@ final class CleanupCommand implements Command {
         }
       }
       if (ConntrackSettings.isLoaded()) {
-        Stream.concat(BalanceTable.removeAll().stream(), ForwardingTable.removeAll().stream())
+        Stream.of(BalanceTable.removeAll(), ForwardingTable.removeAll(), RedrawTable.removeAll())
+            .flatMap(Set::stream)
             .forEach(name -> console.out().println("removed the nftables table " + name));
       }
     } catch (IOException e) {

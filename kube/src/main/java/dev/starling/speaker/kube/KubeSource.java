@@ -223,6 +223,19 @@ public final class KubeSource implements AutoCloseable {
     reflectors.stream().filter(each -> !each.equals(sliceReflector)).forEach(Reflector::start);
   }
 
+  /** Returns the last known slices of all Services that have a cluster IP. */
+  @Internal
+  public List<CountedSlice> slices() {
+    lock.lock();
+    try {
+      List<CountedSlice> all = new ArrayList<>();
+      slices.forEach((_, slice) -> all.add(slice));
+      return all;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** How well the cluster is known. */
   public KubeStatus status() {
     return new KubeStatus(isSynced(), snapshots.get(), kinds(), api.requests());

@@ -1,12 +1,17 @@
 package dev.starling.speaker.app;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.membership.Membership;
 import dev.starling.membership.Problem;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.config.DeadNodeMode;
 import dev.starling.speaker.config.KubernetesSection;
 import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.connections.reset.ResetWorker;
+import dev.starling.speaker.core.Event;
+import dev.starling.speaker.core.SpeakerState;
 import dev.starling.speaker.core.SpeakerStatus;
+import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.kube.deadnode.rules.MarkerStatus;
 import dev.starling.speaker.kube.deadnode.rules.Standing;
 import dev.starling.speaker.loop.Loop;
@@ -14,22 +19,35 @@ import dev.starling.speaker.loop.MembershipEvents;
 import dev.starling.speaker.report.overview.peers.PeerQueries;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.source.deadnode.DeadNodes;
+import dev.starling.speaker.source.deadnode.DeadPods;
 import dev.starling.speaker.source.deadnode.HostProber;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the marking of dead nodes' Pods to a speaker. It does nothing while that is off. */
+/** Connects the avoiding and the marking of dead nodes' Pods to a speaker on Kubernetes. */
 final class DeadNodeWiring {
   private static final Duration STATUS_LIMIT = Duration.ofMillis(100);
 
   private final @Nullable DeadNodes deadNodes;
+  private final @Nullable DeadPods deadPods;
   private final String namespace;
+  private SpeakerSettings settings;
+  private Map<ServiceIp, ConnectionRule> connections = Map.of();
 
-  DeadNodeWiring(SpeakerSettings config, PeerQueries peers) {
+  DeadNodeWiring(SpeakerSettings config, PeerQueries peers, ResetWorker resets) {
+    settings = config;
     KubernetesSection kubernetes = config.kubernetes();
     DeadNodeMode mode = config.deadNodes();
     namespace = kubernetes == null ? "" : kubernetes.namespace();
+    deadPods =
+        kubernetes == null
+            ? null
+            : new DeadPods(config.node(), config.cluster(), resets::wakeOfPods);
     deadNodes =
         kubernetes == null || mode == DeadNodeMode.IGNORE
             ? null
@@ -37,20 +55,41 @@ final class DeadNodeWiring {
                 config.node(),
                 mode == DeadNodeMode.MARK,
                 kubernetes.deadNodesAllServices(),
+                kubernetes.deadNodesBackends(),
                 kubernetes.events(),
                 peers);
   }
 
   /** Call it before the group is joined. */
   MembershipEvents listenTo(MembershipEvents events) {
-    return deadNodes == null ? events : events.observedBy(deadNodes);
+    Stream.<Membership.Listener>concat(Stream.ofNullable(deadPods), Stream.ofNullable(deadNodes))
+        .forEach(events::observedBy);
+    return events;
+  }
+
+  synchronized void configure(SpeakerSettings changed) {
+    settings = changed;
+    if (deadPods != null) {
+      deadPods.configure(changed, connections);
+    }
+  }
+
+  synchronized void plan(Event.PlanChanged plan) {
+    connections = plan.connections();
+    configure(settings);
   }
 
   /** Call it before the plan source starts to watch. */
   void start(PlanSource plans, PortTable ports, Loop loop, Membership membership) {
+    if (deadPods == null) {
+      return;
+    }
+    var prober = new HostProber(ports::solicit, HostProber.KUBELET_PORT);
+    ports.onNeighbourReply(prober::neighbourAnswered);
+    plans.supply(deadPods);
+    var connected = Set.of(SpeakerState.ACTIVE, SpeakerState.DRAINING);
+    deadPods.prepare(prober, () -> connected.contains(loop.status(STATUS_LIMIT).state()));
     if (deadNodes != null) {
-      var prober = new HostProber(ports::solicit, HostProber.KUBELET_PORT);
-      ports.onNeighbourReply(prober::neighbourAnswered);
       plans.supply(deadNodes);
       deadNodes.start(prober, () -> standing(loop, membership));
     }
@@ -76,10 +115,15 @@ final class DeadNodeWiring {
   }
 
   List<Problem> problems() {
-    return deadNodes == null ? List.of() : deadNodes.problems(namespace);
+    List<Problem> all = new ArrayList<>(deadPods == null ? List.of() : deadPods.problems());
+    all.addAll(deadNodes == null ? List.of() : deadNodes.problems(namespace));
+    return all;
   }
 
   void close() {
+    if (deadPods != null) {
+      deadPods.close();
+    }
     if (deadNodes != null) {
       deadNodes.close();
     }

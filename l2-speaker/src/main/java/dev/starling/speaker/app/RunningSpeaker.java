@@ -24,6 +24,7 @@ import dev.starling.speaker.announce.link.PeerSeeker;
 import dev.starling.speaker.announce.link.Port;
 import dev.starling.speaker.announce.link.PortTable;
 import dev.starling.speaker.announce.link.Ports;
+import dev.starling.speaker.announce.link.Routers;
 import dev.starling.speaker.apps.health.HealthMonitor;
 import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.config.bgp.FrrSettings;
@@ -111,6 +112,7 @@ final class RunningSpeaker {
   private final EchoProbers echo;
   private final FramePermit permit;
   private final PortTable ports;
+  private final Routers routers;
   private final NoteReporter reporter;
   private final NotificationDispatcher notifications;
   private final Loop loop;
@@ -159,12 +161,13 @@ final class RunningSpeaker {
     bgp = bgpBackend(config);
     echo = new EchoProbers(config.bind());
 
-    deadNodes = new DeadNodeWiring(config, peers);
+    deadNodes = new DeadNodeWiring(config, peers, resets);
     membership =
         MembershipWiring.create(config, keys, echo, deadNodes.listenTo(membershipEvents()));
     portDescriptor = new PortDescriptor(config.bind(), config.port());
     permit = new FramePermit(membership::permitUntilNanos, System.nanoTime());
     ports = new PortTable(System::nanoTime, permit);
+    routers = new Routers(ports, () -> inForce.bgp().enabled());
     fatalErrors.silencedBy(ports::silence);
     kernel = kernelWorker(config);
     var self = new Control.Identity(config.node(), config.cluster(), config.http().address());
@@ -218,6 +221,7 @@ final class RunningSpeaker {
     var _ = joined.thenRun(applications::begin);
     var _ = joined.thenRun(kernel::begin);
     var _ = joined.thenRun(portDescriptor::begin);
+    routers.start();
     loop.start();
     watchdog.start(timer);
   }
@@ -277,6 +281,7 @@ final class RunningSpeaker {
 
   private void planChanged(Event.PlanChanged plan) {
     kernel.plan(plan);
+    deadNodes.plan(plan);
     control.post(plan);
   }
 
@@ -302,6 +307,7 @@ final class RunningSpeaker {
             System::nanoTime),
         addresses::problems,
         kernel::problems,
+        routers::problems,
         plans::keyProblems,
         () -> UnusedPeers.problems(inForce),
         bgpMonitor::poll,
@@ -396,6 +402,7 @@ final class RunningSpeaker {
     configureRestart(changed);
     plans.reconfigure(changed);
     addresses.configure(changed);
+    deadNodes.configure(changed);
     applications.reconfigure(changed);
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.ApiStatus.Internal;
 
 /** What the membership tells, as events. An outsider repeats itself, so that may be lost. */
@@ -38,7 +39,7 @@ public final class MembershipEvents implements Membership.Listener {
 
   /** Also tells {@code observer} of views, suspicions and closed ports. It must only hand over. */
   public MembershipEvents observedBy(Membership.Listener observer) {
-    observers = List.of(observer);
+    observers = Stream.concat(observers.stream(), Stream.of(observer)).toList();
     return this;
   }
 

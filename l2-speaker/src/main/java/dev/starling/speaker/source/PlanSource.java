@@ -11,6 +11,7 @@ import dev.starling.speaker.core.Note;
 import dev.starling.speaker.core.Owners;
 import dev.starling.speaker.core.l2.ReservedAddresses;
 import dev.starling.speaker.source.deadnode.DeadNodes;
+import dev.starling.speaker.source.deadnode.DeadPods;
 import dev.starling.speaker.status.node.KubernetesStatus;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,10 @@ public interface PlanSource extends AutoCloseable {
   /** Gives {@code deadNodes} the API server and its snapshots. Call it before {@link #watch}. */
   @Internal
   default void supply(DeadNodes deadNodes) {}
+
+  /** Gives {@code deadPods} the nodes and the endpoints. Call it before {@link #watch}. */
+  @Internal
+  default void supply(DeadPods deadPods) {}
 
   /**
    * Posts the state of a shared source to {@code events}. Call it before {@link #watch}.

@@ -79,7 +79,19 @@ final class KubernetesReader {
         generateKey,
         deadNodes,
         allServices,
+        backends(section, variables, allServices),
+        section.isSet(Settings.AVOID_DEAD_PODS),
         isOn(section.get(Settings.BALANCE_LOCAL, variables, Variables.BALANCE)));
+  }
+
+  private static boolean backends(Section section, Variables variables, boolean allServices) {
+    Value given =
+        section.get(Settings.DEAD_NODES_BACKENDS, variables, Variables.DEAD_NODES_BACKENDS);
+    boolean on = isOn(given);
+    if (on && !allServices) {
+      given.fault("needs " + Settings.DEAD_NODES_ALL.key(), "turn that on, or this setting off");
+    }
+    return on;
   }
 
   private static boolean externalIps(Section section, boolean assign) {

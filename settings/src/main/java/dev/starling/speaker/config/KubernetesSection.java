@@ -38,6 +38,8 @@ public record KubernetesSection(
     boolean generateKey,
     DeadNodeMode deadNodes,
     boolean deadNodesAllServices,
+    boolean deadNodesBackends,
+    boolean avoidDeadPods,
     boolean balance) {
   /**
    * Which states of a Node count.

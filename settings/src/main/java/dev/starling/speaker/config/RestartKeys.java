@@ -44,6 +44,7 @@ public final class RestartKeys {
   private void compareKubernetes() {
     compare(Settings.DEAD_NODES.key(), SpeakerSettings::deadNodes);
     compare(Settings.DEAD_NODES_ALL.key(), SpeakerSettings::deadNodesAllServices);
+    compare(Settings.DEAD_NODES_BACKENDS.key(), SpeakerSettings::deadNodesBackends);
     // These two decide which objects are watched.
     if (was.kubernetes() != null && was.bgp().enabled() != next.bgp().enabled()) {
       keys.add("bgp");

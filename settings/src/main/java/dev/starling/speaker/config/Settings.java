@@ -273,6 +273,20 @@ public final class Settings {
               "Applies `deadNodes` to every Service that Starling serves, unless it"
                   + " [opts out](../guides/dead-nodes.md#leave-out-a-service).");
 
+  static final Setting DEAD_NODES_BACKENDS =
+      ROWS.row("kubernetes.deadNodesBackends", Kind.FLAG)
+          .fromVariable(Variables.DEAD_NODES_BACKENDS, "false")
+          .needsRestart()
+          .doc(
+              "Also applies `deadNodes` to the [backends](../guides/dead-nodes.md#turn-marks-on) of"
+                  + " ingress controllers and gateways. Needs `deadNodesAllServices`.");
+  static final Setting AVOID_DEAD_PODS =
+      ROWS.row("kubernetes.avoidDeadPods", Kind.FLAG)
+          .byDefault("true")
+          .doc(
+              "Where connections are kept, each node [avoids](../guides/dead-nodes.md#avoidance)"
+                  + " the Pods of a silent host.");
+
   static final Setting BALANCE_LOCAL =
       ROWS.row("kubernetes.balance", Kind.FLAG)
           .fromVariable(Variables.BALANCE, "false")

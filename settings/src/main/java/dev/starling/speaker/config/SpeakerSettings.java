@@ -113,6 +113,10 @@ public record SpeakerSettings(
     return kubernetes != null && kubernetes.deadNodesAllServices();
   }
 
+  public boolean deadNodesBackends() {
+    return kubernetes != null && kubernetes.deadNodesBackends();
+  }
+
   /** Whether a Service with {@code externalTrafficPolicy: Local} is balanced by default. */
   public boolean balancesLocalServices() {
     return kubernetes != null && kubernetes.balance();

@@ -18,6 +18,7 @@ public record Variables(Map<String, String> environment) {
   public static final String FAILBACK_DAMPING = "STARLING_FAILBACK_DAMPING";
   public static final String DEAD_NODES = "STARLING_DEAD_NODES";
   public static final String DEAD_NODES_ALL = "STARLING_DEAD_NODES_ALL_SERVICES";
+  public static final String DEAD_NODES_BACKENDS = "STARLING_DEAD_NODES_BACKENDS";
   public static final String CONNECTIONS_DRAIN = "STARLING_CONNECTIONS_DRAIN";
   public static final String CONNECTIONS_RESET = "STARLING_CONNECTIONS_RESET";
   public static final String BALANCE = "STARLING_BALANCE";

@@ -6,7 +6,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DeadNodeModeTest {
-  static final String FULL = file("deadNodes: log, deadNodesAllServices: false");
+  static final String FULL =
+      file(
+          "deadNodes: log, deadNodesAllServices: false,"
+              + " deadNodesBackends: false, avoidDeadPods: false");
 
   @Test
   void theFileOverridesTheVariableWhichOverridesTheDefault() {
@@ -26,6 +29,17 @@ class DeadNodeModeTest {
         .isFalse();
     assertThat(AssignConfigTest.good(file(""), all).deadNodesAllServices()).isTrue();
     assertThat(AssignConfigTest.good(FULL, all).deadNodesAllServices()).isFalse();
+  }
+
+  @Test
+  void backendsNeedAllServices() {
+    Map<String, String> backends = Map.of("STARLING_DEAD_NODES_BACKENDS", "true");
+
+    assertThat(
+            AssignConfigTest.good(file("deadNodesAllServices: true"), backends).deadNodesBackends())
+        .isTrue();
+    assertThat(AssignConfigTest.faults(file(""), backends).toString())
+        .contains("needs kubernetes.deadNodesAllServices");
   }
 
   @Test

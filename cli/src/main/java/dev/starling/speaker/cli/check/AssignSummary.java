@@ -39,7 +39,12 @@ final class AssignSummary {
       String action =
           config.deadNodes() == DeadNodeMode.MARK ? "marked as not ready" : "only logged";
       String services = config.deadNodesAllServices() ? "do not opt out" : "opt in";
-      lines.add("dead nodes: their Pods are " + action + ", for Services that " + services);
+      lines.add(
+          "dead nodes: their Pods are "
+              + action
+              + ", for Services that "
+              + services
+              + (config.deadNodesBackends() ? ", including backends" : ""));
     }
     return lines;
   }

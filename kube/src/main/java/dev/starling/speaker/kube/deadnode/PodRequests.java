@@ -8,6 +8,7 @@ import dev.starling.speaker.kube.ApiRequests.Receiver;
 import dev.starling.speaker.kube.KubeResource;
 import dev.starling.speaker.kube.KubeTimes;
 import dev.starling.speaker.kube.RefusedException;
+import dev.starling.speaker.kube.deadnode.json.BackendServiceReader;
 import dev.starling.speaker.kube.deadnode.json.MarkBodies;
 import dev.starling.speaker.kube.deadnode.json.PodSliceReader;
 import dev.starling.speaker.kube.deadnode.rules.Action;
@@ -21,12 +22,15 @@ import dev.starling.speaker.kube.inputs.ApiStatus;
 import dev.starling.speaker.kube.inputs.Json;
 import dev.starling.speaker.kube.inputs.JsonBody;
 import dev.starling.speaker.kube.inputs.ServiceReader;
+import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.writer.ApiRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -63,8 +67,9 @@ public final class PodRequests {
 
   /** Returns all slices of the namespaces, with the Pods of the nodes. */
   public List<Slice> slices(Set<String> namespaces, Set<String> nodes) throws IOException {
+    boolean everywhere = namespaces.contains(Scope.EVERYWHERE);
     List<String> scopes =
-        namespaces.size() > NAMESPACES_MAX
+        everywhere || namespaces.size() > NAMESPACES_MAX
             ? List.of("")
             : namespaces.stream().map(each -> "/namespaces/" + KubeResource.encode(each)).toList();
     List<Slice> slices = new ArrayList<>();
@@ -74,7 +79,7 @@ public final class PodRequests {
       list(
           KubeResource.all("endpointslices", path, new PodSliceReader(nodes)),
           slice -> {
-            if (namespaces.contains(slice.service().namespace())) {
+            if (everywhere || namespaces.contains(slice.service().namespace())) {
               slices.add(slice);
               endpoints[0] += 1 + slice.endpoints().size();
             }
@@ -84,7 +89,19 @@ public final class PodRequests {
             }
           });
     }
-    return slices;
+    return everywhere ? withChoices(slices) : slices;
+  }
+
+  /** The watches keep only the Services of type LoadBalancer. */
+  private List<Slice> withChoices(List<Slice> slices) throws IOException {
+    Map<ObjectName, Slice.Choice> choices = new HashMap<>();
+    slices.forEach(it -> choices.put(it.service(), Slice.Choice.NONE));
+    list(
+        KubeResource.all("services", "/api/v1/services", new BackendServiceReader()),
+        it -> choices.replace(it.getKey(), it.getValue()));
+    return slices.stream()
+        .map(it -> it.with(choices.getOrDefault(it.service(), it.choice())))
+        .toList();
   }
 
   /** Returns the namespaces in which a Service opts in. */
@@ -156,7 +173,7 @@ public final class PodRequests {
     // One review of the whole cluster saves one for each namespace.
     if (!mayMark("")) {
       for (String namespace : namespaces) {
-        if (!mayMark(namespace)) {
+        if (namespace.equals(Scope.EVERYWHERE) || !mayMark(namespace)) {
           denied.add(namespace);
         }
       }

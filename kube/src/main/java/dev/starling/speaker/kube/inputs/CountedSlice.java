@@ -1,10 +1,14 @@
 package dev.starling.speaker.kube.inputs;
 
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.kube.model.BalanceFacts;
 import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeEndpoints.Endpoint;
 import dev.starling.speaker.kube.model.KubeService;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,8 +20,8 @@ import org.jetbrains.annotations.ApiStatus.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An EndpointSlice with its ready Pods. A Pod is known by a hash of its address, because two slices
- * may list the same Pod, and the slices of all Services must fit into memory.
+ * An EndpointSlice with its ready Pods. They are packed, because the slices of all Services must
+ * fit into memory.
  */
 @Internal
 public final class CountedSlice {
@@ -26,25 +30,39 @@ public final class CountedSlice {
   private final KubeEndpoints endpoints;
   private final boolean ipv6;
 
-  /** Sorted. The upper half of each is its node's index in the endpoints, the lower its hash. */
-  private final long[] pods;
+  /** For each Pod, in order: its node's index in the endpoints, and its address. */
+  private final byte[] pods;
 
-  record Pod(String node, int addressHash) {}
+  /** A ready endpoint. That of the API server names no node. */
+  public record Pod(@Nullable String node, ServiceIp address) {}
 
   /** Each Pod's node must have one of the {@code endpoints}. */
   CountedSlice(KubeEndpoints endpoints, boolean ipv6, List<Pod> ready) {
     this.endpoints = endpoints;
     this.ipv6 = ipv6;
-    Map<@Nullable String, Long> indexes = new HashMap<>();
-    endpoints.endpoints().forEach(it -> indexes.put(it.node(), (long) indexes.size()));
-    pods =
-        ready.stream()
-            .mapToLong(
-                it ->
-                    (indexes.getOrDefault(it.node, 0L) << Integer.SIZE)
-                        | Integer.toUnsignedLong(it.addressHash))
-            .sorted()
-            .toArray();
+    Map<@Nullable String, Integer> indexes = new HashMap<>();
+    endpoints.endpoints().forEach(it -> indexes.put(it.node(), indexes.size()));
+    var out = ByteBuffer.allocate(ready.size() * (Integer.BYTES + addressBytes()));
+    ready.stream()
+        .filter(it -> it.address.isIpv6() == ipv6)
+        .sorted(Comparator.comparing(Pod::address))
+        .forEach(it -> out.putInt(indexes.getOrDefault(it.node, 0)).put(it.address.toBytes()));
+    pods = Arrays.copyOf(out.array(), out.position());
+  }
+
+  private int addressBytes() {
+    return ipv6 ? 16 : 4;
+  }
+
+  public List<Pod> pods() {
+    List<Pod> all = new ArrayList<>();
+    for (var in = ByteBuffer.wrap(pods); in.hasRemaining(); ) {
+      String node = endpoints.endpoints().get(in.getInt()).node();
+      byte[] address = new byte[addressBytes()];
+      in.get(address);
+      all.add(new Pod(node, ServiceIp.ofBytes(address)));
+    }
+    return all;
   }
 
   public KubeEndpoints endpoints() {
@@ -53,7 +71,7 @@ public final class CountedSlice {
 
   /** Returns the memory that this takes beside the endpoints. */
   long bytes() {
-    return OBJECT_BYTES + (long) Long.BYTES * pods.length;
+    return OBJECT_BYTES + (long) pods.length;
   }
 
   /** Whether the weights of the Service would follow its Pods if it were balanced. */
@@ -87,9 +105,9 @@ public final class CountedSlice {
     Set<Pod> seen = new HashSet<>();
     SortedMap<String, Integer> counts = new TreeMap<>();
     for (CountedSlice slice : slices) {
-      for (long pod : slice.pods) {
-        String node = slice.endpoints.endpoints().get((int) (pod >> Integer.SIZE)).node();
-        if (slice.ipv6 == ipv6 && node != null && seen.add(new Pod(node, (int) pod))) {
+      for (Pod pod : slice.pods()) {
+        String node = pod.node;
+        if (slice.ipv6 == ipv6 && node != null && seen.add(pod)) {
           counts.merge(node, 1, Integer::sum);
         }
       }

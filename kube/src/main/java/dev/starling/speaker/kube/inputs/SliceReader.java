@@ -1,6 +1,7 @@
 package dev.starling.speaker.kube.inputs;
 
 import com.fasterxml.jackson.core.JsonParser;
+import dev.starling.election.ServiceIp;
 import dev.starling.speaker.kube.model.KubeEndpoints;
 import dev.starling.speaker.kube.model.KubeEndpoints.Endpoint;
 import dev.starling.speaker.kube.model.ObjectName;
@@ -29,27 +30,27 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
   /** Of one node for all slices: there are many slices, and a few nodes. */
   private final Shared<Endpoint> shared = new Shared<>();
 
-  private final boolean keepsTerminating;
+  private final boolean keepsUnready;
 
   /** A reader. */
   public SliceReader() {
     this(false);
   }
 
-  private SliceReader(boolean keepsTerminating) {
-    this.keepsTerminating = keepsTerminating;
+  private SliceReader(boolean keepsUnready) {
+    this.keepsUnready = keepsUnready;
   }
 
-  /** Returns a reader that also keeps a terminating endpoint of each node where none is ready. */
+  /** Returns a reader that also keeps an endpoint of each node where none is ready. */
   @Internal
-  public static SliceReader withTerminating() {
+  public static SliceReader withUnready() {
     return new SliceReader(true);
   }
 
-  /** Returns a reader like {@link #withTerminating} that also keeps the ready Pods. */
+  /** Returns a reader like {@link #withUnready} that also keeps the ready Pods. */
   @Internal
   public static ObjectReader<CountedSlice> counting() {
-    return withTerminating()::readCounted;
+    return withUnready()::readCounted;
   }
 
   private @Nullable ApiObject<CountedSlice> readCounted(JsonParser json) throws IOException {
@@ -90,13 +91,12 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     Conditions found = new Conditions();
     Json.object(json, found::field);
     var read = new Endpoint(found.node, found.ready, found.serving);
-    if (found.node != null && read.isReady() && !found.terminating) {
-      pods.add(new CountedSlice.Pod(found.node, found.addressHash));
+    if (found.address != null && read.isReady() && !found.terminating) {
+      pods.add(new CountedSlice.Pod(found.node, found.address));
     }
     boolean servable = read.isServable();
-    return servable || (keepsTerminating && found.terminating)
-        ? shared.one(
-            new Endpoint(found.node, keepsTerminating ? read.isReady() : servable, servable))
+    return servable || keepsUnready
+        ? shared.one(new Endpoint(found.node, keepsUnready ? read.isReady() : servable, servable))
         : null;
   }
 
@@ -105,7 +105,7 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
     private @Nullable Boolean ready;
     private @Nullable Boolean serving;
     private boolean terminating;
-    private int addressHash;
+    private @Nullable ServiceIp address;
 
     void field(String name, JsonParser json) throws IOException {
       switch (name) {
@@ -113,7 +113,9 @@ public final class SliceReader implements ObjectReader<KubeEndpoints> {
           String text = Json.text(json);
           node = text == null || text.length() > NAME_LENGTH_MAX ? null : text;
         }
-        case "addresses" -> addressHash = Json.texts(json).hashCode();
+        // kube-proxy uses only the first.
+        case "addresses" ->
+            address = Json.texts(json).stream().findFirst().map(ServiceIp::parse).orElse(null);
         case "conditions" -> Json.object(json, this::condition);
         default -> {}
       }

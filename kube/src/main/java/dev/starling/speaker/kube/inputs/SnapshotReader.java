@@ -32,7 +32,7 @@ final class SnapshotReader {
       case SnapshotWriter.SERVICES ->
           objects(json, new ServiceReader(_ -> true), (key, service) -> services.put(key, service));
       case SnapshotWriter.SLICES ->
-          objects(json, SliceReader.withTerminating(), (_, slice) -> endpoints.add(slice));
+          objects(json, SliceReader.withUnready(), (_, slice) -> endpoints.add(slice));
       case SnapshotWriter.NODES ->
           objects(json, new NodeReader(_ -> true), (key, node) -> nodes.put(key.name(), node));
       case SnapshotWriter.PODS ->

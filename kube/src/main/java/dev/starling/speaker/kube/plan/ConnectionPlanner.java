@@ -112,7 +112,7 @@ public final class ConnectionPlanner {
     for (Admitted service : services) {
       service.ips().forEach(ip -> sharers.computeIfAbsent(ip, _ -> new ArrayList<>()).add(service));
     }
-    // A snapshot has only the endpoints that serve or are terminating.
+    // A Pod that is not ready still serves its connections, as after a false mark.
     Set<ObjectName> withPod =
         snapshot.endpoints().stream()
             .filter(slice -> slice.endpoints().stream().anyMatch(it -> self.equals(it.node())))

@@ -1,6 +1,7 @@
 package dev.starling.speaker.connections.reset;
 
 import dev.starling.membership.MemberId;
+import dev.starling.netfilter.Conntrack;
 import dev.starling.speaker.core.connections.KernelRequest;
 import dev.starling.speaker.core.reset.ListMessage;
 import dev.starling.speaker.core.time.Instants;
@@ -49,6 +50,11 @@ public final class ResetWorker implements AutoCloseable {
       case KernelRequest.WakeLocal wake -> post(resets -> resets.wakeLocal(wake));
       default -> {}
     }
+  }
+
+  /** Wakes the clients of connections that led through this node to a dead node's Pods. */
+  public void wakeOfPods(String node, List<Conntrack.Connection> connections) {
+    post(resets -> resets.wakeOfPods(node, connections));
   }
 
   /** Takes a member's message if it is meant for the replication. Does not block. */

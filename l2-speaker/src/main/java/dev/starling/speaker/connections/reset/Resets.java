@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Runs the replication and the wakings against the kernel. For one thread. */
 final class Resets implements AutoCloseable {
@@ -66,12 +67,25 @@ final class Resets implements AutoCloseable {
         request.node());
   }
 
+  /** Each client's reply is drawn again, and the Pod that gets it resets the connection. */
+  void wakeOfPods(String node, List<Conntrack.Connection> connections) {
+    Consumer<BiConsumer<ServiceIp, byte[]>> listing =
+        each ->
+            connections.forEach(
+                it ->
+                    each.accept(
+                        it.service(),
+                        Segments.flow(it.client(), it.clientPort(), it.servicePort())));
+    begin(replication.tickleOnly(listing, System.nanoTime()), Cause.DEAD_POD, node);
+  }
+
   void wakeLocal(KernelRequest.WakeLocal request) {
     moved.addAll(request.ips());
   }
 
   void cancel(String node) {
-    List<WakeJob> ended = jobs.stream().filter(job -> node.equals(job.node)).toList();
+    List<WakeJob> ended =
+        jobs.stream().filter(job -> job.cause != Cause.DEAD_POD && node.equals(job.node)).toList();
     jobs.removeAll(ended);
     ended.forEach(WakeJob::close);
   }

@@ -25,6 +25,7 @@ final class WakeJob implements AutoCloseable {
     DEAD("to the dead node "),
     /** Like {@link #DEAD}, but other nodes get some of the replies. */
     DEAD_SHARED("to the dead node "),
+    DEAD_POD("to the Pods of the dead node "),
     FORMER("to the former owner "),
     OWN("that this node has given up"),
     LOCAL("from programs on this host");

@@ -6,7 +6,7 @@ import dev.starling.speaker.kube.deadnode.rules.Scope;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Diagnoses what would keep the Pods of a dead node from being marked. */
+/** Diagnoses what would keep the Pods of a dead node from being avoided or marked. */
 final class DeadNodeProblems {
   private static final int NAMES_MAX = 5;
 
@@ -18,6 +18,24 @@ final class DeadNodeProblems {
         "",
         "An internal error has ended the marking of dead nodes' Pods: " + cause + ".",
         "Restart this speaker, and report the error with its log.");
+  }
+
+  static Problem notAvoided(String cause) {
+    return new Problem(
+        "dead_pods_not_avoided",
+        "",
+        "Requests to a dead node's Pods will fail until those are marked, or else for about 50 s, because "
+            + cause
+            + ".",
+        "See docs/guides/dead-nodes.md. To accept that, set kubernetes.avoidDeadPods: false.");
+  }
+
+  static List<Problem> ofAvoidance(String obstacle, List<String> unprobed) {
+    if (!obstacle.isEmpty()) {
+      return List.of(notAvoided(obstacle));
+    }
+    String probes = "no probe of TCP port " + HostProber.KUBELET_PORT + " is answered by ";
+    return unprobed.isEmpty() ? List.of() : List.of(notAvoided(probes + listed(unprobed)));
   }
 
   static List<Problem> of(
@@ -59,6 +77,16 @@ final class DeadNodeProblems {
                   + listed(status.unprobed())
                   + ", so Pods there are never marked.",
               "Allow TCP port " + HostProber.KUBELET_PORT + " between the nodes."));
+    }
+    if (!status.paused().isEmpty()) {
+      problems.add(
+          new Problem(
+              "dead_node_marks_paused",
+              "",
+              "The Pods of "
+                  + listed(status.paused())
+                  + " get no mark for up to five minutes, because the last mark was false.",
+              "Find out why the host was silent for over a second. The pause ends by itself."));
     }
     return problems;
   }

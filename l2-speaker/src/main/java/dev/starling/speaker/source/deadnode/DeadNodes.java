@@ -57,6 +57,7 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   private final Marker marker;
   private final String node;
   private final boolean allServices;
+  private final boolean backends;
   private final boolean events;
   private final PeerQueries peers;
   private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
@@ -70,6 +71,9 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
 
   /** The names of the nodes, by the hash in a member's id. Only the marker's thread uses it. */
   private final Map<Long, String> names = new HashMap<>();
+
+  /** The last speaker of each of those nodes. */
+  private final Map<Long, MemberId> speakers = new HashMap<>();
 
   /** Guards the two inputs of the scope, which arrive on different threads. */
   private final Object scopeLock = new Object();
@@ -89,12 +93,19 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
    * Starts nothing yet.
    *
    * @param allServices whether a served Service is covered without an annotation
+   * @param backends whether every other Service is covered too
    * @param events whether Kubernetes Events are allowed
    */
   public DeadNodes(
-      String node, boolean writes, boolean allServices, boolean events, PeerQueries peers) {
+      String node,
+      boolean writes,
+      boolean allServices,
+      boolean backends,
+      boolean events,
+      PeerQueries peers) {
     this.node = node;
     this.allServices = allServices;
+    this.backends = backends;
     this.events = events;
     this.peers = peers;
     marker = new Marker(node, writes);
@@ -139,7 +150,8 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   }
 
   private void updateScope(Snapshot snapshot) {
-    Scope scope = allServices ? Scope.ofAll(snapshot, verdicts) : Scope.of(snapshot);
+    Scope served = allServices ? Scope.ofAll(snapshot, verdicts) : Scope.of(snapshot);
+    Scope scope = backends ? served.withBackends() : served;
     if (!scope.equals(latestScope)) {
       latestScope = scope;
       post(() -> applyScope(scope));
@@ -236,12 +248,19 @@ public final class DeadNodes implements Membership.Listener, AutoCloseable {
   private void applyScope(Scope scope) {
     names.keySet().retainAll(members.stream().map(MemberId::node).collect(Collectors.toSet()));
     scope.nodes().keySet().forEach(name -> names.put(MemberId.hash(name), name));
+    speakers.keySet().retainAll(names.keySet());
     accept(new Input.ScopeChanged(scope));
     applyView(members);
   }
 
   private void applyView(List<MemberId> next) {
     members = next;
+    for (MemberId member : next) {
+      MemberId before = speakers.put(member.node(), member);
+      if (before != null && !before.equals(member)) {
+        accept(new Input.Restarted(nameOf(member)));
+      }
+    }
     accept(new Input.ViewInstalled(next.stream().map(this::nameOf).distinct().toList()));
   }
 

@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Asks a host's kernel three times in 0.3 s: by ARP or neighbour solicitation where the host is on
- * a captured link, and by TCP to the kubelet's port. It stops at the first answer. Thread-safe.
+ * Asks a host's kernel once in each round of 0.1 s: by ARP or neighbour solicitation where the host
+ * is on a captured link, and by TCP to the kubelet's port. It stops at the first answer.
+ * Thread-safe.
  */
 public final class HostProber {
   /** A kubelet on another port is no obstacle, because a refusal is an answer too. */
@@ -59,21 +60,25 @@ public final class HostProber {
   }
 
   ProbeResult probe(List<ServiceIp> addresses) throws InterruptedException {
+    return probe(addresses, ROUNDS);
+  }
+
+  ProbeResult probe(List<ServiceIp> addresses, int rounds) throws InterruptedException {
     var waiting = new Awaited(addresses, new CountDownLatch(1));
     List<SocketChannel> channels = new ArrayList<>();
     awaited.add(waiting);
     try {
-      return probe(waiting, channels);
+      return probe(waiting, channels, rounds);
     } finally {
       awaited.remove(waiting);
       channels.forEach(HostProber::close);
     }
   }
 
-  private ProbeResult probe(Awaited waiting, List<SocketChannel> channels)
+  private ProbeResult probe(Awaited waiting, List<SocketChannel> channels, int rounds)
       throws InterruptedException {
     Set<Way> tried = EnumSet.allOf(Way.class);
-    for (int round = 0; round < ROUNDS; round++) {
+    for (int round = 0; round < rounds; round++) {
       if (waiting.addresses().stream().filter(ip -> solicit.test(ip.address())).count() == 0) {
         tried.remove(Way.NEIGHBOUR);
       }

@@ -15,6 +15,7 @@ import dev.starling.speaker.kube.KubeTimes;
 import dev.starling.speaker.kube.KubeWrites;
 import dev.starling.speaker.kube.SecretWatch;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
+import dev.starling.speaker.kube.inputs.CountedSlice;
 import dev.starling.speaker.kube.model.ObjectName;
 import dev.starling.speaker.kube.model.Snapshot;
 import dev.starling.speaker.kube.model.bgp.BgpObjects;
@@ -219,6 +220,11 @@ final class ClusterConnection implements ClusterPlanner.Records, AutoCloseable {
     monitor.poll(
         () -> running != null && running.source.status().connected(),
         () -> running == null ? OptionalLong.empty() : running.api.heardNanos());
+  }
+
+  List<CountedSlice> slices() {
+    Parts running = parts;
+    return running == null ? List.of() : running.source.slices();
   }
 
   /** Asks the API server for a response. Does not block. */

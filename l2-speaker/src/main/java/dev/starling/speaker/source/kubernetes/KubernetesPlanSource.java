@@ -27,6 +27,7 @@ import dev.starling.speaker.source.ClusterService;
 import dev.starling.speaker.source.KubernetesReport;
 import dev.starling.speaker.source.PlanSource;
 import dev.starling.speaker.source.deadnode.DeadNodes;
+import dev.starling.speaker.source.deadnode.DeadPods;
 import dev.starling.speaker.status.node.KubernetesStatus;
 import dev.starling.speaker.status.why.Suspect;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ public final class KubernetesPlanSource implements PlanSource {
   private volatile @Nullable ClusterConnection connection;
   private volatile boolean uninstalled;
   private @Nullable DeadNodes deadNodes;
+  private @Nullable DeadPods deadPods;
   private Consumer<Event> events = _ -> {};
 
   public KubernetesPlanSource(
@@ -133,6 +135,12 @@ public final class KubernetesPlanSource implements PlanSource {
 
   @Internal
   @Override
+  public void supply(DeadPods receiver) {
+    deadPods = receiver;
+  }
+
+  @Internal
+  @Override
   public Runnable monitor(Consumer<Event> receiver) {
     events = receiver;
     return () -> Optional.ofNullable(connection).ifPresent(ClusterConnection::probe);
@@ -146,6 +154,10 @@ public final class KubernetesPlanSource implements PlanSource {
 
   /** Blocks until the snapshot is planned: the caller paces its snapshots by that time. */
   private void plan(Snapshot snapshot) {
+    ClusterConnection open = connection;
+    if (deadPods != null && open != null) {
+      deadPods.snapshot(snapshot, open::slices);
+    }
     planner.accept(snapshot);
     var planned = new CountDownLatch(1);
     planning.execute(planned::countDown);

@@ -59,6 +59,7 @@ public final class NodeSamples {
           Set.of("n3"),
           List.of(),
           List.of(),
+          List.of(),
           "");
 
   private static final MembershipStatus MEMBERSHIP =

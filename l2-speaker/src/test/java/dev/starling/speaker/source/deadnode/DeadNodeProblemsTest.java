@@ -27,7 +27,8 @@ class DeadNodeProblemsTest {
 
   private static String remedy(Map<String, String> environment, boolean allServices) {
     var status =
-        new MarkerStatus(Map.of(), Map.of(), 0, Map.of(), Set.of(), List.of("shop"), List.of(), "");
+        new MarkerStatus(
+            Map.of(), Map.of(), 0, Map.of(), Set.of(), List.of("shop"), List.of(), List.of(), "");
     return DeadNodeProblems.of(
             status, List.of(), allServices, "home", new Variables(environment).daemonSet())
         .getFirst()

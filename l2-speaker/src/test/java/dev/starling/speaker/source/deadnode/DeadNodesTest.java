@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
 class DeadNodesTest {
   private static final String HOME = "starling-system";
 
-  private final DeadNodes deadNodes = new DeadNodes("n1", false, false, false, new PeerExchange());
+  private final DeadNodes deadNodes =
+      new DeadNodes("n1", false, false, false, false, new PeerExchange());
 
   @AfterEach
   void close() {
@@ -79,7 +80,7 @@ class DeadNodesTest {
 
   @Test
   void withAllServicesAMisspeltAnnotationCountsAsFalse() {
-    try (var all = new DeadNodes("n1", false, true, false, new PeerExchange())) {
+    try (var all = new DeadNodes("n1", false, true, false, false, new PeerExchange())) {
       all.snapshot(snapshot(Map.of("a", "no")));
 
       assertThat(all.problems(HOME))

@@ -167,7 +167,7 @@ class ProxyChecksTest {
                 .formatted(port));
     var slice =
         read(
-            SliceReader.withTerminating(),
+            SliceReader.withUnready(),
             """
             {'metadata':{'namespace':'default','name':'web-1',
                          'labels':{'kubernetes.io/service-name':'web'}},

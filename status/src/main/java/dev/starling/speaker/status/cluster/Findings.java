@@ -30,6 +30,9 @@ final class Findings {
           Map.entry("witness_silent", List.of("node_isolated")),
           Map.entry("address_other_link", List.of("address_lost", "interface_missing")),
           Map.entry("owner_off_segment", List.of("address_other_link")),
+          Map.entry(
+              "dead_pods_not_avoided",
+              List.of("connections_no_net_admin", "connections_no_nf_tables")),
           Map.entry("plan_stale", List.of("api_server")),
           Map.entry("frr_k8s_unreachable", List.of("api_server")),
           Map.entry("key_secret_unreadable", List.of("api_server")),

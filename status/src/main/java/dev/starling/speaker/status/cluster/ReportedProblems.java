@@ -53,6 +53,7 @@ final class ReportedProblems {
           "dead_node_annotation_invalid",
           "dead_node_right_missing",
           "dead_node_probe_unanswered",
+          "dead_node_marks_paused",
           "unexpected_sender");
 
   private final String self;

@@ -6,7 +6,10 @@ import java.util.Set;
 
 /** What {@link Marker} asks its driver to do. An action with a result gets exactly one. */
 public sealed interface Action {
-  /** Probes a host three times in 0.3 s. The result is {@link Input.Probed}. */
+  /**
+   * Probes a host. The marker's probe has three requests in 0.3 s, and ends with {@link
+   * Input.Probed}.
+   */
   record Probe(String node, List<ServiceIp> addresses, long sentNanos) implements Action {}
 
   /** Asks the other probers about a host. The result is {@link Input.Testified}. */
@@ -19,7 +22,11 @@ public sealed interface Action {
    * @param attempt above 0, the list opens the new connection that the next marks use
    */
   record ListSlices(Set<String> namespaces, Set<String> nodes, int attempt, long sentNanos)
-      implements Action {}
+      implements Action {
+    boolean covers(String namespace) {
+      return namespaces.contains(namespace) || namespaces.contains(Scope.EVERYWHERE);
+    }
+  }
 
   /** Sets a Pod's condition Ready to False. The result is {@link Input.Written}. */
   record Mark(String node, PodRef pod) implements Action {}

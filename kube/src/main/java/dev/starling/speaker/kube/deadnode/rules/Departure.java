@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class Departure {
   private static final long WINDOW_MILLIS = 60_000;
 
+  /** How long a host is watched while it answers, as it does during a slow shutdown. */
+  private static final long WATCH_MILLIS = 600_000;
+
   /** A guard that holds for less is part of a normal failover, and is not reported. */
   private static final long PATIENCE_MILLIS = 3_000;
 
@@ -23,21 +26,26 @@ final class Departure {
 
   private final String node;
   private final Host host;
-  private final long leftNanos;
+  private final Timer watched = new Timer();
+  private final Timer answersPeer = new Timer();
   private final Timer confirmed = new Timer();
   private final Timer askPause = new Timer();
   private final Timer rest = new Timer();
-  private final Set<Guard> vetoes = EnumSet.noneOf(Guard.class);
   private final Set<Guard> reported = EnumSet.noneOf(Guard.class);
   private final Map<Guard, Long> heldSince = new EnumMap<>(Guard.class);
   private final Set<PodRef> attempted = new HashSet<>();
   private Action.@Nullable Ask asking;
   private boolean declared;
+  private boolean paused;
+
+  /** When the speaker left, or the host last answered. */
+  private long leftNanos;
 
   Departure(String node, Host host, long nowNanos) {
     this.node = node;
     this.host = host;
     leftNanos = nowNanos;
+    watched.start(nowNanos, WATCH_MILLIS);
   }
 
   String node() {
@@ -48,15 +56,31 @@ final class Departure {
     return leftNanos;
   }
 
+  boolean hostAnswers() {
+    return host.hasAnswered();
+  }
+
+  boolean isQuiet(long nowNanos) {
+    return host.isQuiet(nowNanos);
+  }
+
+  /** Keeps probing a host that answers, and returns false once that has lasted long enough. */
+  boolean watch(long nowNanos, Outbox out) {
+    report(host.whyAlive(), "the Pods", out);
+    host.want(nowNanos);
+    leftNanos = nowNanos;
+    confirmed.stop();
+    heldSince.clear();
+    return watched.isRunning(nowNanos);
+  }
+
   /** Returns the guards that hold because of what is known of this host. */
   Set<Guard> objections(long nowNanos) {
     Set<Guard> held = EnumSet.noneOf(Guard.class);
-    held.addAll(vetoes);
     Map.of(
-            Guard.SPEAKER_LEFT, !host.wasSuspected(),
-            Guard.PORT_CLOSED, host.hasCrashed(),
+            Guard.PAUSED, paused,
             Guard.TOO_LATE, Instants.millisBetween(leftNanos, nowNanos) >= WINDOW_MILLIS,
-            Guard.HOST_ANSWERS, host.hasAnswered(),
+            Guard.HOST_ANSWERS, answersPeer.isRunning(nowNanos),
             Guard.NOT_PROBED, !host.isSilent(nowNanos),
             Guard.NOT_CONFIRMED, !confirmed.isRunning(nowNanos))
         .forEach(
@@ -71,7 +95,10 @@ final class Departure {
   /** Starts this speaker's probe and those of its peers, unless their results are fresh. */
   void gatherEvidence(Set<String> probers, long nowNanos, Outbox out) {
     host.want(nowNanos);
-    if (asking == null && !confirmed.isRunning(nowNanos) && !askPause.isRunning(nowNanos)) {
+    if (host.isQuiet(nowNanos)
+        && asking == null
+        && !confirmed.isRunning(nowNanos)
+        && !askPause.isRunning(nowNanos)) {
       var request = new Action.Ask(node, probers, nowNanos);
       asking = request;
       out.add(request);
@@ -85,11 +112,9 @@ final class Departure {
     asking = null;
     List<Testimony> answers = input.answers();
     if (answers.contains(Testimony.ALIVE)) {
-      vetoes.add(Guard.HOST_ANSWERS);
+      answersPeer.start(nowNanos, Host.EVIDENCE_MILLIS);
     }
-    if (answers.contains(Testimony.PAUSED)) {
-      vetoes.add(Guard.PAUSED);
-    }
+    paused |= answers.contains(Testimony.PAUSED);
     if (answers.contains(Testimony.SILENT)) {
       confirmed.start(input.request().sentNanos(), Host.EVIDENCE_MILLIS);
     }
@@ -117,7 +142,9 @@ final class Departure {
   }
 
   void report(Guard guard, String what, Outbox out) {
-    if (reported.add(guard)) {
+    // A host that answers another speaker is not silent, however long this one waits.
+    boolean untrue = guard == Guard.TOO_LATE && reported.contains(Guard.HOST_ANSWERS);
+    if (!untrue && reported.add(guard)) {
       out.skipped(node, guard, what);
     }
   }
@@ -128,7 +155,11 @@ final class Departure {
       declared = true;
       long millis = Instants.millisBetween(leftNanos, nowNanos);
       String text =
-          "two speakers find the host of " + node + " dead, " + millis + " ms after it left";
+          "two speakers find the host of "
+              + node
+              + " dead, "
+              + millis
+              + " ms after its last sign of life";
       out.log("dead-node-confirmed", true, node, text);
     }
   }

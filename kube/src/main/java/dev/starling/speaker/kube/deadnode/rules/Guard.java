@@ -5,7 +5,7 @@ public enum Guard {
   NOT_LEADER("not_leader", "this speaker is not the settled leader"),
   NO_MAJORITY("no_majority", "this speaker's view has no majority"),
   NO_PERMIT("no_permit", "this speaker has no permit"),
-  SPEAKER_LEFT("speaker_left", "its speaker left without falling silent"),
+  SPEAKER_LEFT("speaker_left", "its speaker has left, and its host answers"),
   PORT_CLOSED("port_closed", "its kernel reported the speaker's port closed"),
   TOO_LATE("too_late", "it fell silent more than a minute ago"),
   HOST_ANSWERS("host_answers", "its host answers probes"),
@@ -36,7 +36,7 @@ public enum Guard {
   /** Whether the guard holds until the node's speaker has been back. */
   boolean isFinal() {
     return switch (this) {
-      case SPEAKER_LEFT, PORT_CLOSED, TOO_LATE, HOST_ANSWERS, PAUSED -> true;
+      case TOO_LATE, PAUSED -> true;
       default -> false;
     };
   }

@@ -14,10 +14,17 @@ final class Host {
   static final long EVIDENCE_MILLIS = 2_000;
 
   /**
-   * How long after a departure the probe starts whose silence counts. Its last request leaves over
-   * a second after the host fell silent, so a switch that pauses for that long causes no mark.
+   * How long after the first sign of silence the probe starts whose silence counts. Its last
+   * request leaves over a second after the host fell silent, so a switch that pauses for that long
+   * causes no mark.
    */
   private static final long PATIENCE_MILLIS = 800;
+
+  /** Two signs of silence that are further apart belong to two silences. */
+  private static final long QUIET_MILLIS = 3_000;
+
+  /** Between the probes of a host that answers without its speaker. */
+  static final long WATCH_MILLIS = 200;
 
   /** How long before a departure a closed port explains it. */
   private static final long CLOSED_MILLIS = 10_000;
@@ -31,6 +38,9 @@ final class Host {
   private final String node;
   private final Timer closed = new Timer();
   private final Timer patience = new Timer();
+  private final Timer quiet = new Timer();
+  private final Timer recent = new Timer();
+  private final Timer watch = new Timer();
   private final Timer silent = new Timer();
   private final Timer inconclusive = new Timer();
   private final Timer wanted = new Timer();
@@ -69,13 +79,17 @@ final class Host {
     answered = false;
     pending = null;
     misses = 0;
-    Stream.of(closed, silent, inconclusive, wanted, baselineFresh).forEach(Timer::stop);
+    Stream.of(closed, quiet, watch, silent, inconclusive, wanted, baselineFresh)
+        .forEach(Timer::stop);
   }
 
   void left(long nowNanos) {
     member = false;
     crashed = closed.isRunning(nowNanos);
-    patience.start(nowNanos, PATIENCE_MILLIS);
+    if (suspected && !crashed) {
+      patience.start(nowNanos, PATIENCE_MILLIS);
+      quiet.start(nowNanos, QUIET_MILLIS);
+    }
     early = false;
     pending = null;
   }
@@ -100,14 +114,20 @@ final class Host {
     return member;
   }
 
-  boolean wasSuspected() {
-    return suspected;
+  /** Returns the reason to report while the host answers. */
+  Guard whyAlive() {
+    if (crashed) {
+      return Guard.PORT_CLOSED;
+    }
+    return suspected ? Guard.HOST_ANSWERS : Guard.SPEAKER_LEFT;
   }
 
-  boolean hasCrashed() {
-    return crashed;
+  /** Whether there is a recent sign of silence, which justifies asking the other speakers. */
+  boolean isQuiet(long nowNanos) {
+    return quiet.isRunning(nowNanos);
   }
 
+  /** Whether the latest probe got an answer. */
   boolean hasAnswered() {
     return answered;
   }
@@ -122,11 +142,7 @@ final class Host {
   }
 
   Testimony testimony(long nowNanos) {
-    return crashed ? Testimony.ALIVE : evidence(nowNanos);
-  }
-
-  private Testimony evidence(long nowNanos) {
-    if (answered) {
+    if (answered && recent.isRunning(nowNanos)) {
       return Testimony.ALIVE;
     }
     if (baseline == null || inconclusive.isRunning(nowNanos)) {
@@ -139,8 +155,9 @@ final class Host {
     return !member
         && pending == null
         && wanted.isRunning(nowNanos)
-        && !(early && patience.isRunning(nowNanos))
-        && evidence(nowNanos) == Testimony.PENDING;
+        && (answered
+            ? !watch.isRunning(nowNanos)
+            : !(early && patience.isRunning(nowNanos)) && testimony(nowNanos) == Testimony.PENDING);
   }
 
   boolean needsBaseline(long nowNanos) {
@@ -162,6 +179,9 @@ final class Host {
   Action.Probe probe(long nowNanos) {
     var request = new Action.Probe(node, addresses, nowNanos);
     pending = request;
+    if (!member && !quiet.isRunning(nowNanos)) {
+      patience.start(nowNanos, PATIENCE_MILLIS);
+    }
     early = patience.isRunning(nowNanos);
     return request;
   }
@@ -176,10 +196,16 @@ final class Host {
       learnBaseline(result, nowNanos);
     } else if (result.answered() != null) {
       answered = true;
+      quiet.stop();
+      recent.start(nowNanos, EVIDENCE_MILLIS);
+      watch.start(nowNanos, WATCH_MILLIS);
     } else if (baseline == null || !result.tried().contains(baseline)) {
+      answered = false;
       inconclusive.start(nowNanos, EVIDENCE_MILLIS);
-    } else if (!early) {
-      silent.start(nowNanos, EVIDENCE_MILLIS);
+    } else {
+      answered = false;
+      quiet.start(nowNanos, QUIET_MILLIS);
+      silent.start(nowNanos, early ? 0 : EVIDENCE_MILLIS);
     }
   }
 

@@ -18,6 +18,9 @@ public sealed interface Input {
   /** A node's kernel has reported its speaker's port closed. */
   record PortClosed(String node) implements Input {}
 
+  /** A node has a new speaker, as after a reboot. */
+  record Restarted(String node) implements Input {}
+
   /** Inputs were lost, so the causes of the current departures are not known. */
   record Overflow() implements Input {}
 

@@ -2,6 +2,7 @@ package dev.starling.speaker.kube.deadnode.rules;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -77,6 +78,10 @@ final class MarkLedger {
     }
   }
 
+  void restarted(String node) {
+    Optional.ofNullable(entries.get(node)).ifPresent(it -> it.marks.speakerIsNew());
+  }
+
   private void watchClosely(long nowNanos) {
     alert.start(nowNanos, ALERT_MILLIS);
     pollPause.start(nowNanos, POLL_MILLIS);
@@ -118,7 +123,8 @@ final class MarkLedger {
       int before = entry.marks.pods().size();
       for (PodRef pod : entry.marks.follow(listed, nowNanos)) {
         takenBack++;
-        String text = "Pod " + pod + " is ready again; " + node + " gets no mark for five minutes";
+        String pause = "; " + node + " gets no mark for five minutes, unless it has rebooted";
+        String text = "Pod " + pod + " is ready again" + (isPaused(node, nowNanos) ? pause : "");
         out.log("dead-node-mark-taken-back", false, node, text);
         out.add(new Action.PodEvent(pod, false, "DeadNodeMarkTakenBack", text));
       }

@@ -40,6 +40,7 @@ final class MarkedNode {
   private final Timer pause = new Timer();
   private final Timer recent = new Timer();
   private boolean returned;
+  private boolean rebooted;
 
   MarkedNode(String node) {
     this.node = node;
@@ -61,6 +62,7 @@ final class MarkedNode {
 
   void add(PodRef pod, boolean certain, long nowNanos) {
     returned &= !marks.isEmpty();
+    rebooted &= !marks.isEmpty();
     recent.start(nowNanos, RECENT_MILLIS);
     if (marks.size() < MARKS_MAX || marks.containsKey(pod)) {
       marks.put(pod, new Mark(certain ? Stage.WRITTEN : Stage.UNCERTAIN, nowNanos));
@@ -83,6 +85,12 @@ final class MarkedNode {
   /** Whether lagging slices may show Pods as ready that are still marked. */
   boolean isRecent(long nowNanos) {
     return recent.isRunning(nowNanos);
+  }
+
+  /** A host that was only cut off still has its speaker, so these marks were right. */
+  void speakerIsNew() {
+    rebooted = true;
+    pause.stop();
   }
 
   void speakerIsBack(long nowNanos) {
@@ -110,7 +118,7 @@ final class MarkedNode {
       Mark mark = entry.getValue();
       long age = Instants.millisBetween(mark.nanos(), listed.request().sentNanos());
       Boolean ready = readiness.get(pod);
-      if (age <= 0 || !listed.request().namespaces().contains(pod.namespace())) {
+      if (age <= 0 || !listed.request().covers(pod.namespace())) {
         continue;
       }
       if (ready == null) {
@@ -120,7 +128,7 @@ final class MarkedNode {
       } else if (mark.stage() == Stage.SEEN || age >= (returned ? LAG_MILLIS : LAG_MAX_MILLIS)) {
         if (has(pod)) {
           takenBack.add(pod);
-          pause.start(nowNanos, PAUSE_MILLIS);
+          pause.start(nowNanos, rebooted ? 0 : PAUSE_MILLIS);
         }
         marks.remove(pod);
       }

@@ -52,6 +52,7 @@ public final class Marker {
       case Input.ViewInstalled(List<String> nodes) -> viewInstalled(nodes, nowNanos);
       case Input.Suspected(String node, boolean now) -> on(node, host -> host.suspected(now));
       case Input.PortClosed(String node) -> on(node, host -> host.portClosed(nowNanos));
+      case Input.Restarted(String node) -> ledger.restarted(node);
       case Input.Overflow _ -> departures.clear();
       case Input.Asked(String node) -> on(node, host -> host.want(nowNanos));
       case Input.Shared(NodeMarks marks) -> ledger.shared(marks, nowNanos);
@@ -141,7 +142,7 @@ public final class Marker {
 
   /** Whether {@link #advance} may decide on a write, and so needs a current standing. */
   public boolean needsStanding() {
-    return hosts.isOldest() && !departures.isEmpty();
+    return hosts.isOldest() && !departures.values().stream().allMatch(Departure::hostAnswers);
   }
 
   /** Returns the actions that are due. */
@@ -167,6 +168,9 @@ public final class Marker {
     if (needsStanding()) {
       return BUSY_MILLIS;
     }
+    if (hosts.isOldest() && !departures.isEmpty()) {
+      return Host.WATCH_MILLIS;
+    }
     boolean following = !departures.isEmpty() || !ledger.isEmpty() || hosts.isAnyWanted(nowNanos);
     long due = Math.min(hosts.millisToBaseline(nowNanos), rights.millisToReview(nowNanos));
     return Math.clamp(due, BUSY_MILLIS, following ? FOLLOWING_MILLIS : REST_MAX_MILLIS);
@@ -174,12 +178,12 @@ public final class Marker {
 
   /** Returns whether the departure is over. */
   private boolean handle(Departure departure, Standing standing, long nowNanos) {
-    Set<Guard> held = objections(departure, standing, nowNanos);
     boolean responsible = hosts.isOldest() || !guards.contains(Guard.NOT_LEADER);
-    Optional<Guard> last =
-        held.contains(Guard.PORT_CLOSED)
-            ? Optional.of(Guard.PORT_CLOSED)
-            : held.stream().filter(Guard::isFinal).findFirst();
+    if (responsible && departure.hostAnswers()) {
+      return !departure.watch(nowNanos, out);
+    }
+    Set<Guard> held = objections(departure, standing, nowNanos);
+    Optional<Guard> last = held.stream().filter(Guard::isFinal).findFirst();
     if (last.isPresent()) {
       if (responsible) {
         departure.report(last.get(), "the Pods", out);
@@ -195,7 +199,7 @@ public final class Marker {
     }
     departure.gatherEvidence(hosts.otherProbers(), nowNanos, out);
     List<Slice> known = slices.get(departure.node(), departure.leftNanos(), nowNanos);
-    if (known == null && writing.isEmpty()) {
+    if (known == null && writing.isEmpty() && departure.isQuiet(nowNanos)) {
       slices.request(hosts.scope().namespaces(), Set.copyOf(departures.keySet()), nowNanos, out);
     }
     if (!held.isEmpty()) {
@@ -276,6 +280,9 @@ public final class Marker {
         hosts.view().stream().filter(marks::containsKey).collect(Collectors.toSet()),
         rights.denied(),
         hosts.isOldest() ? hosts.ignoringProbes() : List.of(),
+        hosts.view().stream()
+            .filter(it -> hosts.isOldest() && ledger.isPaused(it, nowNanos))
+            .toList(),
         rights.refusal(nowNanos));
   }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param returned those nodes of {@code marks} whose speaker is back
  * @param denied namespaces that opt in and lack the right; known on the leader only
  * @param unprobed members that answer none of the leader's probes; known on the leader only
+ * @param paused members that get no marks for a while; known on the leader only
  * @param refusal why the API server has refused a mark in the last ten minutes, or empty
  */
 public record MarkerStatus(
@@ -24,4 +25,5 @@ public record MarkerStatus(
     Set<String> returned,
     List<String> denied,
     List<String> unprobed,
+    List<String> paused,
     String refusal) {}

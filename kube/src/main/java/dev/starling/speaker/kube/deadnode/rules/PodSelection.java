@@ -41,9 +41,12 @@ record PodSelection(List<PodRef> targets, List<PodRef> spared) {
         if (pod == null || !endpoint.ready() || !endpoint.node().equals(node)) {
           continue;
         }
-        if (scope.services().contains(slice.service()) || !guards.contains(Guard.NOT_OPTED_IN)) {
+        if (scope.services().contains(slice.service())
+            || slice.choice() == Slice.Choice.MARK
+            || !guards.contains(Guard.NOT_OPTED_IN)) {
           wanted.add(pod);
-        } else if (scope.optedOut().contains(slice.service())) {
+        } else if (scope.optedOut().contains(slice.service())
+            || slice.choice() == Slice.Choice.SPARE) {
           optedOut.add(pod);
         }
         if (!served.contains(new Pool(slice)) && guards.contains(Guard.LAST_ENDPOINT)) {

@@ -27,9 +27,16 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the addresses of each node that has a speaker's Pod
  * @param services the Services whose Pods are marked
  * @param optedOut the Services whose Pods are spared, even if they serve one of {@code services}
+ * @param backends whether all other Services with a cluster IP are covered too
  */
 public record Scope(
-    SortedMap<String, List<ServiceIp>> nodes, Set<ObjectName> services, Set<ObjectName> optedOut) {
+    SortedMap<String, List<ServiceIp>> nodes,
+    Set<ObjectName> services,
+    Set<ObjectName> optedOut,
+    boolean backends) {
+  /** Stands for every namespace. No namespace can have this name. */
+  public static final String EVERYWHERE = "all namespaces";
+
   /** A Service opts in with the value {@code "true"}, and out with {@code "false"}. */
   public static final String ANNOTATION = "starling.dev/mark-dead-pods";
 
@@ -45,6 +52,18 @@ public record Scope(
           WithheldReason.NO_IP_ALLOCATED,
           WithheldReason.INVALID_IP,
           WithheldReason.IP_NOT_ALLOWED);
+
+  Scope(
+      SortedMap<String, List<ServiceIp>> nodes,
+      Set<ObjectName> services,
+      Set<ObjectName> optedOut) {
+    this(nodes, services, optedOut, false);
+  }
+
+  /** Also covers the Services that an ingress controller or a gateway may lead to. */
+  public Scope withBackends() {
+    return new Scope(nodes, services, optedOut, true);
+  }
 
   /** Covers the Services that opt in. The snapshot must have kept {@link #ANNOTATION}. */
   public static Scope of(Snapshot snapshot) {
@@ -76,7 +95,8 @@ public record Scope(
         .collect(Collectors.toSet());
   }
 
-  private static SortedMap<String, List<ServiceIp>> nodesOf(Snapshot snapshot) {
+  /** Returns the addresses of each node that has a speaker's Pod. */
+  public static SortedMap<String, List<ServiceIp>> nodesOf(Snapshot snapshot) {
     SortedMap<String, List<ServiceIp>> nodes = new TreeMap<>();
     for (SpeakerPod pod : snapshot.speakers().values()) {
       String node = pod.node();
@@ -111,6 +131,9 @@ public record Scope(
   }
 
   SortedSet<String> namespaces() {
+    if (backends) {
+      return new TreeSet<>(Set.of(EVERYWHERE));
+    }
     return services.stream()
         .map(ObjectName::namespace)
         .collect(Collectors.toCollection(TreeSet::new));

@@ -9,7 +9,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param family the slice's {@code addressType}
  */
-public record Slice(ObjectName service, String family, List<Endpoint> endpoints) {
+public record Slice(ObjectName service, String family, List<Endpoint> endpoints, Choice choice) {
+  /** What the Service wants as a backend. It is known only in a list of all namespaces. */
+  public enum Choice {
+    NONE,
+    MARK,
+    SPARE
+  }
+
+  public Slice(ObjectName service, String family, List<Endpoint> endpoints) {
+    this(service, family, endpoints, Choice.NONE);
+  }
+
+  public Slice with(Choice other) {
+    return new Slice(service, family, endpoints, other);
+  }
+
   /**
    * An endpoint that is not terminating.
    *

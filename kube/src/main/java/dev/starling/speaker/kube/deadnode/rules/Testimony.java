@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 public enum Testimony {
   /** The host has just left all probes unanswered. */
   SILENT("silent"),
-  /** The host has answered a probe, or reported the speaker's port closed. */
+  /** The host has just answered a probe. */
   ALIVE("alive"),
   /** The host's kubelet has recently taken a mark back. */
   PAUSED("paused"),

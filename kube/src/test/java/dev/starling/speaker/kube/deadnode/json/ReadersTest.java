@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,28 @@ class ReadersTest {
           """)
   void anEndpointThatCannotBeTrustedNamesNoPod(String original, String changed) throws IOException {
     assertThat(endpoints(SLICE.replace(original, changed)).getFirst().pod()).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.96.0.9, , MARK",
+    "None, , NONE",
+    "None, True, MARK",
+    "10.96.0.9, false, SPARE",
+    "10.96.0.9, no, SPARE"
+  })
+  void aBackendIsMarkedUnlessItIsHeadlessOrOptsOut(String ip, String value, Slice.Choice expected)
+      throws IOException {
+    String annotation = value == null ? "" : "'starling.dev/mark-dead-pods':'" + value + "'";
+    String text =
+        "{'metadata':{'name':'a','annotations':{%s}},'spec':{'clusterIP':'%s'}}"
+            .formatted(annotation, ip);
+    try (var json = Json.factory().createParser(text.replace('\'', '"'))) {
+      json.nextToken();
+      var read = Objects.requireNonNull(new BackendServiceReader().read(json));
+
+      assertThat(read.kept()).isEqualTo(Map.entry(read.name(), expected));
+    }
   }
 
   @Test

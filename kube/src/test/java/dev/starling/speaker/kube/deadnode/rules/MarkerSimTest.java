@@ -31,7 +31,10 @@ class MarkerSimTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Guard.class)
+  // These two only say why a host that answers has no speaker.
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"SPEAKER_LEFT", "PORT_CLOSED"})
   void theSimulationFailsWithoutAnyOneGuard(Guard removed) {
     Set<Guard> rest = EnumSet.complementOf(EnumSet.of(removed));
 
@@ -100,7 +103,9 @@ class MarkerSimTest {
         simulation.after(15_000, () -> simulation.controllerSyncs = true);
       }
       default -> {
-        if (node.fault == Fault.NONE) {
+        if (node.fault == Fault.STOPPED || node.fault == Fault.FROZEN) {
+          node.fault = Fault.STOPPED_THEN_POWER_OFF;
+        } else if (node.fault == Fault.NONE) {
           List<Fault> faults =
               new ArrayList<>(EnumSet.complementOf(EnumSet.of(Fault.NONE, Fault.PORT_PAUSED)));
           faults.addAll(List.of(Fault.POWER_OFF, Fault.POWER_OFF, Fault.CUT));

@@ -108,6 +108,61 @@ class MarkerTest {
         .containsExactly(reason);
   }
 
+  @ParameterizedTest
+  @CsvSource({"STOPPED, 0", "STOPPED, 3000", "STOPPED, 200000", "CRASHED, 5000", "FROZEN, 5000"})
+  void aHostThatFallsSilentAfterItsSpeakerIsDeadToo(Fault fault, long laterMillis) {
+    cluster.start();
+    fail(3, fault, laterMillis);
+    node(3).fault = Fault.POWER_OFF;
+    cluster.run(1_000);
+    assertThat(marks()).isEmpty();
+
+    cluster.run(1_000);
+    assertThat(marks()).containsExactly("n0 web-n3");
+  }
+
+  @Test
+  void aShortSilenceOfAHostWithoutASpeakerMarksNoPod() {
+    cluster.start();
+    fail(3, Fault.STOPPED, 2_000);
+    for (int phase = 0; phase < 400; phase += 20) {
+      node(3).fault = Fault.PORT_PAUSED;
+      node(3).pausedPortUntilMillis = cluster.millis() + 1_000;
+      cluster.run(2_500 + phase);
+    }
+
+    assertThat(marks()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0", "15000"})
+  void aRebootStartsNoPauseEvenIfThePodsAreBackFirst(long speakerLateMillis) {
+    cluster.start();
+    fail(3, Fault.POWER_OFF, 30_000);
+    node(3).fault = Fault.STOPPED;
+    cluster.run(speakerLateMillis);
+    cluster.recover(node(3));
+    cluster.run(20_000);
+    assertThat(status(0).takenBack()).isEqualTo(1);
+    assertThat(status(0).paused()).isEmpty();
+
+    fail(3, Fault.POWER_OFF, 1_500);
+    assertThat(marks()).containsExactly("n0 web-n3", "n0 web-n3");
+  }
+
+  @Test
+  void theLeaderReportsAPauseWhileItLasts() {
+    cluster.start();
+    fail(3, Fault.CUT, 15_000);
+    cluster.recover(node(3));
+    cluster.run(2_000);
+    int leader = node(0).view.getFirst().equals("n3") ? 3 : 0;
+    assertThat(status(leader).paused()).containsExactly("n3");
+
+    cluster.run(300_000);
+    assertThat(status(leader).paused()).isEmpty();
+  }
+
   @Test
   void aHostBehindAFirewallIsReportedAndNeverMarked() {
     node(3).firewalled = true;

@@ -42,15 +42,15 @@ final class SimNode {
 
   /** An absence from this node's view. */
   static final class Absence {
-    final long sinceMillis;
-    final boolean silent;
+    /** When the speaker left, or the host last answered this node. */
+    long sinceMillis;
+
     long probedMillis = -1_000_000;
     long confirmedMillis = -1_000_000;
-    boolean answered;
+    long answeredPeerMillis = -1_000_000;
 
-    Absence(long sinceMillis, boolean silent) {
+    Absence(long sinceMillis) {
       this.sinceMillis = sinceMillis;
-      this.silent = silent;
     }
   }
 

@@ -110,7 +110,7 @@ final class Simulation {
       }
     }
     if (fault.isCut()) {
-      install(node, List.of(node.name), true);
+      install(node, List.of(node.name));
     }
   }
 
@@ -134,7 +134,7 @@ final class Simulation {
     if (fault.isCrash() || fault.isSilent()) {
       tell(observer, new Input.Suspected(name, true));
     }
-    install(observer, List.copyOf(group), fault.isSilent() || (fault.isCrash() && !closed));
+    install(observer, List.copyOf(group));
   }
 
   /** A speaker that was only cut off keeps its state, and may become the leader by the merge. */
@@ -146,6 +146,10 @@ final class Simulation {
       node.view = List.of();
       node.absences.clear();
       node.pausedUntilMillis.clear();
+      for (SimNode other : nodes) {
+        other.pausedUntilMillis.remove(node.name);
+        tell(other, new Input.Restarted(node.name));
+      }
       SortedMap<String, List<ServiceIp>> addresses = new TreeMap<>();
       nodes.forEach(each -> addresses.put(each.name, List.of(ServiceIp.of("192.0.2.1"))));
       tell(node, new Input.ScopeChanged(new Scope(addresses, SimPods.OPTED_IN, SimPods.OPTED_OUT)));
@@ -153,13 +157,13 @@ final class Simulation {
     group.add(merges && random.nextBoolean() ? 0 : group.size(), node.name);
     nodes.stream()
         .filter(each -> each.fault == Fault.NONE)
-        .forEach(each -> install(each, List.copyOf(group), false));
+        .forEach(each -> install(each, List.copyOf(group)));
   }
 
-  private void install(SimNode node, List<String> view, boolean silent) {
+  private void install(SimNode node, List<String> view) {
     node.view.stream()
         .filter(name -> !view.contains(name))
-        .forEach(name -> node.absences.put(name, new Absence(millis, silent)));
+        .forEach(name -> node.absences.put(name, new Absence(millis)));
     view.forEach(node.absences::remove);
     node.view = view;
     tell(node, new Input.ViewInstalled(view));
@@ -213,7 +217,7 @@ final class Simulation {
       case Action.PodEvent _ -> {}
       case Action.Log line -> {
         log.add(line);
-        if (line.event().equals("dead-node-mark-taken-back")) {
+        if (line.text().contains("gets no mark")) {
           node.pausedUntilMillis.put(line.node(), millis + 299_000);
         }
       }
@@ -250,7 +254,7 @@ final class Simulation {
         answers ? 1 : 300 + random.nextInt(30),
         () -> {
           if (absence != null) {
-            absence.answered |= answers;
+            absence.sinceMillis = answers ? millis : absence.sinceMillis;
             absence.probedMillis = sends && !answers ? millis : absence.probedMillis;
           }
           Set<ProbeResult.Way> tried = sends ? Set.of(ProbeResult.Way.NEIGHBOUR) : Set.of();
@@ -278,7 +282,9 @@ final class Simulation {
         random.nextInt(1, 20),
         () -> {
           if (absence != null) {
-            absence.answered |= answers.contains(Testimony.ALIVE);
+            if (answers.contains(Testimony.ALIVE)) {
+              absence.answeredPeerMillis = millis;
+            }
             absence.confirmedMillis = Math.max(absence.confirmedMillis, confirmedMillis);
           }
           return new Input.Testified(ask, answers);
@@ -326,9 +332,8 @@ final class Simulation {
     rules.put("the leader marks", node.view.getFirst().equals(node.name) && node.standing.leader());
     rules.put("with a majority", node.standing.majority() && 2 * node.view.size() > nodes.size());
     rules.put("with a permit", node.standing.permit());
-    rules.put("the speaker fell silent", absence.silent);
-    rules.put("within a minute", millis - absence.sinceMillis <= 60_000);
-    rules.put("no probe was answered", !absence.answered);
+    rules.put("within a minute", millis - absence.sinceMillis <= 61_000);
+    rules.put("the host answers no peer", millis - absence.answeredPeerMillis > 1_500);
     rules.put("the host would have answered", !named(mark.node()).firewalled);
     rules.put("this speaker has just probed", millis - absence.probedMillis <= 2_000);
     rules.put("another has just probed", millis - absence.confirmedMillis <= 4_000);

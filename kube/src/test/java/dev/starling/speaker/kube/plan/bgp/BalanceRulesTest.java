@@ -252,7 +252,13 @@ class BalanceRulesTest {
   }
 
   private static String pod(String node, int number) {
-    return "{'nodeName':'" + node + "','addresses':['" + number + "']}";
+    return "{'nodeName':'"
+        + node
+        + "','addresses':['PREFIX"
+        + number / 256
+        + "."
+        + number % 256
+        + "']}";
   }
 
   private static CountedSlice slice(String service, String type, String... pods) {
@@ -261,7 +267,8 @@ class BalanceRulesTest {
         {'metadata':{'namespace':'app','name':'s','labels':{'kubernetes.io/service-name':'%s'}},
          'endpoints':%s,'addressType':'%s'}
         """
-            .formatted(service, List.of(pods), type);
+            .formatted(service, List.of(pods), type)
+            .replace("PREFIX", type.equals("IPv6") ? "fd00::10.0." : "10.0.");
     return BgpCluster.read(SliceReader.counting(), json);
   }
 

@@ -55,10 +55,10 @@ class ConnectionRulesTest {
     "n1, true, false, true",
     "n1, true, true, true",
     "n1, false, true, true",
-    "n1, false, false, false",
+    "n1, false, false, true",
     "n2, true, true, false"
   })
-  void aLocalServiceNeedsAServingOrTerminatingPod(
+  void aLocalServiceDrainsWhileItHasAPodEvenIfThatIsMarked(
       String node, boolean serving, boolean terminating, boolean hasBackend) {
     add("a", "", LOCAL);
     slice(endpoint(node, serving, terminating));
@@ -87,7 +87,7 @@ class ConnectionRulesTest {
             + "'endpoints':"
             + List.of(endpoints)
             + "}";
-    cluster.endpoints.put("a", BgpCluster.read(SliceReader.withTerminating(), json));
+    cluster.endpoints.put("a", BgpCluster.read(SliceReader.withUnready(), json));
   }
 
   private void add(String name, String annotations, String spec) {

@@ -1,0 +1,72 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.core.time.Instants;
+import dev.starling.speaker.kube.inputs.CountedSlice;
+import dev.starling.speaker.kube.model.ObjectName;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Selects the addresses that get no new flows while their hosts are silent. */
+public final class AvoidedPods {
+  /** A mark removes a Pod from its slices before kube-proxy and conntrack have forgotten it. */
+  private static final long RETAIN_MILLIS = 60_000;
+
+  private static final int PODS_MAX = 20_000;
+
+  private record Pool(ObjectName service, boolean ipv6) {}
+
+  private record Entry(String node, long listedNanos) {}
+
+  private final Map<ServiceIp, Entry> avoided = new HashMap<>();
+
+  /**
+   * Returns the node of each address to avoid. A Pod is left alone if none of its Services has
+   * another, or if a slice shows its address on a living node.
+   *
+   * @param silent the addresses of the silent hosts, by node
+   */
+  public Map<ServiceIp, String> select(
+      List<CountedSlice> slices, Map<String, List<ServiceIp>> silent, long nowNanos) {
+    avoided
+        .values()
+        .removeIf(
+            it ->
+                !silent.containsKey(it.node)
+                    || Instants.millisBetween(it.listedNanos, nowNanos) >= RETAIN_MILLIS);
+    Map<ServiceIp, String> hosts = new HashMap<>();
+    silent.forEach((node, addresses) -> addresses.forEach(it -> hosts.put(it, node)));
+    Set<Pool> served = new HashSet<>();
+    Map<Pool, Map<ServiceIp, Entry>> dead = new HashMap<>();
+    for (CountedSlice slice : slices) {
+      for (CountedSlice.Pod pod : slice.pods()) {
+        var pool = new Pool(slice.endpoints().service(), pod.address().isIpv6());
+        String node = pod.node() == null ? hosts.get(pod.address()) : pod.node();
+        avoided.remove(pod.address());
+        if (node != null && silent.containsKey(node)) {
+          dead.computeIfAbsent(pool, _ -> new HashMap<>())
+              .put(pod.address(), new Entry(node, nowNanos));
+        } else {
+          served.add(pool);
+        }
+      }
+    }
+    dead.keySet().retainAll(served);
+    dead.values().stream()
+        .flatMap(it -> it.entrySet().stream())
+        .limit(PODS_MAX - avoided.size())
+        .forEach(it -> avoided.put(it.getKey(), it.getValue()));
+    if (!dead.isEmpty()) {
+      slices.stream()
+          .flatMap(it -> it.pods().stream())
+          .filter(it -> it.node() != null && !silent.containsKey(it.node()))
+          .forEach(it -> avoided.remove(it.address()));
+    }
+    Map<ServiceIp, String> nodes = new HashMap<>();
+    avoided.forEach((address, entry) -> nodes.put(address, entry.node));
+    return nodes;
+  }
+}

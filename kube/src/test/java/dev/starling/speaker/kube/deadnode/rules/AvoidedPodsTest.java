@@ -1,0 +1,88 @@
+package dev.starling.speaker.kube.deadnode.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.speaker.kube.inputs.CountedSlice;
+import dev.starling.speaker.kube.inputs.Json;
+import dev.starling.speaker.kube.inputs.SliceReader;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The host n1 is silent. An endpoint is written as {@code ADDRESS@NODE}. */
+class AvoidedPodsTest {
+  private final AvoidedPods pods = new AvoidedPods();
+  private Map<String, List<ServiceIp>> silent = Map.of("n1", List.of(ServiceIp.of("192.0.2.1")));
+  private long nanos;
+
+  @Test
+  void aPodIsAvoidedOnlyIfAnotherOfItsFamilyCanServe() throws IOException {
+    assertThat(
+            select(
+                slice("web", "10.0.1.1@n1"),
+                slice("web", "10.0.2.1@n2"),
+                slice("web", "fd00::1@n1"),
+                slice("db", "10.0.1.2@n1"),
+                slice("dns", "fd00::3@n1", "fd00::4@n2")))
+        .containsExactlyInAnyOrder("10.0.1.1", "fd00::3");
+  }
+
+  @Test
+  void anApiServerIsKnownByItsHostsAddress() throws IOException {
+    assertThat(select(slice("kubernetes", "192.0.2.1@", "192.0.2.2@")))
+        .containsExactly("192.0.2.1");
+  }
+
+  @Test
+  void aForgedSliceCannotNameAPodOfALivingNode() throws IOException {
+    assertThat(select(slice("web", "10.0.2.1@n2"), slice("forged", "10.0.2.1@n1", "10.0.2.9@n2")))
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"time", "answer", "reuse", "last"})
+  void aMarkedPodStaysAvoidedUntilOneOfTheseEnds(String end) throws IOException {
+    select(slice("web", "10.0.1.1@n1", "10.0.2.1@n2"));
+    CountedSlice next = slice("web", "10.0.2.1@n2");
+    assertThat(select(next)).containsExactly("10.0.1.1");
+
+    switch (end) {
+      case "time" -> nanos += 60_000_000_000L;
+      case "answer" -> silent = Map.of();
+      case "reuse" -> next = slice("other", "10.0.1.1@n2");
+      default -> next = slice("web", "10.0.1.1@n1");
+    }
+    assertThat(select(next)).isEmpty();
+  }
+
+  private List<String> select(CountedSlice... slices) {
+    return pods.select(List.of(slices), silent, nanos).keySet().stream()
+        .map(ServiceIp::text)
+        .toList();
+  }
+
+  private static CountedSlice slice(String service, String... endpoints) throws IOException {
+    String text =
+        """
+        {"metadata": {"name": "s", "labels": {"kubernetes.io/service-name": "%s"}},
+         "addressType": "%s", "endpoints": %s}
+        """
+            .formatted(
+                service,
+                endpoints[0].contains(":") ? "IPv6" : "IPv4",
+                Stream.of(endpoints)
+                    .map(it -> it.replaceAll("(.+)@(.*)", "{'addresses':['$1'],'nodeName':'$2'}"))
+                    .toList());
+    try (var json = Json.factory().createParser(text.replace("''", "null").replace('\'', '"'))) {
+      json.nextToken();
+      return Objects.requireNonNull(
+          Objects.requireNonNull(SliceReader.counting().read(json)).kept());
+    }
+  }
+}

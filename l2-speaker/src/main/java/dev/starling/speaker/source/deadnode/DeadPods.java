@@ -1,0 +1,214 @@
+package dev.starling.speaker.source.deadnode;
+
+import dev.starling.election.ServiceIp;
+import dev.starling.membership.MemberId;
+import dev.starling.membership.Membership;
+import dev.starling.membership.Problem;
+import dev.starling.membership.View;
+import dev.starling.netfilter.Conntrack;
+import dev.starling.speaker.config.KubernetesSection;
+import dev.starling.speaker.config.SpeakerSettings;
+import dev.starling.speaker.connections.kernel.Routine;
+import dev.starling.speaker.core.connections.ConnectionRule;
+import dev.starling.speaker.kube.deadnode.rules.Action;
+import dev.starling.speaker.kube.deadnode.rules.ProbeResult;
+import dev.starling.speaker.kube.deadnode.rules.Scope;
+import dev.starling.speaker.kube.deadnode.rules.SilentHosts;
+import dev.starling.speaker.kube.inputs.CountedSlice;
+import dev.starling.speaker.kube.model.KubeService;
+import dev.starling.speaker.kube.model.Snapshot;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's flows away from the Pods of silent hosts. It drives {@link SilentHosts} on a
+ * thread that starts when connections are kept. Other threads only leave their latest state.
+ */
+public final class DeadPods implements Membership.Listener, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadPods.class);
+
+  private record Result(Action.Probe probe, ProbeResult result) {}
+
+  private final String node;
+  private final Routine routine = new Routine();
+  private final SilentHosts hosts = new SilentHosts();
+  private final PodRules rules;
+  private final Set<Long> suspected = ConcurrentHashMap.newKeySet();
+  private final Queue<Result> results = new ConcurrentLinkedQueue<>();
+  private volatile Set<Long> members = Set.of();
+  private volatile Map<String, List<ServiceIp>> expected = Map.of();
+  private volatile Supplier<List<CountedSlice>> slices = List::of;
+  private volatile List<Problem> problems = List.of();
+  private volatile Collection<KubeService> services = List.of();
+  private volatile Map<ServiceIp, ConnectionRule> planned = Map.of();
+  private volatile boolean resetsByDefault;
+  private volatile boolean enabled;
+  private @Nullable LongSupplier task;
+  private boolean started;
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param prompt takes a node, and the connections to its Pods whose clients still wait
+   */
+  public DeadPods(
+      String node, String cluster, BiConsumer<String, List<Conntrack.Connection>> prompt) {
+    this.node = node;
+    rules = new PodRules(cluster, new PodFlows(this::resets, prompt));
+  }
+
+  /** Supplies the probes. {@code connected} tests this node's own port, and may block briefly. */
+  public synchronized void prepare(HostProber prober, BooleanSupplier connected) {
+    task = () -> guardedTurn(prober, connected);
+    enable(enabled);
+  }
+
+  /** Takes the settings, and the plan's rules for connections. */
+  public void configure(SpeakerSettings config, Map<ServiceIp, ConnectionRule> connections) {
+    planned = connections;
+    resetsByDefault = config.connections().reset();
+    KubernetesSection kubernetes = config.kubernetes();
+    enable(
+        kubernetes != null
+            && kubernetes.avoidDeadPods()
+            && (config.keepsConnections() || !connections.isEmpty()));
+  }
+
+  /** A load balancer's IP follows its own rule, and has none if its annotations turn all off. */
+  private Predicate<ServiceIp> resets() {
+    Set<ServiceIp> balancers =
+        services.stream()
+            .flatMap(it -> it.ingress().stream())
+            .flatMap(it -> Stream.ofNullable(ServiceIp.parse(it)))
+            .collect(Collectors.toSet());
+    return ip ->
+        Optional.ofNullable(planned.get(ip))
+            .map(ConnectionRule::reset)
+            .orElse(resetsByDefault && !balancers.contains(ip));
+  }
+
+  private synchronized void enable(boolean on) {
+    if (on != enabled) {
+      enabled = on;
+      routine.wake();
+    }
+    if (on && !started && task != null) {
+      started = true;
+      routine.start("dead-pods", task, rules::close);
+    }
+  }
+
+  /** Takes a snapshot from the API server, and the source of the slices that it leaves out. */
+  public void snapshot(Snapshot snapshot, Supplier<List<CountedSlice>> allSlices) {
+    slices = allSlices;
+    services = snapshot.services().values();
+    Map<String, List<ServiceIp>> next = Scope.nodesOf(snapshot);
+    next.remove(node);
+    if (!next.equals(expected)) {
+      expected = next;
+      routine.wake();
+    }
+  }
+
+  @Override
+  public void viewInstalled(View view, long nanos) {
+    members = view.members().stream().map(MemberId::node).collect(Collectors.toSet());
+    suspected.clear();
+    routine.wake();
+  }
+
+  @Override
+  public void suspected(MemberId member, long lastHeardNanos, boolean silent, long nanos) {
+    suspected.add(member.node());
+    routine.wake();
+  }
+
+  @Override
+  public void unsuspected(MemberId member, long nanos) {
+    suspected.remove(member.node());
+    routine.wake();
+  }
+
+  @Override
+  public void messageReceived(MemberId from, byte[] payload, long nanos) {}
+
+  @Override
+  public void outsiderHeard(Membership.Outsider outsider, long nanos) {}
+
+  public List<Problem> problems() {
+    return problems;
+  }
+
+  /** An uncaught exception would end the speaker and move its IPs. */
+  private long guardedTurn(HostProber prober, BooleanSupplier connected) {
+    try {
+      return TimeUnit.MILLISECONDS.toNanos(turn(prober, connected));
+    } catch (RuntimeException e) {
+      LOG.error("an internal error keeps this node from avoiding dead Pods", e);
+      problems = List.of(DeadNodeProblems.notAvoided("of an internal error: " + e));
+      return TimeUnit.SECONDS.toNanos(10);
+    }
+  }
+
+  private long turn(HostProber prober, BooleanSupplier connected) {
+    Set<Long> doubted = Set.copyOf(suspected);
+    Set<Long> view = members;
+    // Without a view this may be a second speaker, and the host belongs to the first.
+    if (view.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    boolean works = enabled && rules.isPossible(expected.values(), System.nanoTime());
+    hosts.expect(expected, System.nanoTime());
+    hosts.observe(
+        it -> !works || view.contains(MemberId.hash(it)),
+        it -> works && doubted.contains(MemberId.hash(it)));
+    for (Result each = results.poll(); each != null; each = results.poll()) {
+      boolean trusted =
+          view.size() > 1 || each.result.answered() != null || connected.getAsBoolean();
+      hosts.probed(each.probe, each.result, trusted, System.nanoTime());
+    }
+    if (works) {
+      hosts.nextProbe(System.nanoTime()).ifPresent(probe -> send(probe, prober));
+    }
+    long restMillis = rules.apply(hosts, slices, System.nanoTime());
+    problems =
+        enabled ? DeadNodeProblems.ofAvoidance(rules.obstacle(), hosts.unprobed()) : List.of();
+    return works ? Math.min(restMillis, hosts.restMillis(System.nanoTime())) : restMillis;
+  }
+
+  private void send(Action.Probe probe, HostProber prober) {
+    Runnable work =
+        () -> {
+          try {
+            results.add(new Result(probe, prober.probe(probe.addresses(), 1)));
+            routine.wake();
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+          }
+        };
+    Thread.ofVirtual().name("dead-pods-probe").start(work);
+  }
+
+  /** Leaves avoided addresses to expire, which bridges a restart. */
+  @Override
+  public void close() {
+    routine.stop();
+  }
+}

@@ -1,0 +1,115 @@
+package dev.starling.netfilter;
+
+import dev.starling.arpndp.link.Netlink;
+import dev.starling.arpndp.netlink.NetlinkChannel;
+import dev.starling.election.ServiceIp;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * The table that makes kube-proxy draw again when it has picked an avoided Pod
+ * (design-kubernetes.md). It undoes the DNAT of a flow's first packet, and sends a copy through
+ * {@code lo}. For one thread.
+ */
+public final class RedrawTable implements AutoCloseable {
+  private static final String PREFIX = "starling_pods-";
+  private static final String COPIES = "copies";
+  private static final String REDRAW = "redraw";
+  private static final String FORWARD = "forward";
+  private static final String OUTPUT = "output";
+  private static final String TRANSLATED = "translated";
+  private static final String STRAYS = "strays";
+
+  /** The priority that identifies a copy. Network plugins use all bits of the mark. */
+  private static final int TAG = 0x5374_5264;
+
+  /** The TTL counts the draws. After the last one, the packet goes to the avoided Pod. */
+  private static final int FIRST_TTL = 64;
+
+  private static final int LAST_TTL = 32;
+  private static final int BEFORE_RAW = -310;
+  private static final int AFTER_DNAT = -90;
+
+  /** A packet that the node's firewall refuses is never copied. */
+  private static final int AFTER_FIREWALLS = 1_000;
+
+  private final NetlinkChannel netlink = NetlinkChannel.netfilter();
+  private final TableListing listing;
+
+  public RedrawTable(String cluster) {
+    listing = new TableListing(netlink, TableListing.nameOf(PREFIX, cluster));
+  }
+
+  /** Has the kernel check the rules and load their modules, without a change. */
+  public void check(Family family) throws IOException {
+    var batch = new Batch(netlink, listing.name());
+    batch.add(Batch.NEW_TABLE, family);
+    Sets.addIps(batch, family, "check", Set.of(), Duration.ofSeconds(1));
+    addRules(batch, family, "check");
+    batch.check();
+  }
+
+  /** Replaces the avoided addresses of a family. They expire after {@code lifetime}. */
+  public void write(Family family, Set<ServiceIp> pods, Duration lifetime) throws IOException {
+    if (family == Family.IPV4 && !pods.isEmpty()) {
+      new Netlink().forwardFromLoopback();
+    }
+    Set<String> former = listing.sets(family);
+    String set = "pods-" + Long.toHexString(System.nanoTime());
+    var batch = new Batch(netlink, listing.name());
+    batch.add(Batch.NEW_TABLE, family);
+    Sets.addIps(batch, family, set, pods, lifetime);
+    addRules(batch, family, set);
+    batch.commit();
+    former.forEach(old -> batch.delete(Batch.DELETE_SET, family).text(Batch.SET_NAME, old));
+    batch.commit();
+  }
+
+  private static void addRules(Batch batch, Family family, String pods) {
+    Function<String, Rule> in = chain -> new Rule(batch, family, chain);
+    var loopback = ServiceIp.of(family == Family.IPV4 ? "127.0.0.1" : "::1");
+    UnaryOperator<Rule> copy = it -> it.setPriority(TAG).dupByRoute(loopback);
+    batch.add(Batch.NEW_CHAIN, family).text(Batch.CHAIN_NAME, REDRAW);
+    batch.delete(Batch.DELETE_RULE, family).text(Batch.RULE_CHAIN, REDRAW);
+    copy.apply(in.apply(REDRAW).transport(false).undoDnat(false)).drop();
+    copy.apply(in.apply(REDRAW).withoutChecksum().undoDnat(true).clearChecksum()).drop();
+    copy.apply(in.apply(REDRAW).transport(true).undoDnat(true)).drop();
+
+    Function<String, Rule> avoided = chain -> in.apply(chain).justTranslated().destinationIn(pods);
+    batch.emptyHook(family, FORWARD, Batch.FORWARD, AFTER_FIREWALLS);
+    avoided.apply(FORWARD).arrivesFromOutside().setTtl(FIRST_TTL).proceed();
+    avoided.apply(FORWARD).ttlAbove(LAST_TTL).goTo(REDRAW);
+
+    batch.emptyHook(family, OUTPUT, Batch.OUTPUT, AFTER_FIREWALLS);
+    avoided.apply(OUTPUT).transport(false).setTtl(FIRST_TTL).goTo(REDRAW);
+    // A drop would fail the sender's system call. The copy is first to get its conntrack entry.
+    Rule datagram = avoided.apply(OUTPUT).transport(true).setTtl(FIRST_TTL).undoDnat(true);
+    copy.apply(datagram).setPriority(0).redoDnat(true).proceed();
+
+    batch.emptyHook(family, COPIES, Batch.PREROUTING, BEFORE_RAW);
+    in.apply(COPIES).priority(TAG).track().proceed();
+    batch.emptyHook(family, TRANSLATED, Batch.PREROUTING, AFTER_DNAT);
+    in.apply(TRANSLATED).priority(TAG).translated().setPriority(0).proceed();
+    // Without a DNAT a copy would reach this host's own sockets, and firewalls trust lo.
+    batch.emptyHook(family, STRAYS, Batch.INPUT, BEFORE_RAW);
+    in.apply(STRAYS).priority(TAG).drop();
+  }
+
+  /** Deletes the table of a family, if it is there. */
+  public void remove(Family family) throws IOException {
+    listing.remove(family);
+  }
+
+  /** Deletes the tables of all clusters, and returns their names. */
+  public static Set<String> removeAll() throws IOException {
+    return TableListing.removeAll(PREFIX, COPIES, 1);
+  }
+
+  @Override
+  public void close() {
+    netlink.close();
+  }
+}
