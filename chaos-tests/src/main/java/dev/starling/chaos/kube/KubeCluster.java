@@ -1,5 +1,6 @@
 package dev.starling.chaos.kube;
 
+import dev.starling.chaos.netns.Command;
 import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Plan;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.ApiStatus.Internal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A whole cluster: a control plane and nodes, each in a network namespace of its own, on the lab's
@@ -20,37 +23,64 @@ public final class KubeCluster implements AutoCloseable {
   /** The number of the control plane's machine on the lab's network. */
   static final int CONTROL = 240;
 
+  /** The network namespace outlives a power cut, and a real kernel's state does not. */
+  private static final String FORGET =
+      """
+      nft flush ruleset
+      conntrack --flush
+      ip neighbour flush all
+      ip link delete flannel.1 || true
+      ip route flush root 10.244.0.0/16
+      ip -6 route flush root fd24::/48
+      """;
+
   private final KubeFolder folder;
   private final Plan plan;
   private final Network network;
+  private final @Nullable StackedPlane stacked;
   private final ControlPlane plane;
   private final SortedMap<String, KubeNode> nodes;
 
-  private KubeCluster(KubeClusterSetup setup, KubeFolder folder) {
+  private KubeCluster(
+      KubeClusterSetup setup, KubeFolder folder, int controlNodes, PodNetwork pods) {
     this.folder = folder;
     this.plan = Plan.of(setup.nodes());
     // Written before they are made: the sweeper then knows them whatever happens.
     folder.write("namespaces", names(plan, setup.prefix()));
     this.network = Network.build(setup.prefix(), plan);
     Namespace control = network.attach("control", CONTROL);
+    for (String node : plan.nodes()) {
+      route(network, plan, node);
+      control.ip(PodNetwork.ROUTED.routesTo(node));
+    }
+    List<String> hosts = Plan.order(plan.nodes(), plan.ipv4()).subList(0, controlNodes);
+    this.stacked = hosts.isEmpty() ? null : new StackedPlane(setup.plane(), folder, network, hosts);
     this.plane =
-        ControlPlane.start(
-            setup.plane().withControllers().in(control, Plan.ipv4Of(CONTROL)), folder);
+        stacked != null
+            ? stacked.plane
+            : ControlPlane.start(
+                setup.plane().withControllers().in(control, Plan.ipv4Of(CONTROL)), folder);
     List<Path> images = new ArrayList<>(setup.images());
     images.add(Images.pause(setup.plane().tools(), folder.path()));
     SortedMap<String, KubeNode> all = new TreeMap<>();
     for (String node : plan.nodes()) {
-      route(network, plan, node);
       all.put(node, new KubeNode(plane, nodeSetup(network, node, true, images)));
+      folder.write(node + "/pod-network", pods.script(plan, node));
     }
     this.nodes = Collections.unmodifiableSortedMap(all);
   }
 
   /** Starts one and waits until every node is ready. */
   public static KubeCluster start(KubeClusterSetup setup) {
+    return start(setup, 0, PodNetwork.ROUTED);
+  }
+
+  /** The same with the control plane on so many nodes, beginning with the service IPs' owner. */
+  @Internal
+  public static KubeCluster start(KubeClusterSetup setup, int controlNodes, PodNetwork pods) {
     KubeFolder folder = KubeFolder.make(setup.plane().tools());
     try {
-      KubeCluster cluster = new KubeCluster(setup, folder);
+      KubeCluster cluster = new KubeCluster(setup, folder, controlNodes, pods);
       cluster.nodes.values().forEach(KubeNode::boot);
       cluster.nodes.values().forEach(KubeNode::awaitReady);
       return cluster;
@@ -98,12 +128,19 @@ public final class KubeCluster implements AutoCloseable {
   public long powerOff(String name) {
     long nanos = network.onSwitch(Network.cut(name));
     node(name).powerOff();
+    if (stacked != null) {
+      stacked.powerOff(name);
+    }
     return nanos;
   }
 
   /** Gives a node its cable and power back; returns the moment before. */
   public long boot(String name) {
+    Command.run(network.node(name).command(List.of("sh", "-e")), FORGET);
     network.onSwitch(Network.join(name));
+    if (stacked != null) {
+      stacked.boot(name);
+    }
     return node(name).boot();
   }
 
@@ -118,7 +155,7 @@ public final class KubeCluster implements AutoCloseable {
         node,
         network.node(node),
         List.of(Plan.ipv4Of(node), Plan.ipv6Of(node)),
-        List.of(podRangeIpv4(node), podRangeIpv6(node)),
+        PodNetwork.rangesOf(node),
         proxy,
         images);
   }
@@ -138,18 +175,9 @@ public final class KubeCluster implements AutoCloseable {
     lines.append("route add ::/0 via %s%n".formatted(Plan.ipv6Of(CONTROL)));
     for (String other : plan.nodes()) {
       if (!other.equals(node)) {
-        lines.append("route add %s via %s%n".formatted(podRangeIpv4(other), Plan.ipv4Of(other)));
-        lines.append("route add %s via %s%n".formatted(podRangeIpv6(other), Plan.ipv6Of(other)));
+        lines.append(PodNetwork.ROUTED.routesTo(other));
       }
     }
     network.node(node).ip(lines.toString());
-  }
-
-  private static String podRangeIpv4(String node) {
-    return "10.244." + Plan.number(node) + ".0/24";
-  }
-
-  private static String podRangeIpv6(String node) {
-    return "fd24:0:0:" + Plan.number(node) + "::/64";
   }
 }

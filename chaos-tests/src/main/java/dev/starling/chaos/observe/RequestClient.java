@@ -69,6 +69,7 @@ public final class RequestClient implements AutoCloseable {
 
   private final int port;
   private final Style style;
+  private final boolean reusesPorts;
   private final Deque<Begun> requests = new ArrayDeque<>();
   private final Ticker ticker;
 
@@ -83,6 +84,18 @@ public final class RequestClient implements AutoCloseable {
 
   /** Starts requests to the {@code ips} in turn. */
   public RequestClient(Namespace namespace, List<String> ips, int port, Style style) {
+    this(namespace, ips, port, style, /* reusesPorts= */ false);
+  }
+
+  /** Starts requests of the style {@link #NAME} whose source ports the kernel chooses. */
+  public static RequestClient withKernelPorts(Namespace namespace, String ip) {
+    return new RequestClient(
+        namespace, List.of(ip), EchoServer.PORT, NAME, /* reusesPorts= */ true);
+  }
+
+  private RequestClient(
+      Namespace namespace, List<String> ips, int port, Style style, boolean reusesPorts) {
+    this.reusesPorts = reusesPorts;
     this.port = port;
     this.style = style;
     Duration step = Duration.ofMillis(style.intervalMillis()).dividedBy(ips.size());
@@ -146,9 +159,11 @@ public final class RequestClient implements AutoCloseable {
   private Request request(long nanos, String ip) {
     String step = "connecting";
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.setReuseAddress(true);
-      socket.bind(
-          new InetSocketAddress(FIRST_PORT + Math.floorMod(PORTS_USED.getAndIncrement(), PORTS)));
+      if (!reusesPorts) {
+        socket.setReuseAddress(true);
+        socket.bind(
+            new InetSocketAddress(FIRST_PORT + Math.floorMod(PORTS_USED.getAndIncrement(), PORTS)));
+      }
       socket.connect(new InetSocketAddress(InetAddress.ofLiteral(ip), port), style.connectMillis());
       socket.setSoTimeout(style.replyMillis());
       step = "first reply";

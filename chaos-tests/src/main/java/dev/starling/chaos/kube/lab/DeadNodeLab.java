@@ -1,34 +1,40 @@
 package dev.starling.chaos.kube.lab;
 
 import dev.starling.chaos.kube.ControlPlane;
+import dev.starling.chaos.kube.KubeCluster;
 import dev.starling.chaos.kube.KubeClusterSetup;
+import dev.starling.chaos.kube.PodNetwork;
 import dev.starling.chaos.measure.Millis;
 import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.LabException;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
 import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.netns.Posix;
 import dev.starling.chaos.observe.Probe;
 import dev.starling.chaos.observe.RequestClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * A lab with Kubernetes' default timers, in which a node with a Pod and the Service's IP loses its
- * power. Starling is installed as the README says, so the speakers mark the Pods on a dead node.
+ * power. Starling is installed as the README says.
  */
 final class DeadNodeLab {
   /** More than the 55 s after which Kubernetes itself ends the failures. */
   private static final Duration FAILURES_LIMIT = Duration.ofSeconds(90);
 
-  private static final Duration OWNER_LIMIT = Duration.ofSeconds(30);
+  private static final Duration WATCH = Duration.ofMinutes(1);
+  private static final Duration OWNER_LIMIT = Duration.ofSeconds(90);
   private static final long QUIET_NANOS = 3_000_000_000L;
   private static final long ANSWER_NANOS = 2L * RequestClient.NAME.replyMillis() * 1_000_000L;
-  private static final long ARMED_MILLIS = 300;
+  private static final long ARMED_MILLIS = 2_000;
   private static final long POLL_MILLIS = 100;
 
   /** MetalLB's speaker is ready before it has joined the others. */
@@ -39,27 +45,34 @@ final class DeadNodeLab {
    *
    * @param lastFailed milliseconds from the cut to the start of the last failed connection
    * @param failedBySecond the failed connections in each second after the cut
-   * @param nodeStillReady whether Kubernetes still trusted the node when the failures had ended
+   * @param recovered whether the failures have ended
    */
   record Cut(
       String victim,
       double lastFailed,
       int failed,
       List<Integer> failedBySecond,
-      boolean nodeStillReady) {}
+      boolean recovered) {}
 
   private final KubeLab lab;
+  private final Set<Layout> layout;
 
-  DeadNodeLab(KubeLab lab) {
+  DeadNodeLab(KubeLab lab, Set<Layout> layout) {
     this.lab = lab;
+    this.layout = layout;
   }
 
   /** Starts the cluster. */
-  static KubeLab start(KubeLabSetup setup) {
-    return KubeLab.start(
+  static KubeLab start(KubeLabSetup setup, Set<Layout> layout) {
+    int nodes = Layout.nodes(layout);
+    var cluster = KubeClusterSetup.withDefaultTimers(nodes, setup.tools(), List.of(setup.image()));
+    int fewServers = layout.contains(Layout.ONE_SERVER) ? 1 : 0;
+    return KubeLab.on(
         setup,
-        KubeClusterSetup.withDefaultTimers(
-            KubeLabSetup.NODES, setup.tools(), List.of(setup.image())));
+        KubeCluster.start(
+            layout.contains(Layout.IPTABLES) ? cluster.withIptables() : cluster,
+            layout.contains(Layout.THREE_SERVERS) ? nodes : fewServers,
+            layout.contains(Layout.VXLAN) ? PodNetwork.VXLAN : PodNetwork.ROUTED));
   }
 
   /** Installs the chart with the README's values. */
@@ -71,13 +84,20 @@ final class DeadNodeLab {
     List<String> pool = List.of(lab.plan().ipv4(), lab.balancedIp(), lab.plan().ipv6());
     // The rounds cut the power of the same nodes again and again.
     var _ = release.install(pool, "settings.failbackDamping=false");
-    release.awaitRollout();
   }
 
-  /** Creates the workload. No Service has an annotation. */
+  /** Waits for the speakers, and creates the workload. No Service has an annotation. */
   void deploy() {
+    lab.installation().awaitRollout();
     lab.deployEcho();
     lab.assign();
+    deployIngress();
+  }
+
+  private void deployIngress() {
+    if (layout.contains(Layout.INGRESS)) {
+      Ingress.deploy(lab.cluster().plane());
+    }
   }
 
   /** Waits until every node's Pod serves the client, and no connection fails. */
@@ -86,69 +106,88 @@ final class DeadNodeLab {
         "every Pod answers, and no connection fails",
         Duration.ofMinutes(2),
         () -> {
-          List<Probe> recent = finished(System.nanoTime() - ANSWER_NANOS - 1_000_000_000L);
+          List<Probe> recent =
+              finished(lab.connections(), System.nanoTime() - ANSWER_NANOS - 1_000_000_000L);
           return recent.stream().allMatch(each -> each.answer().isPresent())
               && recent.stream()
                       .flatMap(each -> each.answer().stream())
                       .map(Probe.Answer::node)
                       .distinct()
                       .count()
-                  == KubeLabSetup.NODES;
+                  == lab.plan().nodes().size();
         },
         lab::describe);
   }
 
-  /** Cuts a node's power, and waits until no connection has failed for three seconds. */
-  Cut cut(String victim) {
-    long fault;
-    try (Command cable = lab.cluster().network().armPorts()) {
-      Patience.pause(ARMED_MILLIS);
-      fault = cable.fire(Network.cut(victim));
-      lab.cluster().node(victim).powerOff();
-      cable.finish();
-    }
-    Patience.await(
-        "no connection fails any more",
-        FAILURES_LIMIT,
-        () -> {
-          Patience.pause(POLL_MILLIS);
-          return System.nanoTime() - lastFailure(fault) > QUIET_NANOS;
-        },
-        lab::describe);
-    return new Cut(
-        victim,
-        Millis.between(fault, lastFailure(fault)),
-        failures(fault).size(),
-        failedBySecond(fault),
-        lab.cluster().node(victim).isMarkedReady());
-  }
-
-  private List<Integer> failedBySecond(long since) {
-    List<Integer> counts = new ArrayList<>();
-    for (Probe failed : failures(since)) {
-      int second = (int) Duration.ofNanos(failed.sentNanos() - since).toSeconds();
-      while (counts.size() <= second) {
-        counts.add(0);
+  /**
+   * Cuts a node's power, watches for a while, and then until no connection has failed for three
+   * seconds.
+   */
+  Cut cut(String victim, Duration watch) {
+    Network network = lab.cluster().network();
+    try (var client = RequestClient.withKernelPorts(network.client(), lab.balancedIp());
+        Command cable = network.armPorts()) {
+      if (layout.contains(Layout.REBOOT)) {
+        // The kubelet stops first, and so does not restart the speaker.
+        Posix.signal(processId(victim, "/kubelet --config"), Posix.SIGSTOP);
+        Posix.signal(speakerId(victim), Posix.SIGTERM);
       }
-      counts.set(second, counts.get(second) + 1);
+      Patience.pause(ARMED_MILLIS);
+      long fault = cable.fire(Network.cut(victim));
+      lab.cluster().powerOff(victim);
+      cable.finish();
+      Patience.pause(watch.toMillis());
+      boolean recovered =
+          Patience.within(
+              FAILURES_LIMIT.minus(watch),
+              () -> {
+                Patience.pause(POLL_MILLIS);
+                return failures(client, System.nanoTime() - QUIET_NANOS).isEmpty();
+              });
+      List<Double> failed =
+          failures(client, fault).stream()
+              .map(it -> Millis.between(fault, it.sentNanos()))
+              .toList();
+      return new Cut(
+          victim,
+          failed.isEmpty() ? 0 : failed.getLast(),
+          failed.size(),
+          bySecond(failed),
+          recovered);
     }
-    return counts;
   }
 
-  private long lastFailure(long since) {
-    List<Probe> failed = failures(since);
-    return failed.isEmpty() ? since : failed.getLast().sentNanos();
+  long speakerId(String node) {
+    return processId(node, "/bin/java ");
   }
 
-  private List<Probe> failures(long since) {
-    return finished(since).stream().filter(each -> each.answer().isEmpty()).toList();
+  private long processId(String node, String words) {
+    return Command.run(List.of("ip", "netns", "pids", lab.cluster().network().node(node).name()))
+        .lines()
+        .map(Long::parseLong)
+        .filter(
+            pid ->
+                ProcessHandle.of(pid)
+                    .flatMap(it -> it.info().commandLine())
+                    .orElse("")
+                    .contains(words))
+        .findFirst()
+        .orElseThrow(() -> new LabException(node + " does not run " + words));
   }
 
-  private List<Probe> finished(long since) {
+  private static List<Integer> bySecond(List<Double> millis) {
+    int[] counts = new int[millis.isEmpty() ? 0 : (int) (millis.getLast() / 1_000) + 1];
+    millis.forEach(it -> counts[(int) (it / 1_000)]++);
+    return IntStream.of(counts).boxed().toList();
+  }
+
+  private static List<Probe> failures(RequestClient client, long since) {
+    return finished(client, since).stream().filter(each -> each.answer().isEmpty()).toList();
+  }
+
+  private static List<Probe> finished(RequestClient client, long since) {
     long until = System.nanoTime() - ANSWER_NANOS;
-    return lab.connections().since(since).stream()
-        .filter(each -> each.sentNanos() - until < 0)
-        .toList();
+    return client.since(since).stream().filter(each -> each.sentNanos() - until < 0).toList();
   }
 
   /** Returns the log lines about dead nodes that some speakers have written since a moment. */
@@ -157,7 +196,10 @@ final class DeadNodeLab {
         .flatMap(node -> lab.installation().log(node, since).stream())
         .filter(
             line ->
-                line.contains("mark") || line.contains(" dead") || line.contains("endpoints of"))
+                line.contains("mark")
+                    || line.contains(" dead")
+                    || line.contains("endpoints of")
+                    || line.contains("avoid"))
         .toList();
   }
 
@@ -175,24 +217,17 @@ final class DeadNodeLab {
     }
   }
 
-  /** A node gets no marks for five minutes after its return, so the IP moves to the next one. */
   private void measureStarling(int runs, Consumer<String> say) {
     installChart();
     deploy();
-    List<String> victims = Plan.order(lab.plan().nodes(), lab.balancedIp()).subList(0, runs);
-    for (String victim : victims) {
-      if (!victim.equals(victims.getFirst())) {
-        String prefer = "starling.dev/prefer=" + victim;
-        lab.kubectl().run("annotate", "--overwrite", "service", Workload.BALANCED, prefer);
-      }
-      lab.awaitSteadyAnew();
+    for (int run = 1; run <= runs; run++) {
       lab.awaitWarmUp();
-      Patience.await(
-          victim + " owns the IP", OWNER_LIMIT, () -> owner().equals(victim), lab::describe);
       Instant before = Instant.now();
-      cutOwner("Starling", say);
-      log(others(victim), before).forEach(line -> say.accept("  " + line));
-      if (!victim.equals(victims.getLast())) {
+      String victim = cutOwner("Starling", say);
+      if (!layout.contains(Layout.ONE_SERVER)) {
+        log(others(victim), before).forEach(line -> say.accept("  " + line));
+      }
+      if (run < runs) {
         boot(victim);
       }
     }
@@ -203,6 +238,7 @@ final class DeadNodeLab {
     metalLb.install();
     lab.deployEcho();
     lab.kubectl().apply(Workload.BALANCED_SERVICE);
+    deployIngress();
     for (int run = 1; run <= runs; run++) {
       String victim = cutOwner("MetalLB", say);
       if (run < runs) {
@@ -215,18 +251,21 @@ final class DeadNodeLab {
 
   private String cutOwner(String product, Consumer<String> say) {
     lab.cluster().favourPods();
+    String victim = lab.plan().firstOwner();
+    Patience.await(
+        victim + " owns the IP", OWNER_LIMIT, () -> owner().equals(victim), lab::describe);
     awaitServed();
-    Cut cut = cut(owner());
+    Cut cut = cut(victim, WATCH);
     say.accept(
         String.format(
             Locale.ROOT,
             "%n%s, power cut of %s, which owns the IP: %d connections failed, the last one %.0f ms"
-                + " after the cut. Kubernetes %s the node for ready.",
+                + " after the cut.%s",
             product,
             cut.victim(),
             cut.failed(),
             cut.lastFailed(),
-            cut.nodeStillReady() ? "still takes" : "no longer takes"));
+            cut.recovered() ? "" : " They had not stopped failing when the lab gave up."));
     int perSecond = 1_000 / RequestClient.NAME.intervalMillis();
     say.accept("  failed in each second, of " + perSecond + ": " + cut.failedBySecond());
     return cut.victim();

@@ -84,7 +84,10 @@ public final class KubeLab implements AutoCloseable {
   }
 
   static KubeLab start(KubeLabSetup setup, KubeClusterSetup clusterSetup) {
-    KubeCluster cluster = KubeCluster.start(clusterSetup);
+    return on(setup, KubeCluster.start(clusterSetup));
+  }
+
+  static KubeLab on(KubeLabSetup setup, KubeCluster cluster) {
     try {
       return new KubeLab(setup, cluster);
     } catch (RuntimeException e) {

@@ -11,8 +11,11 @@ import dev.starling.chaos.show.TextFile;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,6 +36,9 @@ public final class KubeLabCommand implements Callable<Integer> {
   @Option(names = "--metallb")
   private boolean metalLb;
 
+  @Option(names = "--layout", split = ",", paramLabel = "WORD")
+  private List<String> layoutWords = new ArrayList<>();
+
   @Option(names = "--runs", defaultValue = "1", paramLabel = "N")
   private int runs;
 
@@ -44,6 +50,7 @@ public final class KubeLabCommand implements Callable<Integer> {
 
   private final Path home = Path.of(System.getProperty("starling.home", "")).toAbsolutePath();
   private final KubeFigures figures = new KubeFigures();
+  private Set<Layout> layout = Set.of();
   private volatile boolean interrupted;
 
   /** Runs the command; the exit code is the process's. */
@@ -57,12 +64,18 @@ public final class KubeLabCommand implements Callable<Integer> {
       System.err.println("--runs is at least 1; see bin/lab --help");
       return 2;
     }
-    if (deadNode && (runs > KubeLabSetup.NODES || json != null)) {
-      System.err.println("--dead-node takes at most --runs 3, and no --json");
+    if (deadNode && json != null) {
+      System.err.println("--dead-node takes no --json");
       return 2;
     }
-    if (metalLb && !deadNode) {
-      System.err.println("--metallb needs --dead-node");
+    if ((metalLb || !layoutWords.isEmpty()) && !deadNode) {
+      System.err.println((metalLb ? "--metallb" : "--layout") + " needs --dead-node");
+      return 2;
+    }
+    try {
+      layout = Layout.of(layoutWords);
+    } catch (IllegalArgumentException e) {
+      System.err.println(e.getMessage());
       return 2;
     }
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
@@ -85,15 +98,15 @@ public final class KubeLabCommand implements Callable<Integer> {
             Locale.ROOT,
             "Starting a Kubernetes on this machine: %d nodes with containerd, kubelet and"
                 + " kube-proxy.",
-            KubeLabSetup.NODES));
+            Layout.nodes(layout)));
     long begin = System.nanoTime();
     KubeLabSetup chosen = ownPools ? setup.withoutMetalLb() : setup;
-    try (KubeLab lab = deadNode ? DeadNodeLab.start(chosen) : KubeLab.start(chosen)) {
+    try (KubeLab lab = deadNode ? DeadNodeLab.start(chosen, layout) : KubeLab.start(chosen)) {
       Thread hook = new Thread(() -> interrupt(screen, lab), "interrupt");
       Runtime.getRuntime().addShutdownHook(hook);
       try {
         if (deadNode) {
-          new DeadNodeLab(lab).measure(metalLb, runs, screen::say);
+          new DeadNodeLab(lab, layout).measure(metalLb, runs, screen::say);
           return;
         }
         double cluster = Millis.between(begin, System.nanoTime());
@@ -193,7 +206,7 @@ public final class KubeLabCommand implements Callable<Integer> {
             lab.cluster().plane().kubeconfig(),
             "ip netns exec %s %s"
                 .formatted(
-                    lab.cluster().network().node("control").name(),
+                    Objects.requireNonNull(lab.cluster().plane().setup().namespace()).name(),
                     lab.cluster().plane().setup().tools().path("kubectl")),
             lab.cluster().network().node("n1").name(),
             lab.cluster().network().client().name(),

@@ -72,7 +72,7 @@ final class MetalLbPods {
             tools.path("metallb-controller"),
             "--kubeconfig=" + plane.kubeconfig(NAMESPACE, "controller"),
             "--namespace=" + NAMESPACE,
-            "--port=7472",
+            "--port=7482",
             "--webhook-mode=disabled",
             "--disable-cert-rotation",
             "--deployment=controller",

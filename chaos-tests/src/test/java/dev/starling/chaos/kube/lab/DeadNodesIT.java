@@ -1,6 +1,7 @@
 package dev.starling.chaos.kube.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.chaos.Needs;
 import dev.starling.chaos.Steps;
@@ -8,15 +9,23 @@ import dev.starling.chaos.kube.Helm;
 import dev.starling.chaos.kube.Images;
 import dev.starling.chaos.kube.KubeNeeds;
 import dev.starling.chaos.kube.Outcome;
+import dev.starling.chaos.kube.Server;
 import dev.starling.chaos.kube.SpeakerImage;
 import dev.starling.chaos.netns.Command;
+import dev.starling.chaos.netns.Namespace;
 import dev.starling.chaos.netns.Network;
 import dev.starling.chaos.netns.Patience;
+import dev.starling.chaos.netns.Plan;
+import dev.starling.chaos.observe.StreamClient;
+import dev.starling.chaos.observe.TcpServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -26,8 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Marking on real kubelets, with the README's install and Kubernetes' default of 50 s. The power
- * cut is last: it is final.
+ * Avoiding and marking on real kubelets, with the README's install and Kubernetes' default of 50 s.
+ * The power cut is last: it is final.
  */
 @Steps
 @Tag("kubernetes")
@@ -39,25 +48,8 @@ class DeadNodesIT {
   private static final String MARK =
       "{\"type\":\"Ready\",\"status\":\"False\",\"reason\":\"StarlingDeadNode\"}";
 
+  private static final Set<Layout> LAYOUT = Set.of(Layout.IPTABLES, Layout.VXLAN);
   private static final String ROLE = "starling-speaker-dead-nodes";
-
-  /** A Pod on each node, behind a Service that wants marks and one that opts out. */
-  private static final String OPTED_OUT =
-      """
-      {apiVersion: v1, kind: Namespace, metadata: {name: spared}}
-      ---
-      apiVersion: apps/v1
-      kind: DaemonSet
-      metadata: {name: db, namespace: spared}
-      spec:
-        selector: {matchLabels: {app: db}}
-        template:
-          metadata: {labels: {app: db}}
-          spec: {containers: [{name: db, image: "%s"}]}
-      """
-              .formatted(Images.PAUSE)
-          + serviceOfDb("true")
-          + serviceOfDb("false");
 
   private @Nullable KubeLab started;
 
@@ -70,12 +62,18 @@ class DeadNodesIT {
     KubeNeeds.assumeNodes();
     Helm.assume(4);
     SpeakerImage.assumeMade();
-    lab = DeadNodeLab.start(KubeLabSetup.find(Needs.home()));
+    lab = DeadNodeLab.start(KubeLabSetup.find(Needs.home()), LAYOUT);
     started = lab;
-    marking = new DeadNodeLab(lab);
+    marking = new DeadNodeLab(lab, LAYOUT);
     marking.installChart();
+    // The speakers have not started yet, and so have not reviewed their rights.
     lab.kubectl().run("delete", "clusterrolebinding", ROLE);
-    lab.kubectl().apply(OPTED_OUT);
+    lab.kubectl()
+        .apply(
+            podsIn("spared")
+                + serviceIn("spared", "open", "")
+                + serviceIn("spared", "db", "starling.dev/mark-dead-pods: 'false'"));
+    lab.kubectl().apply(podsIn("backend") + serviceIn("backend", "shop", ""));
     marking.deploy();
     bystander = marking.others(lab.plan().firstOwner()).getLast();
   }
@@ -91,7 +89,7 @@ class DeadNodesIT {
   @Order(1)
   void aMissingRightIsReportedBeforeANodeDies() {
     try {
-      awaitLog(lab.plan().nodes(), Instant.EPOCH, "may not patch pods/status in default");
+      awaitLog(lab.plan().nodes(), Instant.EPOCH, "may not patch pods/status in all namespaces");
       String doctor = "exec -n starling-system ds/starling-speaker -- starling doctor";
       assertThat(lab.kubectl().attempt(List.of(doctor.split(" ", -1)), "").output())
           .containsIgnoringWhitespaces("may not patch pods/status in all namespaces")
@@ -229,6 +227,7 @@ class DeadNodesIT {
       lab.cluster().network().heal();
 
       awaitSteady();
+      awaitLog(lab.plan().nodes(), first, "because the last mark was false");
       Instant second = Instant.now();
       partition();
       awaitLog(majority, second, "took a mark back in the last five minutes");
@@ -243,42 +242,110 @@ class DeadNodesIT {
 
   @Test
   @Order(6)
-  void connectionsStopFailingLongBeforeKubernetesMissesTheNode() {
-    String victim = lab.plan().firstOwner();
-    String pod = podOn(victim);
+  @Tag("long")
+  void aFalseMarkEndsNoDrain() {
+    String pod = podOn(lab.plan().firstOwner());
+    String ip = lab.plan().ipv4();
     awaitSteady();
     Instant before = Instant.now();
+    try (var streams =
+        StreamClient.echoed(lab.cluster().network().client(), List.of(ip), Echo.STREAM_PORT, 30)) {
+      // The kubelet takes a mark back at any moment. The repeats outlast the delay of a reset.
+      for (int second = 0; second < 8; second++) {
+        lab.kubectl()
+            .run(
+                "patch",
+                "pod",
+                pod,
+                "--subresource=status",
+                "-p",
+                "{\"status\":{\"conditions\":[" + MARK + "]}}");
+        Patience.pause(1_000);
+      }
+      assertThat(lab.installation().log(lab.plan().firstOwner(), before))
+          .anyMatch(line -> line.contains("released " + ip));
+      assertThat(streams.broken()).isZero();
+    }
+  }
 
-    DeadNodeLab.Cut cut = marking.cut(victim);
+  /** Without the controllers no slice changes, so only the avoidance can end the failures. */
+  @Test
+  @Order(7)
+  void theOtherNodesAvoidADeadNodesPodsAndEndTheirConnections() throws IOException {
+    String victim = lab.plan().firstOwner();
+    awaitSteady();
+    String clusterIp =
+        lab.kubectl().run("get", "service", Workload.LOCAL, "-o=jsonpath={.spec.clusterIP}");
+    Namespace client = lab.cluster().network().client();
+    client.ip("route add " + clusterIp + " via " + Plan.ipv4Of(bystander));
+    lab.cluster().plane().controllers().forEach(Server::freeze);
+    try (Socket doomed = connect(client, clusterIp, victim);
+        Socket own = connect(lab.cluster().network().node(bystander), clusterIp, victim);
+        Socket spared = connect(client, clusterIp, lab.plan().nextOwner())) {
+      DeadNodeLab.Cut cut = marking.cut(victim, Duration.ofSeconds(5));
 
-    List<String> log = marking.log(marking.others(victim), before);
-    System.out.println(cut + "\n" + String.join("\n", log));
-    assertThat(cut.lastFailed()).as("%s", log).isLessThan(15_000);
-    assertThat(cut.failed()).isPositive();
-    assertThat(cut.nodeStillReady()).isTrue();
-    assertThat(readiness(pod)).isEqualTo("False StarlingDeadNode");
-    assertThat(podsWith("DeadNodeMarked")).contains(pod);
+      System.out.println(cut);
+      assertThat(cut.lastFailed()).as("%s", cut).isLessThan(15_000);
+      for (Socket idle : List.of(doomed, own)) {
+        assertThatThrownBy(idle.getInputStream()::read).hasMessageContaining("reset");
+      }
+      assertThat(TcpServer.exchange(spared)).containsExactly("");
+    }
+  }
+
+  @Test
+  @Order(8)
+  void theDeadNodesPodsAreMarkedAlsoAsBackendsUnlessAServiceOptsOut() {
+    String victim = lab.plan().firstOwner();
+    awaitLog(marking.others(victim), Instant.now().minus(LIMIT), "marked Pod backend/");
+
+    assertThat(readiness(podOn(victim))).isEqualTo("False StarlingDeadNode");
+    assertThat(podsWith("DeadNodeMarked")).contains(podOn(victim));
     String ready = "-o=jsonpath={.items[*].status.conditions[?(@.type==\"Ready\")].status}";
+    assertThat(lab.kubectl().run("get", "pods", "-n", "backend", ready)).containsOnlyOnce("False");
     assertThat(lab.kubectl().run("get", "pods", "-n", "spared", ready)).isEqualTo("True True True");
   }
 
-  /** Its class is another, so it needs no IP of the lab's pool. */
-  private static String serviceOfDb(String marks) {
+  /** Connects until kube-proxy picks the Pod of {@code node}. */
+  private static Socket connect(Namespace from, String ip, String node) throws IOException {
+    for (int attempt = 0; attempt < 100; attempt++) {
+      Socket socket = from.call(() -> new Socket(InetAddress.ofLiteral(ip), Echo.GREETING_PORT));
+      socket.setSoTimeout((int) LIMIT.toMillis());
+      if (TcpServer.exchange(socket).getFirst().equals(node)) {
+        return socket;
+      }
+      socket.close();
+    }
+    throw new AssertionError("no connection reaches " + node);
+  }
+
+  private static String podsIn(String namespace) {
+    return """
+        apiVersion: v1
+        kind: Namespace
+        metadata: {name: %1$s}
+        ---
+        apiVersion: apps/v1
+        kind: DaemonSet
+        metadata: {name: app, namespace: %1$s}
+        spec:
+          selector: {matchLabels: {app: a}}
+          template:
+            metadata: {labels: {app: a}}
+            spec: {containers: [{name: a, image: "%2$s"}]}
+        """
+        .formatted(namespace, Images.PAUSE);
+  }
+
+  private static String serviceIn(String namespace, String name, String annotation) {
     return """
         ---
         apiVersion: v1
         kind: Service
-        metadata:
-          name: db-%1$s
-          namespace: spared
-          annotations: {starling.dev/mark-dead-pods: "%1$s"}
-        spec:
-          type: LoadBalancer
-          loadBalancerClass: example.com/other
-          selector: {app: db}
-          ports: [{port: 80}]
+        metadata: {namespace: %s, name: %s, annotations: {%s}}
+        spec: {selector: {app: a}, ports: [{port: 80}]}
         """
-        .formatted(marks);
+        .formatted(namespace, name, annotation);
   }
 
   private void bindRole(String kind) {
@@ -368,16 +435,6 @@ class DeadNodesIT {
   }
 
   private String speakerPid(String node) {
-    String namespace = lab.cluster().network().node(node).name();
-    return Command.run(List.of("ip", "netns", "pids", namespace))
-        .lines()
-        .filter(
-            pid ->
-                ProcessHandle.of(Long.parseLong(pid))
-                    .flatMap(process -> process.info().command())
-                    .filter(command -> command.endsWith("/java"))
-                    .isPresent())
-        .findFirst()
-        .orElseThrow();
+    return Long.toString(marking.speakerId(node));
   }
 }
