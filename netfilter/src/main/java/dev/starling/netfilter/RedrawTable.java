@@ -37,6 +37,7 @@ public final class RedrawTable implements AutoCloseable {
   private static final int AFTER_FIREWALLS = 1_000;
 
   private final NetlinkChannel netlink = NetlinkChannel.netfilter();
+  private final Netlink host = new Netlink();
   private final TableListing listing;
 
   public RedrawTable(String cluster) {
@@ -55,7 +56,7 @@ public final class RedrawTable implements AutoCloseable {
   /** Replaces the avoided addresses of a family. They expire after {@code lifetime}. */
   public void write(Family family, Set<ServiceIp> pods, Duration lifetime) throws IOException {
     if (family == Family.IPV4 && !pods.isEmpty()) {
-      new Netlink().forwardFromLoopback();
+      host.forwardFromLoopback();
     }
     Set<String> former = listing.sets(family);
     String set = "pods-" + Long.toHexString(System.nanoTime());

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A lab with Kubernetes' default timers, in which a node with a Pod and the Service's IP loses its
@@ -45,6 +46,7 @@ final class DeadNodeLab {
    *
    * @param lastFailed milliseconds from the cut to the start of the last failed connection
    * @param failedBySecond the failed connections in each second after the cut
+   * @param lastError why the last of them failed
    * @param recovered whether the failures have ended
    */
   record Cut(
@@ -52,6 +54,7 @@ final class DeadNodeLab {
       double lastFailed,
       int failed,
       List<Integer> failedBySecond,
+      String lastError,
       boolean recovered) {}
 
   private final KubeLab lab;
@@ -153,6 +156,9 @@ final class DeadNodeLab {
           failed.isEmpty() ? 0 : failed.getLast(),
           failed.size(),
           bySecond(failed),
+          client.endedSince(fault).stream()
+              .flatMap(it -> Stream.ofNullable(it.failure()))
+              .reduce("none", (_, next) -> next),
           recovered);
     }
   }
@@ -268,6 +274,7 @@ final class DeadNodeLab {
             cut.recovered() ? "" : " They had not stopped failing when the lab gave up."));
     int perSecond = 1_000 / RequestClient.NAME.intervalMillis();
     say.accept("  failed in each second, of " + perSecond + ": " + cut.failedBySecond());
+    say.accept("  the last error: " + cut.lastError());
     return cut.victim();
   }
 

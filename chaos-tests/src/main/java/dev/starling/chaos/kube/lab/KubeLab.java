@@ -176,8 +176,13 @@ public final class KubeLab implements AutoCloseable {
   }
 
   private boolean hasWarmedUp(String node) {
-    return installation().log(node, Instant.EPOCH).stream()
-        .anyMatch(line -> line.contains("warmed up"));
+    try {
+      return installation().log(node, Instant.EPOCH).stream()
+          .anyMatch(line -> line.contains("warmed up"));
+    } catch (LabException _) {
+      // A kubelet that has just booted has no logs yet.
+      return false;
+    }
   }
 
   private BooleanSupplier steady() {

@@ -1,5 +1,7 @@
 package dev.starling.speaker.source.deadnode;
 
+import dev.starling.speaker.kube.deadnode.rules.AvoidedPods;
+
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -62,6 +64,7 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
   private volatile boolean enabled;
   private @Nullable LongSupplier task;
   private boolean started;
+  private boolean warm;
 
   /**
    * Starts nothing yet.
@@ -183,6 +186,11 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
       boolean trusted =
           view.size() > 1 || each.result.answered() != null || connected.getAsBoolean();
       hosts.probed(each.probe, each.result, trusted, System.nanoTime());
+    }
+    if (works && !warm) {
+      warm = true;
+      // The first death is not to wait for the JVM to load this code.
+      var _ = new AvoidedPods().select(slices.get(), expected, System.nanoTime());
     }
     if (works) {
       hosts.nextProbe(System.nanoTime()).ifPresent(probe -> send(probe, prober));

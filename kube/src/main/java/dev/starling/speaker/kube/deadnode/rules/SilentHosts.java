@@ -176,7 +176,7 @@ public final class SilentHosts {
     if (peer.misses == 1) {
       return PROBE_MILLIS;
     }
-    long absent = peers.size() - members.size();
+    int absent = peers.size() - members.size();
     long share = absent * Math.max(2 * GAP_MILLIS, SHARE_MILLIS * (members.size() + 1));
     boolean old =
         peer.misses > 0 && Instants.millisBetween(peer.sinceNanos, nowNanos) > LONG_SILENCE_MILLIS;
