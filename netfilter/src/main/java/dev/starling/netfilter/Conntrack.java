@@ -61,6 +61,7 @@ public final class Conntrack implements AutoCloseable {
   private static final int ADOPTED_SECONDS = 5 * 24 * 3_600;
 
   private static final int CHANGES_MAX = 65_536;
+  private static final int ROUNDS_MAX = 16;
   private static final int CHANGES_PER_TURN = 256;
   private static final List<State> STATES = List.of(State.values());
 
@@ -267,9 +268,21 @@ public final class Conntrack implements AutoCloseable {
    */
   public List<Connection> deleteLeadingTo(Set<ServiceIp> endpoints, Predicate<Connection> ends)
       throws IOException {
+    List<Connection> ended = new ArrayList<>();
+    Predicate<Connection> noting =
+        it -> ends.test(it) && (ended.size() >= CHANGES_MAX || ended.add(it));
+    for (int round = 0, count = CHANGES_MAX; count >= CHANGES_MAX && round < ROUNDS_MAX; round++) {
+      List<Key> keys = leadingTo(endpoints, noting);
+      change(keys, key -> key.request(CT_DELETE));
+      count = keys.size();
+    }
+    return ended;
+  }
+
+  private List<Key> leadingTo(Set<ServiceIp> endpoints, Predicate<Connection> ends)
+      throws IOException {
     int[] suffixes = suffixes(endpoints);
     List<Key> keys = new ArrayList<>();
-    List<Connection> ended = new ArrayList<>();
     for (boolean ipv6 : endpoints.stream().map(ServiceIp::isIpv6).distinct().toList()) {
       Reply.Reader reader =
           entry -> {
@@ -277,15 +290,15 @@ public final class Conntrack implements AutoCloseable {
             int endpoint = entry.find(reply, ipv6 ? CTA_IP_V6_SRC : CTA_IP_V4_SRC);
             if (Arrays.binarySearch(suffixes, entry.number(endpoint)) < 0
                 || (entry.number(entry.find(CTA_STATUS)) & IPS_DST_NAT) == 0
+                // A new SYN replaces such an entry, which keeps its masqueraded port reserved.
+                || stateOf(entry) == State.TIME_WAIT
                 || !endpoints.contains(ServiceIp.ofBytes(entry.address(endpoint)))) {
               return true;
             }
             Connection flow = connection(entry, entry.find(CTA_TUPLE_ORIG), ipv6, stateOf(entry));
             int ports = entry.find(entry.find(CTA_TUPLE_ORIG), CTA_TUPLE_PROTO);
             int protocol = entry.number(entry.find(ports, CTA_PROTO_NUM));
-            if (flow.state.isOpen()
-                ? ends.test(flow) && ended.add(flow)
-                : protocol == TCP || protocol == Rule.UDP) {
+            if (flow.state.isOpen() ? ends.test(flow) : protocol == TCP || protocol == Rule.UDP) {
               // The reply names the endpoint, so the key cannot fit a flow that was drawn again.
               keys.add(Key.of(flow, entry, CTA_TUPLE_REPLY));
             }
@@ -293,8 +306,7 @@ public final class Conntrack implements AutoCloseable {
           };
       netlink.exchange(new Request().message(CT_GET, Request.DUMP, Request.family(ipv6)), reader);
     }
-    change(keys, key -> key.request(CT_DELETE));
-    return ended;
+    return keys;
   }
 
   /** Returns {@link State#NONE} for a state that is not known, and for another protocol. */

@@ -50,7 +50,7 @@ public enum Obstacle {
     return code;
   }
 
-  public String cause() {
+  String cause() {
     return cause;
   }
 

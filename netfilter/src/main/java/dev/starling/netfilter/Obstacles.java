@@ -100,11 +100,15 @@ public final class Obstacles {
     return replaced ? Optional.of(Obstacle.CILIUM) : Optional.empty();
   }
 
-  /** Whether kube-proxy or kube-router serves Services through IPVS, which is no DNAT. */
-  public static boolean usesIpvs() throws IOException {
-    return new Netlink()
-        .devices().stream()
-            .anyMatch(it -> it.name().equals("kube-ipvs0") || it.name().equals("kube-dummy-if"));
+  /** Returns why no DNAT picks the Pods on this node, as a clause. */
+  public static Optional<String> ofRedrawing() throws IOException {
+    List<String> links = new Netlink().devices().stream().map(HostNetwork.Device::name).toList();
+    if (links.contains("kube-ipvs0") || links.contains("kube-dummy-if")) {
+      return Optional.of("the service proxy uses IPVS");
+    }
+    return links.contains("ovn-k8s-mp0")
+        ? Optional.of("OVN-Kubernetes picks the Pods")
+        : ofDataPlane().map(Obstacle::cause);
   }
 
   /** OVN-Kubernetes has this chain only in its local gateway mode. */

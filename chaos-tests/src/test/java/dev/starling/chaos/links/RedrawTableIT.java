@@ -13,6 +13,7 @@ import dev.starling.chaos.observe.TcpServer;
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Conntrack;
 import dev.starling.netfilter.Family;
+import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -159,6 +160,14 @@ class RedrawTableIT extends KernelCase {
         .allSatisfy(
             it -> assertThatThrownBy(() -> TcpServer.exchange(it)).hasMessageContaining("reset"));
     assertThat(spared).allSatisfy(TcpServer::exchange);
+  }
+
+  @Test
+  void ipvsIsAnObstacle() {
+    assertThat(proxy.namespace.call(Obstacles::ofRedrawing)).isEmpty();
+    proxy.namespace.ip("link add kube-ipvs0 type bridge");
+    assertThat(proxy.namespace.call(Obstacles::ofRedrawing))
+        .contains("the service proxy uses IPVS");
   }
 
   private List<Conntrack.Connection> clear(boolean open) {

@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -87,12 +86,17 @@ final class DeadNodeWiring {
     var prober = new HostProber(ports::solicit, HostProber.KUBELET_PORT);
     ports.onNeighbourReply(prober::neighbourAnswered);
     plans.supply(deadPods);
-    var connected = Set.of(SpeakerState.ACTIVE, SpeakerState.DRAINING);
-    deadPods.prepare(prober, () -> connected.contains(loop.status(STATUS_LIMIT).state()));
+    deadPods.prepare(prober, () -> isConnected(loop.status(STATUS_LIMIT)));
     if (deadNodes != null) {
       plans.supply(deadNodes);
       deadNodes.start(prober, () -> standing(loop, membership));
     }
+  }
+
+  /** The state of a drained speaker hides its isolation. */
+  private static boolean isConnected(SpeakerStatus status) {
+    return status.state() == SpeakerState.ACTIVE
+        || (status.state() == SpeakerState.DRAINING && status.witnessed());
   }
 
   private static Standing standing(Loop loop, Membership membership) {

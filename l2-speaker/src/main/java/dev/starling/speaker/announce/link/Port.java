@@ -54,6 +54,7 @@ public final class Port {
   private volatile LinkAddresses addresses = LinkAddresses.NONE;
   private volatile LinkInfo info;
   private volatile List<InetAddress> witnesses = List.of();
+  private volatile List<InetAddress> gateways = List.of();
   private volatile List<InetAddress> routers = List.of();
   private volatile @Nullable AnnouncementFrames announcementFrames;
   private volatile @Nullable Link link;
@@ -380,7 +381,12 @@ public final class Port {
     return routers;
   }
 
-  void routers(List<InetAddress> next) {
+  boolean isGateway(InetAddress router) {
+    return gateways.contains(router);
+  }
+
+  void routers(List<InetAddress> next, List<InetAddress> defaultGateways) {
+    gateways = defaultGateways;
     routers = next;
   }
 

@@ -89,7 +89,11 @@ final class RouterWire implements RouterUpdate.Wire {
     MacAddress to = isResolved() ? mac : null;
     // The router must have the same route for both sources.
     var beside = port.subnetAddresses().stream().filter(it -> it.subnet().contains(ip)).findFirst();
-    if (to == null || own == null || beside.isEmpty() || routed.getAsBoolean()) {
+    if (to == null
+        || own == null
+        || beside.isEmpty()
+        || routed.getAsBoolean()
+        || !port.isGateway(router.address())) {
       return;
     }
     InetAddress node = beside.get().ip().address();

@@ -50,7 +50,7 @@ public final class Routers {
             routine.wake();
           }
         });
-    routine.start("routers", this::turn, () -> {});
+    routine.startOptional("routers", this::turn);
   }
 
   public List<Problem> problems() {

@@ -5,6 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
 
 /** A thread that repeats a task, after the rest that the task asks for or when it is woken. */
 public final class Routine {
@@ -17,6 +18,23 @@ public final class Routine {
   /** Starts the thread. The task returns its rest in nanoseconds. */
   public void start(String name, LongSupplier task, Runnable cleanUp) {
     Thread.ofPlatform().daemon().name(name).start(() -> run(task, cleanUp));
+  }
+
+  /**
+   * The same for a task that failover does not need. An uncaught exception would end the speaker.
+   */
+  public void startOptional(String name, LongSupplier task) {
+    LongSupplier guarded =
+        () -> {
+          try {
+            return task.getAsLong();
+          } catch (RuntimeException e) {
+            LoggerFactory.getLogger(Routine.class)
+                .error("an internal error in the thread {}", name, e);
+            return TimeUnit.SECONDS.toNanos(10);
+          }
+        };
+    start(name, guarded, () -> {});
   }
 
   private void run(LongSupplier task, Runnable cleanUp) {
@@ -42,7 +60,7 @@ public final class Routine {
     wake();
   }
 
-  public boolean awaitEnd(Duration limit) throws InterruptedException {
+  boolean awaitEnd(Duration limit) throws InterruptedException {
     return ended.await(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

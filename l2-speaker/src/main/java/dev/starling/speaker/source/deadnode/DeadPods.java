@@ -1,7 +1,5 @@
 package dev.starling.speaker.source.deadnode;
 
-import dev.starling.speaker.kube.deadnode.rules.AvoidedPods;
-
 import dev.starling.election.ServiceIp;
 import dev.starling.membership.MemberId;
 import dev.starling.membership.Membership;
@@ -13,6 +11,7 @@ import dev.starling.speaker.config.SpeakerSettings;
 import dev.starling.speaker.connections.kernel.Routine;
 import dev.starling.speaker.core.connections.ConnectionRule;
 import dev.starling.speaker.kube.deadnode.rules.Action;
+import dev.starling.speaker.kube.deadnode.rules.AvoidedPods;
 import dev.starling.speaker.kube.deadnode.rules.ProbeResult;
 import dev.starling.speaker.kube.deadnode.rules.Scope;
 import dev.starling.speaker.kube.deadnode.rules.SilentHosts;
@@ -184,7 +183,9 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
         it -> works && doubted.contains(MemberId.hash(it)));
     for (Result each = results.poll(); each != null; each = results.poll()) {
       boolean trusted =
-          view.size() > 1 || each.result.answered() != null || connected.getAsBoolean();
+          view.stream().filter(it -> !doubted.contains(it)).count() > 1
+              || each.result.answered() != null
+              || connected.getAsBoolean();
       hosts.probed(each.probe, each.result, trusted, System.nanoTime());
     }
     if (works && !warm) {
@@ -206,10 +207,11 @@ public final class DeadPods implements Membership.Listener, AutoCloseable {
         () -> {
           try {
             results.add(new Result(probe, prober.probe(probe.addresses(), 1)));
-            routine.wake();
-          } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+          } catch (InterruptedException | RuntimeException e) {
+            LOG.warn("cannot probe {}", probe.node(), e);
+            results.add(new Result(probe, new ProbeResult(Set.of(), null)));
           }
+          routine.wake();
         };
     Thread.ofVirtual().name("dead-pods-probe").start(work);
   }

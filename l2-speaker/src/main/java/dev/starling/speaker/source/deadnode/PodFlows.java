@@ -58,7 +58,7 @@ final class PodFlows {
     last = next;
     if (!started && !due.isEmpty()) {
       started = true;
-      routine.start("dead-pod-flows", this::turn, () -> {});
+      routine.startOptional("dead-pod-flows", this::turn);
     }
     routine.wake();
   }

@@ -2,7 +2,6 @@ package dev.starling.speaker.source.deadnode;
 
 import dev.starling.election.ServiceIp;
 import dev.starling.netfilter.Family;
-import dev.starling.netfilter.Obstacle;
 import dev.starling.netfilter.Obstacles;
 import dev.starling.netfilter.RedrawTable;
 import dev.starling.speaker.core.time.Instants;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +45,7 @@ final class PodRules {
   private long renewNanos = Instants.NEVER;
   private long inspectNanos = System.nanoTime();
   private long inheritedNanos = Instants.NEVER;
+  private String dataPlane = "";
   private String obstacle = "";
   private String failure = "";
 
@@ -65,13 +66,12 @@ final class PodRules {
     if (!hosts.isEmpty() && Instants.hasCome(inspectNanos, nowNanos)) {
       inspectNanos = Instants.after(nowNanos, INSPECT_MILLIS);
       try {
-        obstacle =
-            Obstacles.usesIpvs()
-                ? "the service proxy uses IPVS"
-                : Obstacles.ofDataPlane()
-                    .filter(Obstacle::isCertain)
-                    .map(Obstacle::cause)
-                    .orElse("");
+        dataPlane = Obstacles.ofRedrawing().orElse("");
+      } catch (IOException e) {
+        LOG.debug("cannot inspect the data plane: {}", e.getMessage());
+      }
+      obstacle = dataPlane;
+      try {
         for (Family family : hosts.stream().flatMap(List::stream).map(Family::of).toList()) {
           if (!checked.contains(family)) {
             table().check(family);
@@ -114,7 +114,9 @@ final class PodRules {
         log(next);
         pods = next;
         failure = "";
-        flows.clear(pods, stages);
+        Map<ServiceIp, String> replaceable = new HashMap<>(pods);
+        replaceable.keySet().removeIf(selection::isLast);
+        flows.clear(replaceable, stages);
       } catch (IOException e) {
         failure = refusal(e);
       }

@@ -118,7 +118,10 @@ public final class RouterUpdate {
     }
     if (testing) {
       misses = Math.min(misses + 1, MISSES_MAX);
+      // The router may have lost the requests, or changed its MAC address.
+      pending.addAll(misses == 1 ? claimed : Set.of());
       wire.resolve();
+      wire.request(ip);
     }
     wire.ping(ip);
     testing = true;

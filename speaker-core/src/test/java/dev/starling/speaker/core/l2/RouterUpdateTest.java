@@ -66,10 +66,12 @@ class RouterUpdateTest implements RouterUpdate.Wire {
   void threeFailedTestsAreAFindingUntilTheRouterLearnsOrTheIpLeaves(boolean learns) {
     failing = true;
     update.announced(IP, true, now);
-    run(5_900);
+    run(7_400);
     assertThat(update.misdirected()).isEmpty();
     run(200);
     assertThat(update.misdirected()).contains(IP);
+
+    assertThat(requested).hasSizeGreaterThan(3);
 
     failing = !learns;
     owned = learns;

@@ -22,6 +22,7 @@ public final class AvoidedPods {
   private record Entry(String node, long listedNanos) {}
 
   private final Map<ServiceIp, Entry> avoided = new HashMap<>();
+  private final Set<ServiceIp> last = new HashSet<>();
 
   /**
    * Returns the node of each address to avoid. A Pod is left alone if none of its Services has
@@ -54,6 +55,8 @@ public final class AvoidedPods {
         }
       }
     }
+    last.clear();
+    dead.forEach((pool, pods) -> last.addAll(served.contains(pool) ? Set.of() : pods.keySet()));
     dead.keySet().retainAll(served);
     dead.values().stream()
         .flatMap(it -> it.entrySet().stream())
@@ -68,5 +71,10 @@ public final class AvoidedPods {
     Map<ServiceIp, String> nodes = new HashMap<>();
     avoided.forEach((address, entry) -> nodes.put(address, entry.node));
     return nodes;
+  }
+
+  /** Whether some Service has no living Pod beside this one, which must then keep its flows. */
+  public boolean isLast(ServiceIp pod) {
+    return last.contains(pod);
   }
 }

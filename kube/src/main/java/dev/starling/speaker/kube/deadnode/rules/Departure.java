@@ -71,6 +71,10 @@ final class Departure {
     leftNanos = nowNanos;
     confirmed.stop();
     heldSince.clear();
+    return isWatched(nowNanos);
+  }
+
+  boolean isWatched(long nowNanos) {
     return watched.isRunning(nowNanos);
   }
 

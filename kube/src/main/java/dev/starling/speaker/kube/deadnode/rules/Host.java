@@ -110,10 +110,6 @@ final class Host {
     wanted.start(nowNanos, EVIDENCE_MILLIS / 2);
   }
 
-  boolean isMember() {
-    return member;
-  }
-
   /** Returns the reason to report while the host answers. */
   Guard whyAlive() {
     if (crashed) {

@@ -44,8 +44,14 @@ final class Hosts {
 
   void scope(Scope next) {
     scope = next;
-    hosts.entrySet().removeIf(each -> !each.getValue().isMember() && !isExpected(each.getKey()));
     hosts.forEach(this::address);
+  }
+
+  /**
+   * A graceful shutdown ends the speaker's Pod first, so a host outlasts it while it is watched.
+   */
+  void forgetExcept(Set<String> watched) {
+    hosts.keySet().removeIf(it -> !view.contains(it) && !isExpected(it) && !watched.contains(it));
   }
 
   void view(List<String> next, long nowNanos) {

@@ -148,13 +148,14 @@ public final class Marker {
   /** Returns the actions that are due. */
   public List<Action> advance(Standing standing, long nowNanos) {
     for (Departure departure : List.copyOf(departures.values())) {
-      if (hosts.get(departure.node()) == null || handle(departure, standing, nowNanos)) {
+      if (handle(departure, standing, nowNanos)) {
         departures.remove(departure.node());
       }
     }
     if (departures.isEmpty()) {
       slices.clear();
     }
+    hosts.forgetExcept(departures.keySet());
     hosts.probe(nowNanos, out);
     // A speaker that is cut off is the oldest of its own view, and must adopt nothing.
     boolean leads = hosts.isOldest() && !hosts.areTooManyMissing();
@@ -182,15 +183,17 @@ public final class Marker {
     if (responsible && departure.hostAnswers()) {
       return !departure.watch(nowNanos, out);
     }
+    // This speaker may yet have to testify.
+    if (!responsible) {
+      return !departure.isWatched(nowNanos);
+    }
     Set<Guard> held = objections(departure, standing, nowNanos);
     Optional<Guard> last = held.stream().filter(Guard::isFinal).findFirst();
     if (last.isPresent()) {
-      if (responsible) {
-        departure.report(last.get(), "the Pods", out);
-      }
+      departure.report(last.get(), "the Pods", out);
       return true;
     }
-    if (!responsible || departure.isResting(nowNanos)) {
+    if (departure.isResting(nowNanos)) {
       return false;
     }
     departure.waitFor(held, nowNanos, out);
@@ -234,6 +237,7 @@ public final class Marker {
   private boolean mark(Departure departure, List<Slice> known, long nowNanos) {
     String node = departure.node();
     Set<String> doubtful = new HashSet<>(hosts.missing());
+    doubtful.addAll(departures.keySet());
     doubtful.addAll(ledger.recentlyMarked(nowNanos));
     PodSelection selection = PodSelection.of(node, known, hosts.scope(), doubtful, guards);
     for (PodRef pod : selection.targets()) {

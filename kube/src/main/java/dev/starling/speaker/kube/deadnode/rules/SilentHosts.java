@@ -36,6 +36,12 @@ public final class SilentHosts {
   private static final long SLOW_MILLIS = 1_000;
   private static final long BASELINE_RETRY_MILLIS = 30_000;
 
+  /** A firewall may begin to drop the TCP probes at any time. */
+  private static final long BASELINE_MILLIS = 600_000;
+
+  /** After so many answers, about ten minutes, the host is not in a shutdown. */
+  private static final int ANSWERS_MAX = 6_000;
+
   /** How long a host is watched after its speaker's Pod has gone, as in a graceful shutdown. */
   private static final long RETAIN_MILLIS = 600_000;
 
@@ -59,11 +65,14 @@ public final class SilentHosts {
     boolean expected;
     boolean heard;
     int unanswered;
+    int answers;
     int misses;
     long sinceNanos;
 
     boolean needsProbe() {
-      return pending == null && !addresses.isEmpty() && (!heard || baseline == null);
+      return pending == null
+          && !addresses.isEmpty()
+          && (!heard || baseline != ProbeResult.Way.NEIGHBOUR);
     }
   }
 
@@ -99,6 +108,7 @@ public final class SilentHosts {
           boolean heard = member.test(node) && !suspected.test(node);
           if (heard != peer.heard) {
             peer.heard = heard;
+            peer.answers = 0;
             startOver(peer);
           }
         });
@@ -143,6 +153,7 @@ public final class SilentHosts {
       startOver(peer);
       peer.baseline = result.answered();
       peer.unanswered = 0;
+      peer.answers = Math.min(peer.answers + 1, ANSWERS_MAX);
     } else if (peer.heard) {
       peer.unanswered = Math.min(peer.unanswered + 1, 2);
       peer.pause.start(nowNanos, peer.unanswered == 1 ? SLOW_MILLIS : BASELINE_RETRY_MILLIS);
@@ -155,9 +166,10 @@ public final class SilentHosts {
 
   /** Every neighbour answers ARP, but a firewall may drop each TCP probe. */
   private static boolean isSilence(Peer peer, ProbeResult result) {
-    return result
-        .tried()
-        .contains(Objects.requireNonNullElse(peer.baseline, ProbeResult.Way.NEIGHBOUR));
+    return peer.unanswered < 2
+        && result
+            .tried()
+            .contains(Objects.requireNonNullElse(peer.baseline, ProbeResult.Way.NEIGHBOUR));
   }
 
   /** Misses count as well as time, so that a pause of this process proves nothing. */
@@ -173,6 +185,9 @@ public final class SilentHosts {
   }
 
   private long pauseMillis(Peer peer, long nowNanos) {
+    if (peer.heard) {
+      return BASELINE_MILLIS;
+    }
     if (peer.misses == 1) {
       return PROBE_MILLIS;
     }
@@ -180,7 +195,8 @@ public final class SilentHosts {
     long share = absent * Math.max(2 * GAP_MILLIS, SHARE_MILLIS * (members.size() + 1));
     boolean old =
         peer.misses > 0 && Instants.millisBetween(peer.sinceNanos, nowNanos) > LONG_SILENCE_MILLIS;
-    return Math.clamp(share, old ? SLOW_MILLIS : PROBE_MILLIS, PAUSE_MAX_MILLIS);
+    return Math.clamp(
+        share, old || peer.answers == ANSWERS_MAX ? SLOW_MILLIS : PROBE_MILLIS, PAUSE_MAX_MILLIS);
   }
 
   /** Returns the stage of each silent host. */

@@ -34,6 +34,17 @@ class AvoidedPodsTest {
   }
 
   @Test
+  void aPrimaryIsAvoidedByItsReadersAndKeepsItsFlows() throws IOException {
+    assertThat(
+            select(
+                slice("read", "10.0.1.1@n1", "10.0.1.2@n1", "10.0.2.1@n2"),
+                slice("write", "10.0.1.1@n1")))
+        .hasSize(2);
+    assertThat(pods.isLast(ServiceIp.of("10.0.1.1"))).isTrue();
+    assertThat(pods.isLast(ServiceIp.of("10.0.1.2"))).isFalse();
+  }
+
+  @Test
   void anApiServerIsKnownByItsHostsAddress() throws IOException {
     assertThat(select(slice("kubernetes", "192.0.2.1@", "192.0.2.2@")))
         .containsExactly("192.0.2.1");

@@ -121,6 +121,19 @@ class MarkerTest {
     assertThat(marks()).containsExactly("n0 web-n3");
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, 1", "2, 0"})
+  void aGracefulShutdownGetsMarksExceptOnALastEndpoint(int index, int expected) {
+    cluster.start();
+    fail(index, Fault.STOPPED, 1_000);
+    cluster.removePodOf(node(index));
+    cluster.run(90_000);
+    node(index).fault = Fault.POWER_OFF;
+    cluster.run(2_000);
+
+    assertThat(marks()).hasSize(expected);
+  }
+
   @Test
   void aShortSilenceOfAHostWithoutASpeakerMarksNoPod() {
     cluster.start();

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -115,11 +116,15 @@ class SilentHostsSimTest {
     assertThat(world.run(5_000)).isEqualTo(Map.of("n1", Stage.AVOID));
   }
 
-  @Test
-  void aFirewallIsReportedAndIsNoSilence() {
-    world.way = Way.TCP;
+  @ParameterizedTest
+  @CsvSource({"TCP, false", "TCP, true", "NEIGHBOUR, false"})
+  void aFirewallIsReportedAndIsNoSilence(Way way, boolean later) {
+    world.way = way;
+    if (later) {
+      world.run(5_000);
+    }
     world.silentSince.put("n1", 0L);
-    world.run(5_000);
+    world.run(later ? 600_000 : 5_000);
     assertThat(world.hosts.unprobed()).containsExactly("n1");
 
     world.cut("n1");

@@ -160,6 +160,13 @@ final class Simulation {
         .forEach(each -> install(each, List.copyOf(group)));
   }
 
+  void removePodOf(SimNode gone) {
+    SortedMap<String, List<ServiceIp>> rest = new TreeMap<>();
+    nodes.stream().filter(it -> !it.equals(gone)).forEach(it -> rest.put(it.name, List.of()));
+    var scope = new Scope(rest, SimPods.OPTED_IN, SimPods.OPTED_OUT);
+    nodes.forEach(it -> tell(it, new Input.ScopeChanged(scope)));
+  }
+
   private void install(SimNode node, List<String> view) {
     node.view.stream()
         .filter(name -> !view.contains(name))
