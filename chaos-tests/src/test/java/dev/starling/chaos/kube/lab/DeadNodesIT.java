@@ -227,7 +227,7 @@ class DeadNodesIT {
       lab.cluster().network().heal();
 
       awaitSteady();
-      awaitLog(lab.plan().nodes(), first, "because the last mark was false");
+      awaitLog(lab.plan().nodes(), first, "they outlived their last mark");
       Instant second = Instant.now();
       partition();
       awaitLog(majority, second, "took a mark back in the last five minutes");
@@ -298,6 +298,7 @@ class DeadNodesIT {
   void theDeadNodesPodsAreMarkedAlsoAsBackendsUnlessAServiceOptsOut() {
     String victim = lab.plan().firstOwner();
     awaitLog(marking.others(victim), Instant.now().minus(LIMIT), "marked Pod backend/");
+    awaitLog(marking.others(victim), Instant.now().minus(LIMIT), "not marking spared/");
 
     assertThat(readiness(podOn(victim))).isEqualTo("False StarlingDeadNode");
     assertThat(podsWith("DeadNodeMarked")).contains(podOn(victim));

@@ -85,7 +85,8 @@ final class DeadNodeProblems {
               "",
               "The Pods of "
                   + listed(status.paused())
-                  + " get no mark for up to five minutes, because the last mark was false.",
+                  + " get no mark for up to five minutes, because they outlived"
+                  + " their last mark.",
               "Find out why the host was silent for over a second. The pause ends by itself."));
     }
     return problems;

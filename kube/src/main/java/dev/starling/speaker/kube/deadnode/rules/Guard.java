@@ -13,7 +13,7 @@ public enum Guard {
   NOT_CONFIRMED("not_confirmed", "no second speaker confirms that the host is silent"),
   TOO_MANY_MISSING("too_many_missing", "more than a third of the speakers are missing"),
   PAUSED("paused", "its kubelet took a mark back in the last five minutes"),
-  NOT_OPTED_IN("not_opted_in", "no Service of the Pod opts in"),
+  NOT_OPTED_IN("not_opted_in", "a Service's annotation " + Scope.ANNOTATION + " is not true"),
   LAST_ENDPOINT("last_endpoint", "a Service has no ready endpoint on another node");
 
   private final String word;

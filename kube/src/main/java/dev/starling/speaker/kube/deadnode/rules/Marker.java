@@ -259,6 +259,9 @@ public final class Marker {
     if (writing.stream().anyMatch(mark -> mark.node().equals(node))) {
       return false;
     }
+    if (!selection.excused().isEmpty()) {
+      departure.report(Guard.NOT_OPTED_IN, describe(selection.excused()), out);
+    }
     if (!selection.spared().isEmpty()) {
       departure.report(Guard.LAST_ENDPOINT, describe(selection.spared()), out);
       departure.revisitLater(nowNanos);

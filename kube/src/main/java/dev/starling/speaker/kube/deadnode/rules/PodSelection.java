@@ -11,8 +11,9 @@ import java.util.Set;
  *
  * @param targets the Pods to mark
  * @param spared the Pods that opt in, but hold the last ready endpoints of some Service
+ * @param excused the Pods of backends that opt out, whose annotations no status has checked
  */
-record PodSelection(List<PodRef> targets, List<PodRef> spared) {
+record PodSelection(List<PodRef> targets, List<PodRef> spared, List<PodRef> excused) {
   private record Pool(ObjectName service, String family) {
     Pool(Slice slice) {
       this(slice.service(), slice.family());
@@ -34,6 +35,7 @@ record PodSelection(List<PodRef> targets, List<PodRef> spared) {
     }
     Set<PodRef> wanted = new LinkedHashSet<>();
     Set<PodRef> optedOut = new HashSet<>();
+    Set<PodRef> excused = new LinkedHashSet<>();
     Set<PodRef> last = new HashSet<>();
     for (Slice slice : slices) {
       for (Slice.Endpoint endpoint : slice.endpoints()) {
@@ -45,9 +47,10 @@ record PodSelection(List<PodRef> targets, List<PodRef> spared) {
             || slice.choice() == Slice.Choice.MARK
             || !guards.contains(Guard.NOT_OPTED_IN)) {
           wanted.add(pod);
-        } else if (scope.optedOut().contains(slice.service())
-            || slice.choice() == Slice.Choice.SPARE) {
+        } else if (scope.optedOut().contains(slice.service())) {
           optedOut.add(pod);
+        } else if (slice.choice() == Slice.Choice.SPARE) {
+          excused.add(pod);
         }
         if (!served.contains(new Pool(slice)) && guards.contains(Guard.LAST_ENDPOINT)) {
           last.add(pod);
@@ -55,8 +58,10 @@ record PodSelection(List<PodRef> targets, List<PodRef> spared) {
       }
     }
     wanted.removeAll(optedOut);
+    wanted.removeAll(excused);
     return new PodSelection(
         wanted.stream().filter(pod -> !last.contains(pod)).toList(),
-        wanted.stream().filter(last::contains).toList());
+        wanted.stream().filter(last::contains).toList(),
+        List.copyOf(excused));
   }
 }
