@@ -263,8 +263,8 @@ public final class Conntrack implements AutoCloseable {
 
   /**
    * Deletes the entries that a DNAT leads to one of the {@code endpoints}, so that their next
-   * packet is translated anew. Of the open TCP connections it deletes, and returns, those that
-   * {@code ends} accepts.
+   * packet gets a new DNAT. Of the open TCP connections it deletes, and returns, those that {@code
+   * ends} accepts.
    */
   public List<Connection> deleteLeadingTo(Set<ServiceIp> endpoints, Predicate<Connection> ends)
       throws IOException {
